@@ -104,7 +104,7 @@ target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_cli_parts PRIVATE
   $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>
   $<$<CONFIG:Release>:${KAFKA_COLD_OPTIONS}>)
-kafka_precompile_headers(kafka_cli_parts)
+kafka_compile_together(kafka_cli_parts text text commands .)
 target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
 target_link_libraries(kafka_cli_parts PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
 # For reading packed files.
@@ -112,11 +112,6 @@ target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_GZIP=${KAFKA_HAVE_Z
 target_link_libraries(kafka_cli_parts PRIVATE
   $<$<BOOL:${KAFKA_HAVE_ZLIB}>:ZLIB::ZLIB> $<$<BOOL:${KAFKA_HAVE_ZSTD}>:zstd::libzstd>)
 
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-  # Eight sources at a time take a third as long. A local name may be another source's, too.
-  set_target_properties(kafka_cli_parts PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 8
-    UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
-endif()
 
 add_executable(kafka-cli main.cpp)
 target_compile_options(kafka-cli PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)

@@ -75,6 +75,33 @@ target_compile_options(asio_kafka_internal INTERFACE
   # that -fPIC would forbid.
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 
+# kafka_compile_together(TARGET GROUP PATTERN [GROUP PATTERN]...): compiles the sources whose paths match a pattern as one; the first
+# pattern that matches counts. Most of the time goes into templates that the sources of a subject share, and so it is spent once.
+# Names in anonymous namespaces must differ within a group.
+function(kafka_compile_together target)
+  if(NOT KAFKA_UNITY)
+    kafka_precompile_headers(${target})
+    return()
+  endif()
+  # A local name may be another source's, too.
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
+  target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)  # it takes such sources for headers
+  get_target_property(sources ${target} SOURCES)
+  list(FILTER sources INCLUDE REGEX "[.]cpp$")
+  foreach(source IN LISTS sources)
+    string(REPLACE "${CMAKE_CURRENT_SOURCE_DIR}/" "" path "${source}")
+    set(rules ${ARGN})
+    while(rules)
+      list(POP_FRONT rules group pattern)
+      if(path MATCHES "^(${pattern})")
+        set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${group})
+        break()
+      endif()
+    endwhile()
+  endforeach()
+endfunction()
+
 # kafka_precompile_headers(TARGET): what nearly every source includes.
 function(kafka_precompile_headers target)
   if(KAFKA_PCH AND NOT KAFKA_SANITIZE)

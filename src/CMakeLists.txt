@@ -63,7 +63,6 @@ kafka_library(asio_kafka_compact asio_kafka_compact)
 target_link_libraries(asio_kafka_compact PRIVATE ${KAFKA_LINK_TARGETS})
 target_compile_options(asio_kafka_compact PRIVATE $<${KAFKA_OPTIMIZED}:-Os>)
 target_sources(asio_kafka_client PRIVATE $<TARGET_OBJECTS:asio_kafka_compact>)
-set(kafka_client_parts asio_kafka_client asio_kafka_compact)
 
 if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/fake/CMakeLists.txt")
   list(APPEND kafka_floors fake)
@@ -80,30 +79,24 @@ if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/fake/CMakeLists.txt")
   endif()
 endif()
 
-foreach(part IN LISTS kafka_client_parts)
-  kafka_precompile_headers(${part})
-endforeach()
-if(TARGET asio_kafka_fake)
-  kafka_precompile_headers(asio_kafka_fake)
-endif()
-
 foreach(floor IN LISTS kafka_floors)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${floor}/CMakeLists.txt")
     add_subdirectory(${floor})
   endif()
 endforeach()
 
-if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-  # The floors whose headers take longest: together, sources take half as long. What has a name for itself that another source
-  # has too stays alone, and so does everything while somebody works on it.
-  file(GLOB alone CONFIGURE_DEPENDS net/*.cpp protocol/*.cpp protocol/*/*.cpp)
-  # It has the error categories, which must exist once. With internal functions in the same object, the shared library of the
-  # embedded cluster would link a second copy.
-  list(APPEND alone base/error.cpp)
-  list(APPEND alone net/sasl/aws_answer.cpp net/sasl/dates.cpp net/sasl/http_proxy.cpp net/sasl/secret_file.cpp)
-  list(APPEND alone client/admin/group_offset_lists.cpp client/facade/async_admin.cpp client/facade/async_consumer.cpp client/loops/consumer_workers.cpp client/loops/transactional_loop.cpp)
-  set_source_files_properties(${alone} TARGET_DIRECTORY asio_kafka_client PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-  set_target_properties(${kafka_client_parts} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 12)
+kafka_compile_together(asio_kafka_client bytes "base|protocol" client "net|client")
+# The error categories must exist once. With internal functions in their object, the shared library of the embedded cluster would
+# link a second copy.
+kafka_compile_together(asio_kafka_compact
+  client_errors base/error
+  broker_errors protocol/broker_errors
+  messages protocol
+  settings "base|client/config|net/(tls|sasl/([^h]|http_[^f]))"
+  machines "group|client/(admin|cluster|consume|produce)"
+  drivers "net|client")
+if(TARGET asio_kafka_fake)
+  kafka_compile_together(asio_kafka_fake cluster fake)
 endif()
 
 if(KAFKA_ACCESS_CHECKS)

@@ -65,7 +65,7 @@ std::optional<cells> split(std::string_view line, char separator) {
   return out;
 }
 
-bool is_number(const std::string& text) {
+bool is_numeric_cell(const std::string& text) {
   return parse_count(text).has_value();
 }
 
@@ -99,7 +99,7 @@ std::optional<layout> named_layout(const cells& heading) {
                      place_of({"partition", "partitionid"}),
                      place_of({"offset", "committed", "currentoffset", "committedoffset", "after", "newoffset"})};
   const bool complete = named.topic != layout::none && named.partition != layout::none && named.offset != layout::none;
-  if (!complete || std::any_of(heading.begin(), heading.end(), is_number)) return std::nullopt;
+  if (!complete || std::any_of(heading.begin(), heading.end(), is_numeric_cell)) return std::nullopt;
   return named;
 }
 
@@ -113,7 +113,7 @@ bool is_heading_of_offsets(const cells& heading) {
 std::optional<layout> usual_layout(const cells& line, char separator) {
   const bool table = separator == '\t' || separator == ' ';
   if (line.size() == 3) return layout{};
-  if (table && (line.size() == 4 || line.size() == 5) && is_number(line[1])) {  // offsets
+  if (table && (line.size() == 4 || line.size() == 5) && is_numeric_cell(line[1])) {  // offsets
     const bool since = line.size() == 5 && line[4] != "-";
     return layout{.offset = since ? 4U : 3U};
   }

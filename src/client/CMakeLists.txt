@@ -122,5 +122,4 @@ target_sources(asio_kafka_compact PRIVATE
   consume/handled_beyond.cpp
   consume/topic_pattern.cpp)
 
-set_source_files_properties(runtime/runtime_connections.cpp TARGET_DIRECTORY asio_kafka_compact
-  PROPERTIES COMPILE_DEFINITIONS "KAFKA_VERSION=\"${PROJECT_VERSION}\"")
+target_compile_definitions(asio_kafka_compact PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

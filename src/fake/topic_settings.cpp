@@ -10,7 +10,7 @@ namespace {
 
 using enum config_type;
 
-constexpr config_key keys[] = {
+constexpr config_key keys_of_topics[] = {
     {"cleanup.policy", "log.cleanup.policy", "delete", list, "compact,delete", INT64_MIN,
      "What happens to old records: they are deleted, or only the newest of each key is kept."},
     {"compression.gzip.level", "compression.gzip.level", "-1", int32, "", -1,
@@ -133,13 +133,13 @@ std::int64_t number(const config_map& configs, std::string_view name, std::int64
 }  // namespace
 
 std::span<const config_key> topic_config_keys() noexcept {
-  return keys;
+  return keys_of_topics;
 }
 
 const config_key* find_topic_config(std::string_view name) noexcept {
-  const auto* found =
-      std::find_if(std::begin(keys), std::end(keys), [&](const config_key& one) { return one.name == name; });
-  return found == std::end(keys) ? nullptr : found;
+  const auto* found = std::find_if(std::begin(keys_of_topics), std::end(keys_of_topics),
+                                   [&](const config_key& one) { return one.name == name; });
+  return found == std::end(keys_of_topics) ? nullptr : found;
 }
 
 std::optional<std::string> config_problem(const config_key& key, std::string_view value) {

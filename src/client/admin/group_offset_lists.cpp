@@ -14,7 +14,7 @@ using protocol::offset_fetch_request;
 using protocol::offset_fetch_response;
 
 /// Newer versions identify topics only by id.
-constexpr std::int16_t topics_by_name_until = 9;
+constexpr std::int16_t fetched_by_name_until = 9;
 /// The newest version for requests about a single group.
 constexpr std::int16_t one_group_until = 7;
 
@@ -76,7 +76,7 @@ class group_offset_lookup : public coordinated_operation {
       added.group_id = group(item);
       added.topics = topics_of<offset_fetch_request::group_topic>(queries_[item]);
     }
-    return {std::move(request), topics_by_name_until};
+    return {std::move(request), fetched_by_name_until};
   }
 
   bool finds_another_way(const items& asked) override {

@@ -22,8 +22,6 @@ std::shared_ptr<Engine> make_engine(const asio::any_io_executor& executor, Confi
   return Engine::make(std::move(config), client::make_runtime_on(executor, std::move(options)));
 }
 
-const error cancelled = client::cancelled_by_user();
-
 }  // namespace
 
 // --- producer
@@ -76,7 +74,7 @@ void producer::start_room(const queue_ptr& waiting, plain_handler handler, error
   const auto done = std::make_shared<async_completion<>>(std::move(handler), failure, executor);
   const auto timer = std::make_shared<asio::steady_timer>(executor, engine->config().max_block);
   done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(cancelled);
+    if (const auto alive = done.lock()) alive->complete(client::cancelled_by_user());
   });
   timer->async_wait([done, timer, engine = std::weak_ptr(engine),
                      lacking = engine->lacking()](const boost::system::error_code& stopped) {
@@ -109,7 +107,8 @@ void producer::start_flush(const queue_ptr& waiting, plain_handler handler, erro
       std::make_shared<async_completion<>>(std::move(handler), failure, client::executor_of(engine->running()));
   const auto id = std::make_shared<std::atomic<client::operation_id>>(0);
   done->cancellable([done = std::weak_ptr(done), engine, id] {
-    if (const auto alive = done.lock(); alive && alive->complete(cancelled)) engine->cancel_flush(*id);
+    if (const auto alive = done.lock(); alive && alive->complete(client::cancelled_by_user()))
+      engine->cancel_flush(*id);
   });
   // Records that wait for their topic or for room were sent before the flush too.
   waiting->when_taken([engine = std::weak_ptr(engine), done, id] {

@@ -13,10 +13,10 @@ namespace asio = boost::asio;
 using std::chrono::system_clock;
 
 /// Sends the requests of one aws_login, one after the other.
-class attempt : public std::enable_shared_from_this<attempt> {
+class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
  public:
-  attempt(asio::any_io_executor executor, std::shared_ptr<const net::http_fetch_options> options,
-          net::aws_login_settings settings, const std::string& broker_host, fetched_token done)
+  aws_attempt(asio::any_io_executor executor, std::shared_ptr<const net::http_fetch_options> options,
+              net::aws_login_settings settings, const std::string& broker_host, fetched_token done)
       : executor_(std::move(executor)),
         options_(std::move(options)),
         login_(std::move(settings), options_->variables, broker_host),
@@ -64,7 +64,7 @@ std::shared_ptr<void> fetch_aws_token(const asio::any_io_executor& executor,
                                       std::shared_ptr<const net::http_fetch_options> options,
                                       const net::aws_login_settings& settings, const std::string& broker_host,
                                       fetched_token done) {
-  const auto made = std::make_shared<attempt>(executor, std::move(options), settings, broker_host, std::move(done));
+  const auto made = std::make_shared<aws_attempt>(executor, std::move(options), settings, broker_host, std::move(done));
   made->start();
   return {made.get(), [made](void*) { made->cancel(); }};
 }

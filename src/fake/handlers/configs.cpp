@@ -19,8 +19,8 @@ namespace {
 
 using protocol::describe_configs_request;
 using wanted_resource = describe_configs_request::resource;
-using result = protocol::describe_configs_response::result;
-using described = protocol::describe_configs_response::config;
+using described_resource = protocol::describe_configs_response::result;
+using described_config = protocol::describe_configs_response::config;
 
 namespace described_type {
 constexpr std::int8_t topic = 2;
@@ -34,9 +34,9 @@ struct value {
 };
 
 /// `values` begins with the effective value. The values that it overrides follow.
-described describe(const describe_configs_request& request, const config_key& key, const std::vector<value>& values,
-                   bool read_only) {
-  described out;
+described_config describe(const describe_configs_request& request, const config_key& key,
+                          const std::vector<value>& values, bool read_only) {
+  described_config out;
   out.name = values.front().name;
   out.value = values.front().text;
   out.read_only = read_only;
@@ -77,11 +77,11 @@ bool has_default(std::string_view broker_name) {
 }
 
 void describe_topic(const cluster_state& state, const describe_configs_request& request, const wanted_resource& wanted,
-                    const topic_state& topic, result& out) {
+                    const topic_state& topic, described_resource& out) {
   for (const auto& key : topic_config_keys()) {
     if (!is_wanted(wanted, key.name)) continue;
     const config_in_force now = state.topic_config(key, topic.configs);
-    described made = describe(request, key, {{std::string(key.name), now.value, now.source}}, false);
+    described_config made = describe(request, key, {{std::string(key.name), now.value, now.source}}, false);
     if (request.include_synonyms) {
       if (now.source != config_source::topic) made.synonyms.clear();
       if (!key.broker_name.empty()) {
@@ -95,7 +95,8 @@ void describe_topic(const cluster_state& state, const describe_configs_request& 
   }
 }
 
-void describe_broker(call& one, const describe_configs_request& request, const wanted_resource& wanted, result& out) {
+void describe_broker(call& one, const describe_configs_request& request, const wanted_resource& wanted,
+                     described_resource& out) {
   const auto& options = one.state().options();
   const auto add = [&](const config_key& key, std::vector<value> values, bool read_only) {
     if (is_wanted(wanted, values.front().name)) out.configs.push_back(describe(request, key, values, read_only));
@@ -123,7 +124,7 @@ void describe_broker(call& one, const describe_configs_request& request, const w
 
 /// Adds what was set since the start, in place of other values.
 void describe_changes(const config_map& configs, config_source source, const describe_configs_request& request,
-                      const wanted_resource& wanted, result& out) {
+                      const wanted_resource& wanted, described_resource& out) {
   for (const auto& [name, text] : configs) {
     if (!is_wanted(wanted, name)) continue;
     const auto known =
@@ -142,7 +143,7 @@ void describe_changes(const config_map& configs, config_source source, const des
 
 /// Loggers have no defaults: each value counts as set. A group's default is the broker's key of the same name.
 void describe_kept(call& one, kept_resource type, const describe_configs_request& request,
-                   const wanted_resource& wanted, result& out) {
+                   const wanted_resource& wanted, described_resource& out) {
   const config_map& configs = one.state().kept_configs(wanted.resource_type, wanted.resource_name);
   const auto& of_brokers = one.state().options().broker_configs;
   for (const config_key& key : kept_config_keys(type)) {
@@ -153,7 +154,7 @@ void describe_kept(call& one, kept_resource type, const describe_configs_request
     if (given != of_brokers.end()) now = {name, given->second, config_source::static_broker};
     const auto set = configs.find(key.name);
     if (set != configs.end()) now.text = set->second;
-    described made = describe(request, key, {now}, false);
+    described_config made = describe(request, key, {now}, false);
     if (set != configs.end() || type == kept_resource::logger) {
       made.config_source = source_number(type);
       for (auto& synonym : made.synonyms) synonym.source = made.config_source;
@@ -162,8 +163,9 @@ void describe_kept(call& one, kept_resource type, const describe_configs_request
   }
 }
 
-result describe_resource(call& one, const describe_configs_request& request, const wanted_resource& wanted) {
-  result out;
+described_resource describe_resource(call& one, const describe_configs_request& request,
+                                     const wanted_resource& wanted) {
+  described_resource out;
   out.resource_type = wanted.resource_type;
   out.resource_name = wanted.resource_name;
   const auto refuse = [&](broker_errc code, std::string message) {

@@ -27,7 +27,7 @@ bool passes(const std::vector<std::string>& filter, const std::string& value) {
          std::any_of(filter.begin(), filter.end(), [&](const auto& one) { return lower(one) == lower(value); });
 }
 
-protocol::list_groups_response::group list(group_coordinator& groups, const std::string& name) {
+protocol::list_groups_response::group listing_of(group_coordinator& groups, const std::string& name) {
   protocol::list_groups_response::group out;
   out.group_id = name;
   if (const classic_group* classic = groups.find_classic(name)) {
@@ -59,7 +59,7 @@ void handle_list_groups(call& one) {
       response.error_code = number_of(refused);
       break;
     }
-    auto listed = list(groups, name);
+    auto listed = listing_of(groups, name);
     if (passes(request.states_filter, listed.group_state) && passes(request.types_filter, listed.group_type)) {
       response.groups.push_back(std::move(listed));
     }

@@ -25,7 +25,7 @@ namespace {
 
 using protocol::offset_commit_request;
 
-constexpr std::int16_t ids_since = 10;
+constexpr std::int16_t offsets_by_id_since = 10;
 
 /// How long the offsets of the request are kept; empty: as long as the brokers' configuration says.
 std::optional<std::chrono::milliseconds> retention_of(const offset_commit_request& request) {
@@ -38,7 +38,7 @@ broker_errc refusal_of(call& one, const offset_commit_request& request) {
   if (refused != broker_errc::none) return refused;
   return one.state().groups().commit(
       request.group_id, {request.generation_id_or_member_epoch, request.member_id, &request.group_instance_id},
-      partitions_of(one.state(), request, one.version() >= ids_since), one.version(), one.now());
+      partitions_of(one.state(), request, one.version() >= offsets_by_id_since), one.version(), one.now());
 }
 
 using protocol::offset_fetch_request;
@@ -92,7 +92,7 @@ offset_fetch_response::group answer_group(const question& asked, const offset_fe
   using topic = offset_fetch_response::group_topic;
   using partition = offset_fetch_response::group_partition;
   cluster_state& state = asked.one.state();
-  const bool by_id = asked.one.version() >= ids_since;
+  const bool by_id = asked.one.version() >= offsets_by_id_since;
   offset_fetch_response::group out;
   out.group_id = wanted.group_id;
   broker_errc refused = refusal_of_group(asked.one, asked.group, acl_operation::describe);
@@ -155,7 +155,7 @@ void handle_offset_commit(call& one) {
   const auto& request = *one.as<offset_commit_request>();
   cluster_state& state = one.state();
   const broker_errc refused = refusal_of(one, request);
-  const bool by_id = one.version() >= ids_since;
+  const bool by_id = one.version() >= offsets_by_id_since;
   protocol::offset_commit_response response;
   for (const auto& topic : request.topics) {
     topic_state* known = by_id ? state.find_topic(topic.topic_id) : state.find_topic(std::string_view(topic.name));

@@ -17,9 +17,9 @@ namespace kafka::fake {
 namespace {
 
 using wanted_partition = protocol::list_offsets_request::partition;
-using answered_partition = protocol::list_offsets_response::partition;
+using listed_partition = protocol::list_offsets_response::partition;
 
-constexpr std::int8_t read_committed = 1;
+constexpr std::int8_t committed_only = 1;
 
 namespace timestamp_code {
 constexpr std::int64_t latest = -1;
@@ -57,9 +57,9 @@ found_offset look_up(cluster_state& state, const partition_state& partition, std
   }
 }
 
-answered_partition answer_partition(call& one, const std::string& topic, const wanted_partition& wanted,
-                                    bool is_duplicate, bool committed) {
-  answered_partition out;
+listed_partition answer_partition(call& one, const std::string& topic, const wanted_partition& wanted,
+                                  bool is_duplicate, bool committed) {
+  listed_partition out;
   out.partition_index = wanted.partition_index;
   const partition_state* partition = one.state().find_partition(topic, wanted.partition_index);
   broker_errc code = one.forced_error();
@@ -95,7 +95,7 @@ void handle_list_offsets(call& one) {
     }
   }
   std::set<std::pair<std::string_view, std::int32_t>>& unanswered = seen;
-  const bool committed = request.isolation_level == read_committed;
+  const bool committed = request.isolation_level == committed_only;
   protocol::list_offsets_response response;
   for (const auto& topic : request.topics) {
     auto& answered = response.topics.emplace_back();

@@ -25,12 +25,12 @@ namespace {
 
 using protocol::produce_request;
 using protocol::produce_response;
-using wanted_partition = produce_request::partition;
-using answered_partition = produce_response::partition;
+using sent_partition = produce_request::partition;
+using written_partition = produce_response::partition;
 
 constexpr std::int16_t acks_all = -1;
-constexpr std::int16_t ids_since = 13;
-constexpr std::int16_t leader_since = 10;
+constexpr std::int16_t writes_by_id_since = 13;
+constexpr std::int16_t names_leader_since = 10;
 constexpr std::int16_t abortable_since = 11;
 constexpr std::int16_t adds_since = 12;
 
@@ -49,7 +49,7 @@ struct produce_progress {
   std::vector<unreplicated> waiting;
 };
 
-void fail(answered_partition& out, broker_errc code, std::string message = {}) {
+void fail(written_partition& out, broker_errc code, std::string message = {}) {
   out.error_code = static_cast<std::int16_t>(code);
   out.base_offset = -1;
   out.log_append_time_ms = -1;
@@ -58,7 +58,7 @@ void fail(answered_partition& out, broker_errc code, std::string message = {}) {
 
 /// Why this node refuses to write to the partition, before it looks at the records.
 broker_errc refusal_of(const call& one, const topic_state* topic, const partition_state* partition) {
-  const bool by_id = one.version() >= ids_since;
+  const bool by_id = one.version() >= writes_by_id_since;
   if (one.forced_error() != broker_errc::none) return one.forced_error();
   if (!topic) return by_id ? broker_errc::unknown_topic_id : broker_errc::unknown_topic_or_partition;
   if (!may_use_topic(one, acl_operation::write, topic->name)) return broker_errc::topic_authorization_failed;
@@ -101,7 +101,7 @@ broker_errc check_transaction(call& one, const produce_request& request, const t
 }
 
 void append_valid(call& one, const produce_request& request, topic_state& topic, partition_state& partition,
-                  const shared_bytes& records, const protocol::record_batch_header& header, answered_partition& out) {
+                  const shared_bytes& records, const protocol::record_batch_header& header, written_partition& out) {
   const broker_errc refused = check_transaction(one, request, topic, partition, header);
   if (refused != broker_errc::none) return fail(out, refused);
   if (header.producer_id >= 0 && !partition.transactions.is_open(header.producer_id)) {
@@ -122,15 +122,15 @@ void append_valid(call& one, const produce_request& request, topic_state& topic,
   out.log_start_offset = partition.log.start_offset();
 }
 
-answered_partition append(call& one, const produce_request& request, topic_state* topic, const wanted_partition& wanted,
-                          produce_response& response) {
-  answered_partition out;
+written_partition append(call& one, const produce_request& request, topic_state* topic, const sent_partition& wanted,
+                         produce_response& response) {
+  written_partition out;
   out.index = wanted.index;
   partition_state* partition = topic ? topic->find_partition(wanted.index) : nullptr;
   const broker_errc code = refusal_of(one, topic, partition);
   if (code != broker_errc::none) {
     fail(out, code);
-    if (code == broker_errc::not_leader_or_follower && partition && one.version() >= leader_since) {
+    if (code == broker_errc::not_leader_or_follower && partition && one.version() >= names_leader_since) {
       add_leader(one, *partition, response, out);
     }
     return out;
@@ -176,13 +176,14 @@ void apply(call& one, const produce_request& request, produce_progress& progress
   const broker_errc refused = request_refusal(one, request);
   for (const auto& wanted : request.topic_data) {
     cluster_state& state = one.state();
-    topic_state* topic = one.version() >= ids_since ? state.find_topic(wanted.topic_id) : state.find_topic(wanted.name);
+    topic_state* topic =
+        one.version() >= writes_by_id_since ? state.find_topic(wanted.topic_id) : state.find_topic(wanted.name);
     auto& answered = progress.response.responses.emplace_back();
     answered.name = wanted.name;
     answered.topic_id = wanted.topic_id;
     for (const auto& partition : wanted.partition_data) {
       if (refused != broker_errc::none) {
-        answered_partition& out = answered.partition_responses.emplace_back();
+        written_partition& out = answered.partition_responses.emplace_back();
         out.index = partition.index;
         fail(out, refused);
         continue;

@@ -21,10 +21,10 @@ namespace kafka::fake {
 
 namespace {
 
-using answered_partition = protocol::describe_producers_response::partition;
+using partition_with_producers = protocol::describe_producers_response::partition;
 
-answered_partition describe(call& one, const std::string& topic, std::int32_t index) {
-  answered_partition out;
+partition_with_producers state_of(call& one, const std::string& topic, std::int32_t index) {
+  partition_with_producers out;
   out.partition_index = index;
   const partition_state* partition = one.state().find_partition(topic, index);
   broker_errc code = one.forced_error();
@@ -48,7 +48,7 @@ answered_partition describe(call& one, const std::string& topic, std::int32_t in
 
 using described_transaction = protocol::describe_transactions_response::transaction;
 
-described_transaction describe(call& one, const std::string& id) {
+described_transaction state_of(call& one, const std::string& id) {
   described_transaction out;
   out.transactional_id = id;
   const auto refuse = [&](broker_errc code) {
@@ -89,8 +89,8 @@ bool is_wanted(const list_transactions_request& request, const transaction& one,
 }
 
 /// Throws std::runtime_error if the pattern is invalid, or too complex to match.
-std::vector<protocol::list_transactions_response::transaction> list(call& one,
-                                                                    const list_transactions_request& request) {
+std::vector<protocol::list_transactions_response::transaction> listed_transactions(
+    call& one, const list_transactions_request& request) {
   std::vector<protocol::list_transactions_response::transaction> out;
   const auto& text = request.transactional_id_pattern;
   const auto matches = text && !text->empty() ? std::optional(name_matcher(*text)) : std::nullopt;
@@ -110,7 +110,7 @@ void handle_describe_producers(call& one) {
     auto& answered = response.topics.emplace_back();
     answered.name = topic.name;
     for (const std::int32_t index : topic.partition_indexes) {
-      answered.partitions.push_back(describe(one, topic.name, index));
+      answered.partitions.push_back(state_of(one, topic.name, index));
     }
   }
   one.answer(std::move(response));
@@ -119,7 +119,7 @@ void handle_describe_producers(call& one) {
 void handle_describe_transactions(call& one) {
   protocol::describe_transactions_response response;
   for (const auto& id : one.as<protocol::describe_transactions_request>()->transactional_ids) {
-    response.transaction_states.push_back(describe(one, id));
+    response.transaction_states.push_back(state_of(one, id));
   }
   one.answer(std::move(response));
 }
@@ -133,7 +133,7 @@ void handle_list_transactions(call& one) {
     if (!is_phase_name(name)) response.unknown_state_filters.push_back(name);
   }
   try {
-    response.transaction_states = list(one, request);
+    response.transaction_states = listed_transactions(one, request);
   } catch (const std::runtime_error&) {
     response.error_code = static_cast<std::int16_t>(broker_errc::invalid_regular_expression);
   }

@@ -161,14 +161,14 @@ broker_errc add(call& one, const protocol::add_offsets_to_txn_request& request) 
 
 using protocol::txn_offset_commit_request;
 
-constexpr std::int16_t abortable_since = 4;
-constexpr std::int16_t adds_since = 5;
-constexpr std::int16_t ids_since = 6;
+constexpr std::int16_t commit_abortable_since = 4;
+constexpr std::int16_t commit_adds_since = 5;
+constexpr std::int16_t commits_by_id_since = 6;
 
-transaction_check check_of(const call& one) {
+transaction_check check_of_commit(const call& one) {
   if (!one.state().versions().verifies_transactions()) return transaction_check::none;
-  if (one.version() >= adds_since) return transaction_check::adds;
-  return one.version() >= abortable_since ? transaction_check::abortable : transaction_check::plain;
+  if (one.version() >= commit_adds_since) return transaction_check::adds;
+  return one.version() >= commit_abortable_since ? transaction_check::abortable : transaction_check::plain;
 }
 
 /// Whether the member may store offsets of its group.
@@ -176,8 +176,8 @@ broker_errc refusal_of_member(call& one, const txn_offset_commit_request& reques
   group_coordinator& groups = one.state().groups();
   const broker_errc code = groups.commit_in_transaction(
       request.group_id, {request.generation_id, request.member_id, &request.group_instance_id},
-      partitions_of(one.state(), request, one.version() >= ids_since), one.now());
-  if (one.version() < ids_since || code != broker_errc::illegal_generation) return code;
+      partitions_of(one.state(), request, one.version() >= commits_by_id_since), one.now());
+  if (one.version() < commits_by_id_since || code != broker_errc::illegal_generation) return code;
   if (!groups.exists(request.group_id)) return broker_errc::group_id_not_found;
   return groups.find_consumer(request.group_id) ? broker_errc::stale_member_epoch : code;
 }
@@ -194,7 +194,7 @@ broker_errc refusal_of_client(const call& one, const txn_offset_commit_request& 
 broker_errc refusal_of_coordinator(call& one, const txn_offset_commit_request& request) {
   cluster_state& state = one.state();
   if (request.group_id.empty()) return broker_errc::invalid_group_id;
-  const broker_errc code = ask_coordinator(state, check_of(one), request.transactional_id, request.producer_id,
+  const broker_errc code = ask_coordinator(state, check_of_commit(one), request.transactional_id, request.producer_id,
                                            request.producer_epoch, {.groups = {request.group_id}}, one.now());
   return code == broker_errc::none ? refusal_of_member(one, request) : code;
 }
@@ -269,7 +269,7 @@ void handle_add_offsets_to_txn(call& one) {
 void handle_txn_offset_commit(call& one) {
   const auto& request = *one.as<txn_offset_commit_request>();
   cluster_state& state = one.state();
-  const bool by_id = one.version() >= ids_since;
+  const bool by_id = one.version() >= commits_by_id_since;
   const auto find = [&](const auto& topic) {
     return by_id ? state.find_topic(topic.topic_id) : state.find_topic(std::string_view(topic.name));
   };

@@ -22,7 +22,7 @@ bool equals_ignoring_case(std::string_view text, std::string_view lower) noexcep
   });
 }
 
-std::string_view trimmed(std::string_view text) noexcept {
+std::string_view without_padding(std::string_view text) noexcept {
   while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
   while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
   return text;
@@ -126,7 +126,7 @@ void http_answer::read_status(std::string_view line) {
 void http_answer::read_field(std::string_view line) {
   const std::size_t colon = std::min(line.find(':'), line.size());
   const std::string_view name = line.substr(0, colon);
-  const std::string_view value = trimmed(line.substr(std::min(colon + 1, line.size())));
+  const std::string_view value = without_padding(line.substr(std::min(colon + 1, line.size())));
   if (equals_ignoring_case(name, "transfer-encoding")) {
     is_chunked_ = equals_ignoring_case(value, "chunked");
     if (!is_chunked_) fail(client_errc::malformed_response, "its answer is encoded in a way that was not asked for");
@@ -154,7 +154,7 @@ bool http_answer::read_chunk_size() {
   }
   const std::string_view line = rest().substr(0, end);
   at_ += end + 2;
-  if (!read_size(trimmed(line.substr(0, line.find(';'))), 16, size_)) {
+  if (!read_size(without_padding(line.substr(0, line.find(';'))), 16, size_)) {
     fail(client_errc::malformed_response, "a chunk of its answer has no size");
   } else if (size_ > answer_bytes_max) {
     fail(client_errc::limit_exceeded, "its answer is longer than 1 MiB");

@@ -18,7 +18,7 @@ namespace {
 constexpr std::array<unsigned char, 8> magic{0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
 constexpr std::size_t header_size = 16;
 constexpr std::uint32_t version = 1;
-constexpr std::size_t block_size = 32U << 10U;  // like snappy-java
+constexpr std::size_t xerial_block_size = 32U << 10U;  // like snappy-java
 
 // A snappy element of three bytes produces at most 64.
 constexpr std::size_t expansion_max = 22;
@@ -27,10 +27,10 @@ bool begins_with_magic(std::span<const std::byte> bytes) noexcept {
   return bytes.size() >= header_size && std::memcmp(bytes.data(), magic.data(), magic.size()) == 0;
 }
 
-std::uint32_t load(const std::byte* at) noexcept {
+std::uint32_t load_big_endian(const std::byte* at) noexcept {
   return boost::endian::load_big_u32(reinterpret_cast<const unsigned char*>(at));
 }
-void store(std::byte* at, std::uint32_t value) noexcept {
+void store_big_endian(std::byte* at, std::uint32_t value) noexcept {
   boost::endian::store_big_u32(reinterpret_cast<unsigned char*>(at), value);
 }
 
@@ -51,16 +51,16 @@ error decompress_block(std::span<const std::byte> block, bounded_output& out) {
 error snappy_compress(std::span<const std::byte> input, growable_buffer& out) {
   std::byte* at = out.room(header_size).data();
   std::memcpy(at, magic.data(), magic.size());
-  store(at + 8, version);
-  store(at + 12, version);
+  store_big_endian(at + 8, version);
+  store_big_endian(at + 12, version);
   out.commit(header_size);
   while (!input.empty()) {
-    const auto block = input.first(std::min(block_size, input.size()));
+    const auto block = input.first(std::min(xerial_block_size, input.size()));
     at = out.room(4 + snappy::MaxCompressedLength(block.size())).data();
     std::size_t size = 0;
     snappy::RawCompress(reinterpret_cast<const char*>(block.data()), block.size(), reinterpret_cast<char*>(at + 4),
                         &size);
-    store(at, static_cast<std::uint32_t>(size));
+    store_big_endian(at, static_cast<std::uint32_t>(size));
     out.commit(4 + size);
     input = input.subspan(block.size());
   }
@@ -75,7 +75,7 @@ error snappy_decompress(std::span<const std::byte> input, bounded_output& out) {
       continue;
     }
     if (input.size() < 4) return corrupt("snappy: the data end inside a block's length");
-    const std::uint32_t size = load(input.data());
+    const std::uint32_t size = load_big_endian(input.data());
     input = input.subspan(4);
     if (size > input.size()) return corrupt("snappy: the data end inside a block");
     if (error failed = decompress_block(input.first(size), out)) return failed;

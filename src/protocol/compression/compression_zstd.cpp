@@ -16,27 +16,27 @@ namespace {
 constexpr int window_log_max = 27;  // 128 MiB, what zstd's own decoders take by default
 constexpr std::size_t decoder_bytes_kept_max = 12U << 20U;
 
-struct free_compressor {
+struct free_zstd_compressor {
   void operator()(ZSTD_CCtx* context) const noexcept { ZSTD_freeCCtx(context); }
 };
-struct free_decompressor {
+struct free_zstd_decompressor {
   void operator()(ZSTD_DCtx* context) const noexcept { ZSTD_freeDCtx(context); }
 };
-using decompressor_pointer = std::unique_ptr<ZSTD_DCtx, free_decompressor>;
+using decompressor_pointer = std::unique_ptr<ZSTD_DCtx, free_zstd_decompressor>;
 
 // A frame with an unusually large window makes the context large, too. Such a context is freed after use.
-class decompressor_use {
+class zstd_decompressor_use {
  public:
-  decompressor_use() {
+  zstd_decompressor_use() {
     if (!kept()) {
       kept().reset(ZSTD_createDCtx());
       if (!kept()) throw std::bad_alloc();
       ZSTD_DCtx_setParameter(kept().get(), ZSTD_d_windowLogMax, window_log_max);
     }
   }
-  decompressor_use(const decompressor_use&) = delete;
-  decompressor_use& operator=(const decompressor_use&) = delete;
-  ~decompressor_use() {
+  zstd_decompressor_use(const zstd_decompressor_use&) = delete;
+  zstd_decompressor_use& operator=(const zstd_decompressor_use&) = delete;
+  ~zstd_decompressor_use() {
     if (ZSTD_sizeof_DCtx(kept().get()) > decoder_bytes_kept_max) {
       kept().reset();
     } else {
@@ -52,7 +52,7 @@ class decompressor_use {
 }  // namespace
 
 error zstd_compress(int level, std::span<const std::byte> input, growable_buffer& out) {
-  auto& context = thread_kept<std::unique_ptr<ZSTD_CCtx, free_compressor>>::get();
+  auto& context = thread_kept<std::unique_ptr<ZSTD_CCtx, free_zstd_compressor>>::get();
   if (!context) context.reset(ZSTD_createCCtx());
   if (!context) throw std::bad_alloc();
   ZSTD_CCtx_reset(context.get(), ZSTD_reset_session_only);
@@ -66,7 +66,7 @@ error zstd_compress(int level, std::span<const std::byte> input, growable_buffer
 }
 
 error zstd_decompress(std::span<const std::byte> input, bounded_output& out) {
-  const decompressor_use context;
+  const zstd_decompressor_use context;
   ZSTD_inBuffer in{input.data(), input.size(), 0};
   std::size_t hint = 1;
   // More frames may follow the first. Once all input is read, a call that does not fill its room has written
