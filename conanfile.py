@@ -34,7 +34,8 @@ class AsioKafka(ConanFile):
         toolchain = CMakeToolchain(self)
         toolchain.user_presets_path = False  # leaves nothing beside our own presets
         # The same features on every machine, because package_info names their libraries.
-        for switch in ("BOTH_LIBRARIES", "BUILD_CLI", "BUILD_BENCH", "BUILD_EXAMPLES", "BUILD_TESTS", "WERROR"):
+        parts = ("BUILD_CLI", "BUILD_BENCH", "BUILD_EXAMPLES", "BUILD_RDKAFKA", "BUILD_TESTS")
+        for switch in ("BOTH_LIBRARIES", "WERROR", *parts):
             toolchain.cache_variables[f"KAFKA_{switch}"] = "OFF"
         for switch in ("SNAPPY", "TLS"):
             toolchain.cache_variables[f"KAFKA_WITH_{switch}"] = "ON"

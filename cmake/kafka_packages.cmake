@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# What `cpack` makes: an archive of everything that is installed and, where dpkg is found, three Debian packages: the shared
-# libraries alone, what compiling with them needs, and the programs.
+# What `cpack` makes: an archive of everything that is installed and, where dpkg is found, four Debian packages: the shared
+# libraries alone, what compiling with them needs, the programs, and librdkafka's interface.
 
 set(CPACK_PACKAGE_NAME asio-kafka)
 set(CPACK_PACKAGE_VENDOR asio-kafka)
@@ -68,6 +68,14 @@ if(TARGET kafka-cli OR TARGET kafka-bench)
   if(BUILD_SHARED_LIBS)  # only then the programs need the libraries
     list(APPEND CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/src")
     set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "${runtime_package} (= ${PROJECT_VERSION})")
+  endif()
+endif()
+if(TARGET asio_kafka_rdkafka)
+  debian_package(rdkafka asio-kafka-rdkafka libs
+    "This package lets programs that were written for librdkafka run on asio-kafka: start them with asio-kafka-run." asio_kafka_rdkafka)
+  if(BUILD_SHARED_LIBS)
+    list(APPEND CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/src")
+    set(CPACK_DEBIAN_RDKAFKA_PACKAGE_DEPENDS "${runtime_package} (= ${PROJECT_VERSION})")
   endif()
 endif()
 include(CPack)

@@ -120,9 +120,11 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
   }
   if (has_login) {
     const std::string& mechanism = security.mechanisms.front();
-    const auto& [user, password] = *security.users.begin();
-    text += property_line("sasl.mechanism", mechanism) +
-            property_line("sasl.jaas.config", jaas_config(mechanism, user, password));
+    text += property_line("sasl.mechanism", mechanism);
+    if (mechanism != "OAUTHBEARER") {
+      const auto& [user, password] = *security.users.begin();
+      text += property_line("sasl.jaas.config", jaas_config(mechanism, user, password));
+    }
   }
   const std::string path = place / "client.properties";
   write_file(path, text);

@@ -56,7 +56,8 @@ fake_security security_of(const fake_options& options) {
     out.users.insert_or_assign(name, password);
   }
   if (options.needs_client_certificate) out.client_auth = fake_client_auth::required;
-  if (has_login == out.users.empty()) {
+  const bool only_tokens = out.mechanisms == std::vector<std::string>{"OAUTHBEARER"};
+  if (out.users.empty() ? has_login && !only_tokens : !has_login) {
     throw usage_error(has_login ? "--protocol " + options.protocol + " needs a --user name=password"
                                 : "--user needs --protocol SASL_SSL or SASL_PLAINTEXT");
   }
@@ -152,8 +153,9 @@ void declare_fake(command_set& program) {
       .one_of_any_case({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"});
   fake.repeatable("--user", options->users,
                   "name=password of who may log in. Only for tests: other users of this machine can see it");
-  fake.repeatable("--mechanism", options->mechanisms, "A SASL mechanism to offer (default: all)")
-      .one_of({"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"});
+  fake.repeatable("--mechanism", options->mechanisms,
+                  "A SASL mechanism to offer (default: all). OAUTHBEARER accepts any token")
+      .one_of({"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"});
   fake.flag("--client-auth", options->needs_client_certificate, "Refuse clients without a certificate");
   fake.add("--client-files", options->client_files,
            "A folder for client.properties, which clients use with -F, and for the certificates that it names");

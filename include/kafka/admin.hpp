@@ -70,6 +70,9 @@ struct new_topic {
   std::int32_t partitions = -1;
   std::int16_t replication_factor = -1;
   std::vector<std::pair<std::string, std::string>> configs = {};
+  /// For each partition, the brokers of its replicas, the preferred leader first. If set, the two numbers above are
+  /// ignored.
+  std::vector<std::vector<std::int32_t>> replicas = {};
 };
 
 /// The outcome for one of several items.

@@ -96,6 +96,7 @@ target_sources(asio_kafka_compact PRIVATE
   engine/client_base.cpp
   engine/consumer_arguments.cpp
   engine/consumer_engine_group.cpp
+  engine/consumer_engine_offers.cpp
   facade/admin.cpp
   facade/async_admin.cpp
   facade/async_consumer.cpp

@@ -53,6 +53,12 @@ void core::on_user_call(steady_time now) {
   if (brokers.why_refused(any_node, now)) reported_last_failure_ = {};  // report it again, or the caller waits in vain
 }
 
+void core::take(event::bootstrap_changed& event, steady_time now) {
+  on_user_call(now);
+  router_.directory().set_bootstrap(std::move(event.servers), out_);
+  if (event.connects) metadata_.invalidate();
+}
+
 void core::take(event::admin_call_started& event, steady_time now) {
   on_user_call(now);
   admin_.start(event.operation, std::move(event.call), event.deadline);
@@ -115,12 +121,16 @@ void core::take(event::whole_topics_assigned& event, steady_time now) {
 
 void core::take(event::partitions_added& event, steady_time now) {
   looked_at_ = 0;
-  if (fetcher_) fetcher_->add(event.partitions, metadata_, now);
+  if (!fetcher_) return;
+  for (const fetch_machine::assigned& one : event.partitions) {
+    if (event.reset) fetcher_->set_reset(one.partition.topic, *event.reset);
+  }
+  fetcher_->add(event.partitions, metadata_, now);
 }
 
 void core::take(event::partitions_given_up& event, steady_time now) {
   looked_at_ = 0;
-  if (fetcher_) fetcher_->remove(event.partitions);
+  if (fetcher_ && !event.only_for_group) fetcher_->remove(event.partitions);
   if (!group_ || !event.asked_for) return;
   if (!event.last.what.empty()) take(event.last, now);
   group_->give_up(std::move(event.partitions), event.until);
@@ -134,7 +144,7 @@ void core::take(event::topics_subscribed& event, steady_time now) {
   if (!group_) return;
   if (fetcher_ && event.topics.empty() && event.pattern.empty()) fetcher_->let_go();
   if (event.pattern.empty()) return group_->subscribe(std::move(event.topics), metadata_, now);
-  group_->subscribe_matching(event.pattern, metadata_, now);
+  group_->subscribe_matching(event.pattern, metadata_, now, std::move(event.matcher));
 }
 
 void core::take(event::user_polled&, steady_time now) {

@@ -37,6 +37,12 @@ struct login_awaited {
   /// Whether an attempt has failed. Otherwise it only takes its time.
   bool has_failed = false;
 };
+/// Replaces the bootstrap servers; there may be none.
+struct bootstrap_changed {
+  std::vector<node> servers;
+  /// Asks for metadata at once, although nobody waits for them.
+  bool connects = false;
+};
 struct admin_call_started {
   operation_id operation = 0;
   std::shared_ptr<admin_operation> call;
@@ -81,11 +87,15 @@ struct position_sought {
 /// The group assigned partitions to this member; see fetch_machine. The opposite is partitions_given_up.
 struct partitions_added {
   std::vector<fetch_machine::assigned> partitions;
+  /// For their topics, in the place of consumer_config::offset_reset.
+  std::optional<offset_reset> reset = {};
 };
 struct topics_subscribed {
   std::set<std::string> topics;
   /// If set: subscribes to all topics whose names match, instead.
   std::string pattern = {};
+  /// If set, stands for the pattern unless the coordinator matches it.
+  topic_matcher matcher = {};
 };
 struct user_polled {};
 struct commit_requested {
@@ -102,6 +112,8 @@ struct partitions_given_up {
   bool asked_for = false;
   commit_requested last = {};
   steady_time until = never;
+  /// Nothing changes of what is fetched.
+  bool only_for_group = false;
 };
 struct stored_offsets_wanted {
   operation_id operation = 0;
@@ -129,12 +141,13 @@ struct closed {
 };
 }  // namespace event
 
-using event_types = one_of<event::tick, event::login_awaited, event::admin_call_started, event::operation_cancelled,
-                           event::topic_wanted, event::flush_requested, event::purge_requested,
-                           event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned,
-                           event::partitions_added, event::partitions_given_up, event::topics_subscribed,
-                           event::user_polled, event::commit_requested, event::stored_offsets_wanted, event::group_left,
-                           event::position_sought, event::partitions_paused, event::partition_stopped, event::closed>;
+using event_types =
+    one_of<event::tick, event::login_awaited, event::bootstrap_changed, event::admin_call_started,
+           event::operation_cancelled, event::topic_wanted, event::flush_requested, event::purge_requested,
+           event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
+           event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
+           event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
+           event::partition_stopped, event::closed>;
 
 namespace action {
 /// The metadata of topics changed; for the threads that send. The view belongs to the core: whoever handles the action
@@ -254,6 +267,11 @@ class core {
   void add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
                     std::vector<std::shared_ptr<assignor>> assignors = {});
 
+  /// See group_session::make_offers. Before the first event.
+  void make_offers() {
+    if (group_) group_->make_offers();
+  }
+
   /// Lets records that were never sent be told apart from those that may have been written. Without this function, all
   /// that a connection was given counts as sent.
   void take_back_with(take_back_function take_back) { router_.take_back_with(std::move(take_back)); }
@@ -265,6 +283,8 @@ class core {
   [[nodiscard]] steady_time deadline() const;
 
   [[nodiscard]] const cluster_view& view() const noexcept { return metadata_.view(); }
+  [[nodiscard]] const metadata& topics() const noexcept { return metadata_; }
+  [[nodiscard]] const broker_directory& brokers() const noexcept { return router_.directory(); }
   /// The last failure to reach a broker, or of a metadata request, as the cause for other errors; none if all is well.
   [[nodiscard]] const error& last_failure() const noexcept;
   /// See fetch_machine::looks; 0 without a consumer.
@@ -281,6 +301,7 @@ class core {
   void take(event::login_awaited& event, steady_time now) {
     router_.directory().login_awaited(event.why, event.has_failed, now);
   }
+  void take(event::bootstrap_changed& event, steady_time now);
   void take(event::admin_call_started& event, steady_time now);
   void take(event::operation_cancelled& event, steady_time now);
   void take(event::topic_wanted& event, steady_time now);

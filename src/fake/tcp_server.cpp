@@ -140,6 +140,15 @@ class tcp_server::impl {
   ~impl();
 
   void run(const std::function<void(cluster&, instant)>& work);
+  void add_node() {
+    const auto id = static_cast<std::int32_t>(listeners_.size() + 1);
+    const std::string& host = cluster_.state().options().host;
+    const listener& opened = listeners_.emplace_back(context_, id, tcp::endpoint(asio::ip::make_address(host), 0));
+    node_state& made = cluster_.state().nodes().emplace_back();
+    made.id = id;
+    made.host = host;
+    made.port = opened.port();
+  }
   void set_tls(std::shared_ptr<const net::tls_context> tls) noexcept { tls_ = std::move(tls); }
   [[nodiscard]] std::uint16_t port(std::int32_t node) const {
     return listeners_.at(static_cast<std::size_t>(node - 1)).port();
@@ -415,6 +424,10 @@ tcp_server::~tcp_server() = default;
 void tcp_server::run(const std::function<void(cluster&, instant)>& work) {
   impl_->run(work);
 }
+void tcp_server::add_node() {
+  impl_->run([&](cluster&, instant) { impl_->add_node(); });
+}
+
 void tcp_server::set_tls(std::shared_ptr<const net::tls_context> tls) {
   impl_->run([&](cluster&, instant) { impl_->set_tls(std::move(tls)); });
 }

@@ -27,6 +27,9 @@ class tcp_server {
   /// thread, it calls `work` directly. Rethrows what `work` throws.
   void run(const std::function<void(cluster&, instant)>& work);
 
+  /// Adds a running node with the next id, on any free port. Throws std::system_error.
+  void add_node();
+
   /// Applies to connections that begin afterwards.
   void set_tls(std::shared_ptr<const net::tls_context> tls);
 

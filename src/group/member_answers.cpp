@@ -188,6 +188,7 @@ void member::adopt(std::set<topic_partition> target, steady_time now) {
   std::set_difference(target.begin(), target.end(), owned_.begin(), owned_.end(), std::back_inserter(added));
   std::set_difference(owned_.begin(), owned_.end(), target.begin(), target.end(), std::back_inserter(removed));
   enter(state::stable, now);
+  if (settings_.times_own_session) session_ends_ = now + settings_.session_timeout;
   set_last_failure({});
   const bool is_reviewed = leader_ && may_lack_some_ && protocol_name_ == leaves_some_for_later;
   review_at_ = is_reviewed ? now + settings_.session_timeout : never;
@@ -208,6 +209,7 @@ bool member::on_heartbeat(const protocol::heartbeat_response& answer, const std:
   bool moved = false;
   if (code == broker_errc::none) {
     failures_ = vain_joins_ = 0;
+    if (settings_.times_own_session) session_ends_ = now + settings_.session_timeout;
     set_last_failure({});
   } else if (code == broker_errc::rebalance_in_progress) {
     if (state_ == state::stable) begin_rejoin(now);

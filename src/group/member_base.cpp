@@ -11,12 +11,14 @@ void member_base::polled(steady_time now) {
 
 steady_time member_base::expiry() const {
   if (state_ == state::idle || state_ == state::leaving || state_ == state::gone) return never;
-  return polled_at_ + settings_.max_poll_interval;
+  return std::min(polled_at_ + settings_.max_poll_interval, state_ == state::stable ? session_ends_ : never);
 }
 
 void member_base::expire(steady_time now) {
   if (now < expiry()) return;
-  lose_all({client_errc::timed_out, "no poll for max.poll.interval.ms: left the group"});
+  const bool was_polled = now < polled_at_ + settings_.max_poll_interval;
+  lose_all({client_errc::timed_out, was_polled ? "no heartbeat succeeded for session.timeout.ms"
+                                               : "no poll for max.poll.interval.ms: left the group"});
   drop_answer_ = in_flight_;
   enter(state::leaving, now);
 }

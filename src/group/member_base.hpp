@@ -56,6 +56,8 @@ class member_base : public membership {
   bool drop_answer_ = false;
   bool ever_polled_ = false;
   steady_time next_heartbeat_{};
+  /// See member_settings::times_own_session. Counts only while the member is stable.
+  steady_time session_ends_ = never;
   steady_time retry_at_{};
   unsigned failures_ = 0;
   /// Consecutive memberships that ended before their first successful heartbeat.

@@ -38,6 +38,9 @@ struct member_settings {
   std::vector<std::shared_ptr<assignor>> assignors = {};
   /// For KIP-848 groups: the coordinator's assignor to request. Without a value, the coordinator chooses.
   std::optional<std::string> remote_assignor = {};
+  /// For classic groups: partitions are lost when no heartbeat has succeeded for a session timeout, before the
+  /// coordinator can say so.
+  bool times_own_session = false;
 };
 
 /// The minimum of membership::patience(). A broker that is only slow, because of garbage collection or a distant

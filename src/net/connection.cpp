@@ -91,14 +91,16 @@ void connection::look_up() {
     const char* const why = literal.is_v4() ? "an IPv4 address, and only IPv6 is allowed (broker.address.family)"
                                             : "an IPv6 address, and only IPv4 is allowed (broker.address.family)";
     take(dialer_.resolved({{}, why}, time()));
-  } else if (!not_literal) {
+  } else if (!not_literal && !options_->resolves_ports) {
     take(dialer_.resolved({{host_}, {}}, time()));
   } else {
-    look_up_ = names_->resolve(host_, [self = shared_from_this()](const resolution& found) {
-      self->look_up_ = 0;
-      self->take(self->dialer_.resolved(found, self->time()));
-      self->run();
-    });
+    look_up_ =
+        names_->resolve(options_->resolves_ports ? peer_ : host_, [self = shared_from_this()](const resolution& found) {
+          self->look_up_ = 0;
+          if (found.port != 0) self->port_ = found.port;
+          self->take(self->dialer_.resolved(found, self->time()));
+          self->run();
+        });
   }
   schedule();
 }
@@ -118,13 +120,16 @@ void connection::connect(const std::string& address) {
   if (failure) return take(dialer_.connect_failed("is no address", time()));
   if (options_->tls) {
     error warning;
-    stream_.protect(options_->tls->current(time(), warning), host_);
+    stream_.protect(options_->tls->current(time(), warning), host_,
+                    options_->stream.judge ? options_->stream.judge(peer_) : nullptr);
     if (warning && options_->warn) options_->warn(warning);
   }
-  stream_.async_connect({parsed, static_cast<std::uint16_t>(port_)}, options_->stream,
-                        [self = shared_from_this(), attempt = ++attempt_](const boost::system::error_code& outcome) {
-                          self->on_connected(attempt, outcome);
-                        });
+  stream_.async_connect(
+      {parsed, static_cast<std::uint16_t>(port_)}, options_->stream,
+      [self = shared_from_this(), attempt = ++attempt_](const boost::system::error_code& outcome) {
+        self->on_connected(attempt, outcome);
+      },
+      peer_);
 }
 
 void connection::on_connected(unsigned attempt, const boost::system::error_code& failure) {

@@ -51,6 +51,8 @@ struct connection_options {
   int family = AF_UNSPEC;
   /// The idle timeout of connections to a host; null: that of `session` for all.
   std::function<std::chrono::milliseconds(const std::string& host)> idle_timeout = {};
+  /// `resolve` gets `host:port`, also for literal addresses.
+  bool resolves_ports = false;
 };
 
 /// All connections of one client. Every call, including the destructor, must be made on the given executor (a strand,

@@ -14,6 +14,8 @@ struct resolution {
   std::string problem;
   /// Whether the problem may pass by itself: no name server answered, so the name may be right.
   bool is_passing = false;
+  /// The port to connect to instead; 0: the same.
+  int port = 0;
 };
 
 /// Looks up a host name. May block for any time: it runs on a thread of its own, possibly on several at once for

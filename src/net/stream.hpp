@@ -11,7 +11,9 @@
 #include <boost/asio/error.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/system/error_code.hpp>
+#include <cerrno>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -41,14 +43,14 @@ class stream {
   static constexpr std::size_t tls_record_max = 17U << 10U;
 
   /// The next connection uses TLS. `host` is the name that the peer's certificate must have.
-  void protect(std::shared_ptr<const tls_context> context, const std::string& host) {
+  void protect(std::shared_ptr<const tls_context> context, const std::string& host, certificate_judge judge = {}) {
     close_socket();
-    protect_now(std::move(context), host);
+    protect_now(std::move(context), host, std::move(judge));
   }
   /// The same for the present connection, where a proxy has opened the way to the peer.
-  void protect_now(std::shared_ptr<const tls_context> context, const std::string& host) {
+  void protect_now(std::shared_ptr<const tls_context> context, const std::string& host, certificate_judge judge = {}) {
     tls_ = std::make_unique<tls_channel>(std::move(context), host);
-    tls_->start();
+    tls_->start(std::move(judge));
     unreported_ = 0;
   }
   /// Null without TLS.
@@ -60,11 +62,20 @@ class stream {
 
   /// Closes the previous connection and connects again. `handler` is void(error_code).
   template <class Handler>
-  void async_connect(const boost::asio::ip::tcp::endpoint& to, const stream_options& options, Handler&& handler) {
+  void async_connect(const boost::asio::ip::tcp::endpoint& to, const stream_options& options, Handler&& handler,
+                     const std::string& peer = {}) {
     close_socket();
-    // If open() fails, async_connect fails as well and reports it.
-    if (open(to.protocol())) set_options(options);
-    socket_.async_connect(to, std::forward<Handler>(handler));
+    int failure = open(to.protocol(), options);
+    if (failure == 0 && !options.connect) return socket_.async_connect(to, std::forward<Handler>(handler));
+    if (failure == 0) failure = options.connect(socket_.native_handle(), to.data(), to.size(), peer);
+    if (failure == EINPROGRESS) failure = 0;
+    if (failure != 0) close_socket();  // the wait ends at once then
+    socket_.async_wait(boost::asio::socket_base::wait_write, [this, failure, handler = std::forward<Handler>(handler)](
+                                                                 boost::system::error_code waited) mutable {
+      socklen_t size = sizeof failure;
+      if (!waited) ::getsockopt(socket_.native_handle(), SOL_SOCKET, SO_ERROR, &failure, &size);
+      handler(failure != 0 ? boost::system::error_code(failure, boost::system::system_category()) : waited);
+    });
   }
 
   /// Whether the socket is connected to itself, which can happen with a free ephemeral port of this host.
@@ -155,6 +166,7 @@ class stream {
   void close_socket() noexcept {
     wake_at_ = 1;
     boost::system::error_code ignored;
+    if (close_ && socket_.is_open()) close_(socket_.release(ignored));
     socket_.close(ignored);
   }
 
@@ -184,13 +196,18 @@ class stream {
   }
 
   /// Programs that the application starts do not inherit the socket, not even one that it starts at this moment.
-  bool open(const boost::asio::ip::tcp& protocol) noexcept {
-    const int made = ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, protocol.protocol());
-    if (made < 0) return false;
+  /// Returns 0, or the number of an error.
+  int open(const boost::asio::ip::tcp& protocol, const stream_options& options) {
+    errno = EINVAL;
+    const int made = options.open ? options.open(protocol.family(), SOCK_STREAM, protocol.protocol())
+                                  : ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, protocol.protocol());
+    if (made < 0) return errno;
+    close_ = options.close;
     boost::system::error_code failure;
     socket_.assign(protocol, made, failure);
     if (failure) ::close(made);
-    return !failure;
+    set_options(options);
+    return failure.value();
   }
 
   /// No failure of these options justifies failing the connection.
@@ -209,6 +226,7 @@ class stream {
   }
 
   boost::asio::ip::tcp::socket socket_;
+  std::function<void(int)> close_;
   std::unique_ptr<tls_channel> tls_;
   int wake_at_ = 1;             // the socket's low-water mark
   std::size_t unreported_ = 0;  // bytes that are encrypted but not yet reported as written

@@ -1,7 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <string>
+
+#include "net/tls/certificate_judge.hpp"
+
+struct sockaddr;
 
 namespace kafka::net {
 
@@ -9,6 +16,13 @@ struct stream_options {
   /// Socket buffers in bytes; -1 leaves them to the operating system, which sizes them by itself.
   std::int32_t send_buffer_bytes = -1;
   std::int32_t receive_buffer_bytes = -1;
+  /// In the place of socket(), connect() and close(); null: the system's. `connect` gets a socket that does not block,
+  /// and returns 0 or the number of an error.
+  std::function<int(int family, int type, int protocol)> open = {};
+  std::function<int(int socket, const sockaddr* address, std::size_t size, const std::string& peer)> connect = {};
+  std::function<void(int socket)> close = {};
+  /// Makes the judge for a peer, `host:port`; null: the settings alone decide.
+  std::function<certificate_judge(const std::string& peer)> judge = {};
 };
 
 }  // namespace kafka::net

@@ -2,34 +2,44 @@
 # librdkafka.so.1: the interface of librdkafka on this library. Nothing below knows of it.
 add_library(asio_kafka_rdkafka SHARED
   absent.cpp
-  admin_access.cpp
-  admin_cluster.cpp
-  admin_configs.cpp
-  admin_groups.cpp
-  admin_options.cpp
-  admin_topics.cpp
+  admin/access.cpp
+  admin/cluster.cpp
+  admin/configs.cpp
+  admin/groups.cpp
+  admin/metadata.cpp
+  admin/options.cpp
+  admin/topics.cpp
+  brokers.cpp
   client.cpp
-  conf.cpp
-  consumer_functions.cpp
+  config/certificates.cpp
+  config/conf.cpp
+  config/interceptors.cpp
+  config/property_rows.cpp
+  config/settings.cpp
+  connecting.cpp
+  consume/consumer_functions.cpp
+  consume/fetched.cpp
+  consume/group_metadata.cpp
+  consume/reading.cpp
+  consume/reading_group.cpp
+  consume/reading_offsets.cpp
   errors.cpp
   events.cpp
-  fetched.cpp
-  interceptors.cpp
+  logging.cpp
   logins.cpp
   messages.cpp
-  metadata.cpp
-  mock.cpp
-  partitioners.cpp
+  mock/mock.cpp
+  mock/mock_functions.cpp
   partitions.cpp
-  producev.cpp
-  producing.cpp
-  property_rows.cpp
+  produce/partitioners.cpp
+  produce/producer_functions.cpp
+  produce/producing.cpp
+  produce/sent_messages.cpp
+  produce/slab.cpp
+  produce/transactions.cpp
   queue.cpp
-  reading.cpp
-  settings.cpp
-  slab.cpp
   statistics.cpp
-  transactions.cpp)
+  topics.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1
@@ -37,9 +47,37 @@ set_target_properties(asio_kafka_rdkafka PROPERTIES
   LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")
 target_include_directories(asio_kafka_rdkafka SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 if(NOT APPLE)
-  target_link_options(asio_kafka_rdkafka PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
+  target_link_options(asio_kafka_rdkafka PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map" LINKER:-Bsymbolic LINKER:-z,nodelete)
   set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
 endif()
 kafka_link_inside(asio_kafka_rdkafka)
-target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS})
+target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
+kafka_compile_together(asio_kafka_rdkafka admin admin mock mock client .)
+# No message passes these.
+set(units "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/asio_kafka_rdkafka.dir/Unity")
+set_source_files_properties("${units}/unity_admin_cxx.cxx" "${units}/unity_mock_cxx.cxx" PROPERTIES COMPILE_OPTIONS $<${KAFKA_OPTIMIZED}:-Os>)
+
+# write_launcher(TO PROGRAMS LIBRARY HEADERS): asio-kafka-run and rdkafka.pc below TO, for these folders; they may move together.
+function(write_launcher to programs library headers)
+  file(RELATIVE_PATH library_from_program "${programs}" "${library}")
+  file(RELATIVE_PATH headers_from_library "${library}" "${headers}")
+  configure_file(asio-kafka-run.in "${to}/bin/asio-kafka-run" @ONLY)
+  configure_file(rdkafka.pc.in "${to}/rdkafka/pkgconfig/rdkafka.pc" @ONLY)
+endfunction()
+write_launcher("${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/bin" "${CMAKE_BINARY_DIR}/rdkafka" "${CMAKE_CURRENT_SOURCE_DIR}")
+
+# Into folders where no loader, compiler or pkg-config looks by itself: the system's librdkafka stays in use.
+if(KAFKA_INSTALL)
+  set(library "${CMAKE_INSTALL_LIBDIR}/asio-kafka")
+  set(made "${PROJECT_BINARY_DIR}/package")
+  write_launcher("${made}" "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}/asio-kafka" "${CMAKE_INSTALL_FULL_INCLUDEDIR}/asio-kafka")
+  set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME asio_kafka_rdkafka)
+  if(BUILD_SHARED_LIBS)
+    set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "$ORIGIN/..")
+  endif()
+  install(TARGETS asio_kafka_rdkafka LIBRARY DESTINATION "${library}")
+  install(FILES "${made}/rdkafka/pkgconfig/rdkafka.pc" DESTINATION "${library}/pkgconfig")
+  install(DIRECTORY librdkafka DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/asio-kafka")
+  install(PROGRAMS "${made}/bin/asio-kafka-run" DESTINATION "${CMAKE_INSTALL_BINDIR}")
+endif()

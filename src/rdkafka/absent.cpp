@@ -18,9 +18,9 @@ namespace {
 /// Once for each function.
 void complain(const char* name) {
   static std::mutex mutex;
-  static std::set<std::string> told;
+  static std::set<std::string> logged;
   const std::lock_guard lock(mutex);
-  if (told.insert(name).second) rd_kafka_log_print(nullptr, 4, "NOTIMPL", name);
+  if (logged.insert(name).second) rd_kafka_log_print(nullptr, 4, "NOTIMPL", name);
 }
 
 /// What a function of this type returns when it fails.
@@ -33,16 +33,11 @@ Result absent(const char* name) {
     return RD_KAFKA_CONF_INVALID;
   } else if constexpr (std::is_same_v<Result, rd_kafka_error_t*>) {
     return new_error(RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED, std::string(name) + "() is not implemented");
+  } else if constexpr (std::is_same_v<Result, int>) {
+    return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
   } else if constexpr (!std::is_void_v<Result>) {
     return Result{};
   }
-}
-
-/// A call whose result is an event.
-void refuse(const char* name, rd_kafka_event_type_t result, rd_kafka_queue_t* to) {
-  complain(name);
-  to->to->push(std::make_unique<notice_op>(result, RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED,
-                                           std::string(name) + "() is not implemented", nullptr));
 }
 
 }  // namespace
@@ -53,24 +48,11 @@ void refuse(const char* name, rd_kafka_event_type_t result, rd_kafka_queue_t* to
   result name parameters {                        \
     return kafka::rdkafka::absent<result>(#name); \
   }
-#define KAFKA_ABSENT_CALL(name, result, parameters) \
-  void name parameters {                            \
-    kafka::rdkafka::refuse(#name, result, to);      \
-  }
 
 KAFKA_ABSENT(size_t, rd_kafka_messages_count, (const rd_kafka_messages_t*))
 KAFKA_ABSENT(rd_kafka_message_t*, rd_kafka_messages_get, (const rd_kafka_messages_t*, size_t))
 KAFKA_ABSENT(void, rd_kafka_messages_destroy, (rd_kafka_messages_t*))
-KAFKA_ABSENT(void, rd_kafka_conf_set_socket_cb, (rd_kafka_conf_t*, int (*)(int, int, int, void*)))
-KAFKA_ABSENT(void, rd_kafka_conf_set_connect_cb,
-             (rd_kafka_conf_t*, int (*)(int, const struct sockaddr*, int, const char*, void*)))
-KAFKA_ABSENT(void, rd_kafka_conf_set_closesocket_cb, (rd_kafka_conf_t*, int (*)(int, void*)))
 KAFKA_ABSENT(void, rd_kafka_conf_set_open_cb, (rd_kafka_conf_t*, int (*)(const char*, int, mode_t, void*)))
-KAFKA_ABSENT(void, rd_kafka_conf_set_resolve_cb,
-             (rd_kafka_conf_t*, int (*)(const char*, const char*, const struct addrinfo*, struct addrinfo**, void*)))
-KAFKA_ABSENT(rd_kafka_conf_res_t, rd_kafka_conf_set_ssl_cert_verify_cb,
-             (rd_kafka_conf_t*,
-              int (*)(rd_kafka_t*, const char*, int32_t, int*, int, const char*, size_t, char*, size_t, void*)))
 KAFKA_ABSENT(void, rd_kafka_conf_set_engine_callback_data, (rd_kafka_conf_t*, void*))
 KAFKA_ABSENT(void, rd_kafka_topic_conf_set_msg_order_cmp,
              (rd_kafka_topic_conf_t*, int (*)(const rd_kafka_message_t*, const rd_kafka_message_t*)))
@@ -78,7 +60,6 @@ KAFKA_ABSENT(rd_kafka_queue_t*, rd_kafka_share_queue_get_sasl, (rd_kafka_share_t
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_oauthbearer_set_token,
              (rd_kafka_share_t*, const char*, int64_t, const char*, const char**, size_t, char*, size_t))
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_oauthbearer_set_token_failure, (rd_kafka_share_t*, const char*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_sasl_set_credentials, (rd_kafka_t*, const char*, const char*))
 KAFKA_ABSENT(size_t, rd_kafka_share_partition_offsets_list_count, (const rd_kafka_share_partition_offsets_list_t*))
 KAFKA_ABSENT(const rd_kafka_share_partition_offsets_t*, rd_kafka_share_partition_offsets_list_get,
              (const rd_kafka_share_partition_offsets_list_t*, size_t))
@@ -112,32 +93,6 @@ KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_sasl_background_callbacks_enable,
 KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_sasl_set_credentials, (rd_kafka_share_t*, const char*, const char*))
 KAFKA_ABSENT(void, rd_kafka_dump, (FILE*, rd_kafka_t*))
 KAFKA_ABSENT(int, rd_kafka_unittest, ())
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_interceptor_add_on_request_sent,
-             (rd_kafka_t*, const char*, rd_kafka_interceptor_f_on_request_sent_t*, void*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_interceptor_add_on_response_received,
-             (rd_kafka_t*, const char*, rd_kafka_interceptor_f_on_response_received_t*, void*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_interceptor_add_on_broker_state_change,
-             (rd_kafka_t*, const char*, rd_kafka_interceptor_f_on_broker_state_change_t*, void*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_NewTopic_set_replica_assignment,
-             (rd_kafka_NewTopic_t*, int32_t, int32_t*, size_t, char*, size_t))
-KAFKA_ABSENT_CALL(rd_kafka_AlterConfigs, RD_KAFKA_EVENT_ALTERCONFIGS_RESULT,
-                  (rd_kafka_t*, rd_kafka_ConfigResource_t**, size_t, const rd_kafka_AdminOptions_t*,
-                   rd_kafka_queue_t* to))
-KAFKA_ABSENT(const rd_kafka_ConfigResource_t**, rd_kafka_AlterConfigs_result_resources,
-             (const rd_kafka_AlterConfigs_result_t*, size_t*))
-KAFKA_ABSENT(void, rd_kafka_mock_group_initial_rebalance_delay_ms, (rd_kafka_mock_cluster_t*, int32_t))
-KAFKA_ABSENT(void, rd_kafka_mock_set_controller_id, (rd_kafka_mock_cluster_t*, int32_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_partition_push_request_errors,
-             (rd_kafka_mock_cluster_t*, const char*, int32_t, int16_t, size_t, ...))
-KAFKA_ABSENT(void, rd_kafka_mock_topic_set_error, (rd_kafka_mock_cluster_t*, const char*, rd_kafka_resp_err_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_partition_set_follower,
-             (rd_kafka_mock_cluster_t*, const char*, int32_t, int32_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_partition_set_follower_wmarks,
-             (rd_kafka_mock_cluster_t*, const char*, int32_t, int64_t, int64_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_partition_push_leader_response,
-             (rd_kafka_mock_cluster_t*, const char*, int, int32_t, int32_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_broker_set_rack, (rd_kafka_mock_cluster_t*, int32_t, const char*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_broker_add, (rd_kafka_mock_cluster_t*, int32_t))
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_requested_metrics,
              (rd_kafka_mock_cluster_t*, char**, size_t))
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_push_interval, (rd_kafka_mock_cluster_t*, int64_t))
@@ -147,8 +102,6 @@ KAFKA_ABSENT(void, rd_kafka_mock_cgrp_consumer_target_assignment_destroy,
              (rd_kafka_mock_cgrp_consumer_target_assignment_t*))
 KAFKA_ABSENT(void, rd_kafka_mock_cgrp_consumer_target_assignment,
              (rd_kafka_mock_cluster_t*, const char*, rd_kafka_mock_cgrp_consumer_target_assignment_t*))
-KAFKA_ABSENT(void, rd_kafka_mock_set_group_consumer_session_timeout_ms, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_set_group_consumer_heartbeat_interval_ms, (rd_kafka_mock_cluster_t*, int))
 KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_session_timeout, (rd_kafka_mock_cluster_t*, int))
 KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_heartbeat_interval, (rd_kafka_mock_cluster_t*, int))
 KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_max_delivery_attempts, (rd_kafka_mock_cluster_t*, int))

@@ -5,18 +5,20 @@
 
 #include <algorithm>
 #include <chrono>
-#include <cstdio>
 #include <cstdlib>
 #include <utility>
 
 #include <kafka/error.hpp>
 
+#include "base/signals.hpp"
 #include "client/engine/admin_engine.hpp"
+#include "rdkafka/brokers.hpp"
+#include "rdkafka/config/settings.hpp"
+#include "rdkafka/consume/reading.hpp"
 #include "rdkafka/errors.hpp"
-#include "rdkafka/mock.hpp"
-#include "rdkafka/producing.hpp"
-#include "rdkafka/reading.hpp"
-#include "rdkafka/settings.hpp"
+#include "rdkafka/logins.hpp"
+#include "rdkafka/mock/mock.hpp"
+#include "rdkafka/produce/producing.hpp"
 #include "rdkafka/statistics.hpp"
 
 using namespace kafka::rdkafka;
@@ -44,42 +46,25 @@ std::string name_of(rd_kafka_type_t type, const rd_kafka_conf_t& conf) {
          std::to_string(++made);
 }
 
-constexpr int level_of(kafka::log_level level) noexcept {
-  switch (level) {
-    case kafka::log_level::error:
-      return LOG_ERR;
-    case kafka::log_level::warning:
-      return LOG_WARNING;
-    default:
-      return LOG_DEBUG;
-  }
-}
-
-constexpr const char* facility_of(int level) noexcept {
-  return level <= LOG_ERR ? "FAIL" : level == LOG_WARNING ? "WARN" : level <= LOG_INFO ? "INFO" : "DEBUG";
-}
-
-/// A line of the log, as an event.
-class log_op final : public rd_kafka_op_s {
+/// As an event, it has the cause; the callback gets RD_KAFKA_RESP_ERR__FATAL.
+class fatal_op final : public notice_op {
  public:
-  log_op(rd_kafka_t* client, int level, std::string facility, std::string line)
-      : client_(client), level_(level), facility_(std::move(facility)), line_(std::move(line)) {}
-
-  [[nodiscard]] rd_kafka_event_type_t type() const noexcept override { return RD_KAFKA_EVENT_LOG; }
-  void serve() override {
-    const auto call = client_->conf->on_log ? client_->conf->on_log : rd_kafka_log_print;
-    call(client_, level_, facility_.c_str(), line_.c_str());
-  }
-  [[nodiscard]] const char* text() const noexcept override { return line_.c_str(); }
-  [[nodiscard]] const std::string& facility() const noexcept { return facility_; }
-  [[nodiscard]] int level() const noexcept { return level_; }
-
- private:
-  rd_kafka_t* client_;
-  int level_;
-  std::string facility_;
-  std::string line_;
+  using notice_op::notice_op;
+  [[nodiscard]] bool is_fatal() const noexcept override { return true; }
 };
+
+/// A message that a call for callbacks has met.
+void serve_message(rd_kafka_t& client, rd_kafka_message_t& message) {
+  const rd_kafka_conf_t& conf = *client.conf;
+  if (message.err == RD_KAFKA_RESP_ERR_NO_ERROR) {
+    conf.on_message(&message, conf.opaque);
+  } else if (conf.on_error) {
+    conf.on_error(&client, message.err, rd_kafka_message_errstr(&message), conf.opaque);
+  } else {
+    client.log(LOG_ERR, "ERROR", rd_kafka_message_errstr(&message));
+  }
+  rd_kafka_message_destroy(&message);
+}
 
 }  // namespace
 
@@ -87,12 +72,21 @@ rd_kafka_s::rd_kafka_s(rd_kafka_type_t what, const rd_kafka_conf_t& settings)
     : type(what),
       conf(std::make_unique<rd_kafka_conf_t>(settings)),
       name(name_of(what, settings)),
-      log_level(static_cast<int>(settings.texts.number("log_level"))),
+      log_level(settings.texts.is_set("debug") ? LOG_DEBUG : static_cast<int>(settings.texts.number("log_level"))),
+      logger(settings.on_log),
+      topics(
+          std::make_shared<topic_table>(this, conf->topic_defaults ? *conf->topic_defaults : rd_kafka_topic_conf_t())),
       main(std::make_shared<queue>(this)),
       background(std::make_shared<queue>(this)),
-      logins(settings.has_sasl_queue ? std::make_shared<queue>(this) : main),
-      logs(std::make_shared<queue>(this)) {
-  for (const auto& one : settings.interceptors.on_new) {
+      logs(std::make_shared<queue>(this)),
+      brokers(std::make_unique<broker_table>(*this)),
+      login(std::make_unique<logins>(*this)) {
+  count_client(1);
+}
+
+void rd_kafka_s::start(const conf_interceptors& from) {
+  check_client(*this);
+  for (const auto& one : from.on_new) {
     char problem[512] = "";
     const rd_kafka_resp_err_t why = one.call(this, conf.get(), one.opaque, problem, sizeof problem);
     if (why != RD_KAFKA_RESP_ERR_NO_ERROR)
@@ -102,152 +96,88 @@ rd_kafka_s::rd_kafka_s(rd_kafka_type_t what, const rd_kafka_conf_t& settings)
     mock = std::make_unique<rd_kafka_mock_cluster_s>(this, nodes);
     (void)rd_kafka_mock_broker_set_rtt(mock.get(), -1, static_cast<int>(conf->texts.number("test.mock.broker.rtt")));
   }
-  if (brokers().empty()) {
+  if (brokers->add(mock ? mock->bootstrap_servers : conf->texts.get("metadata.broker.list")) == 0) {
     log(LOG_NOTICE, "CONFWARN",
-        "No `bootstrap.servers` configured: client will not be able to connect to Kafka cluster");
+        "No `bootstrap.servers` configured: this client reaches no cluster until brokers are added");
   }
-  count_client(1);
+  (void)login->tick(made_at);
   if (type == RD_KAFKA_PRODUCER) {
     producer = std::make_unique<producing>(*this);
+    producer->start();
   } else {
     consumer = std::make_unique<reading>(*this);
+    consumer->start();
   }
-  if (conf->on_background_event) {
-    background_thread_ = std::thread([this] {
-      const announced_thread announced(*this, RD_KAFKA_THREAD_BACKGROUND, "background");
-      serve_background();
-    });
-  }
-  const bool has_statistics = conf->on_statistics || wants(RD_KAFKA_EVENT_STATS);
-  const bool reports_errors = producer && (conf->on_error || wants(RD_KAFKA_EVENT_ERROR));
-  if (has_statistics || reports_errors) {
-    timer_ = std::thread([this] {
-      const announced_thread announced(*this, RD_KAFKA_THREAD_MAIN, "main");
-      keep_time();
-    });
-  }
+  if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();
+  const kafka::signals_blocked during_the_start;
+  timer_ = std::thread([this] { keep_time(); });
+  log(LOG_DEBUG, "INIT", name + " initialized: asio-kafka as librdkafka v" + rd_kafka_version_str());
 }
 
 rd_kafka_s::~rd_kafka_s() {
-  {
-    const std::lock_guard lock(mutex_);
-    is_over_ = true;
-  }
-  over_.notify_all();
-  background->interrupt();
+  is_over_ = true;
+  tick_soon();
   if (timer_.joinable()) timer_.join();
+  // Admin calls end first, so that the background thread can still serve their results.
+  const auto end_calls = [this] {
+    const auto calls = (std::lock_guard(making_), administration_);
+    if (calls) kafka::client::shut_down_and_wait(*calls, kafka::client::closed_by_user());
+  };
+  end_calls();
+  background->interrupt();
   if (background_thread_.joinable()) background_thread_.join();
+  end_calls();
+  login->end();
+  if (producer) producer->end();
+  if (consumer) consumer->end();
+  brokers->end();
+  for (const queue_ptr& one : {main, background, logs}) one->close();
   producer.reset();
   consumer.reset();
   administration_.reset();
-  for (const queue_ptr& one : {main, background, logins, logs}) one->clear();
-  for (const auto& [called, topic] : topics_) topic->drop();
+  mock.reset();
   count_client(-1);
-}
-
-rd_kafka_topic_t* rd_kafka_s::topic_of(std::string_view called, const rd_kafka_topic_conf_t* settings) {
-  const std::lock_guard lock(mutex_);
-  const auto found = topics_.find(called);
-  if (found != topics_.end()) return found->second->keep();
-  rd_kafka_topic_conf_t chosen = settings               ? *settings
-                                 : conf->topic_defaults ? *conf->topic_defaults
-                                                        : rd_kafka_topic_conf_t();
-  auto* const made = new rd_kafka_topic_t(this, std::string(called), std::move(chosen));
-  topics_.emplace(called, made->keep());
-  return made;
-}
-
-std::string rd_kafka_s::topic_text(std::string_view property) const {
-  const std::lock_guard lock(mutex_);
-  if (conf->topic_defaults && conf->topic_defaults->texts.is_set(property)) {
-    return conf->topic_defaults->texts.get(property);
-  }
-  for (const auto& [called, topic] : topics_) {
-    if (topic->conf.texts.is_set(property)) return topic->conf.texts.get(property);
-  }
-  return property_texts(property_row::scope::topic).get(property);
-}
-
-std::vector<std::string> rd_kafka_s::topic_names() const {
-  const std::lock_guard lock(mutex_);
-  std::vector<std::string> out;
-  out.reserve(topics_.size());
-  for (const auto& [called, topic] : topics_) out.push_back(called);
-  return out;
 }
 
 kafka::client::admin_engine& rd_kafka_s::administration() {
   const std::lock_guard lock(making_);
   if (!administration_) {
     kafka::admin_config settings = admin_settings(*this);
-    auto options = kafka::client::runtime_options_of(settings);
-    const auto engine = kafka::client::admin_engine::make(std::move(settings),
-                                                          kafka::client::make_threaded_runtime(std::move(options)));
-    administration_ = {engine.get(), [engine, counted = counted_thread()](kafka::client::admin_engine* ending) {
-                         kafka::client::shut_down_and_wait(*ending, kafka::client::closed_by_user());
-                       }};
+    auto running = brokers->make_runtime(kafka::client::runtime_options_of(settings), nullptr);
+    administration_ = kafka::client::admin_engine::make(std::move(settings), std::move(running));
   }
   return *administration_;
 }
 
-std::string rd_kafka_s::brokers() const {
-  if (mock) return mock->bootstrap_servers;
-  const std::lock_guard lock(mutex_);
-  std::string out = conf->texts.get("metadata.broker.list");
-  if (!added_brokers_.empty()) out += (out.empty() ? "" : ",") + added_brokers_;
-  return out;
-}
+// --- errors
 
-int rd_kafka_s::add_brokers(std::string_view addresses) {
-  int count = 0;
-  const std::lock_guard lock(mutex_);
-  while (!addresses.empty()) {
-    const std::size_t comma = std::min(addresses.find(','), addresses.size());
-    if (comma > 0) {
-      if (!added_brokers_.empty()) added_brokers_ += ',';
-      added_brokers_ += addresses.substr(0, comma);
-      ++count;
-    }
-    addresses.remove_prefix(std::min(comma + 1, addresses.size()));
-  }
-  return count;
-}
-
-// --- what the application hears
-
-kafka::log_handler rd_kafka_s::log_handler() {
-  return [this](kafka::log_level level, std::string_view line) {
-    const int number = level_of(level);
-    log(number, facility_of(number), std::string(line));
-  };
-}
-
-void rd_kafka_s::log(int level, const char* facility, const std::string& line) const {
-  if (level > log_level || (level == LOG_DEBUG && conf->texts.get("debug").empty())) return;
-  auto* const self = const_cast<rd_kafka_t*>(this);
-  if (conf->texts.flag("log.queue")) {
-    return logs->push(std::make_unique<log_op>(self, level, facility, line));
-  }
-  const auto call = conf->on_log ? conf->on_log : rd_kafka_log_print;
-  call(this, level, facility, line.c_str());
-}
-
-void rd_kafka_s::report_error(rd_kafka_resp_err_t code, const std::string& text) {
-  if (!conf->on_error && !wants(RD_KAFKA_EVENT_ERROR)) return log(LOG_ERR, "ERROR", text);
+bool rd_kafka_s::report_error(rd_kafka_resp_err_t code, const std::string& text) {
+  if (!conf->on_error && !wants(RD_KAFKA_EVENT_ERROR)) return false;
   main->push(std::make_unique<notice_op>(RD_KAFKA_EVENT_ERROR, code, text, [this](notice_op& op) {
     if (conf->on_error) conf->on_error(this, op.error_code(), op.text(), conf->opaque);
   }));
+  return true;
 }
 
-void rd_kafka_s::fail(rd_kafka_resp_err_t code, const std::string& text) {
+bool rd_kafka_s::fail(rd_kafka_resp_err_t code, const std::string& text) {
   {
     const std::lock_guard lock(mutex_);
-    if (fatal_ != RD_KAFKA_RESP_ERR_NO_ERROR) return;
+    if (has_failed) return false;
     fatal_ = code;
     fatal_text_ = text;
     has_failed = true;
   }
-  report_error(RD_KAFKA_RESP_ERR__FATAL, "Fatal error: " + std::string(rd_kafka_err2str(code)) + ": " + text);
+  const std::string line = "Fatal error: " + std::string(rd_kafka_err2str(code)) + ": " + text;
+  log(LOG_EMERG, "FATAL", line);
+  if (consumer && consumer->has_group()) {
+    consumer->report(RD_KAFKA_RESP_ERR__FATAL, line);
+  } else {
+    main->push(std::make_unique<fatal_op>(RD_KAFKA_EVENT_ERROR, code, text, [this, line](notice_op&) {
+      if (conf->on_error) conf->on_error(this, RD_KAFKA_RESP_ERR__FATAL, line.c_str(), conf->opaque);
+    }));
+  }
+  if (producer) producer->purge(RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
+  return true;
 }
 
 rd_kafka_resp_err_t rd_kafka_s::fatal_error(std::string* text) const {
@@ -256,87 +186,83 @@ rd_kafka_resp_err_t rd_kafka_s::fatal_error(std::string* text) const {
   return fatal_;
 }
 
-void rd_kafka_s::ask_for_token(kafka::token_answer answer) {
-  {
-    const std::lock_guard lock(mutex_);
-    token_answer_ = std::move(answer);
-  }
-  const std::string config = conf->texts.get("sasl.oauthbearer.config");
-  logins->push(std::make_unique<notice_op>(RD_KAFKA_EVENT_OAUTHBEARER_TOKEN_REFRESH, RD_KAFKA_RESP_ERR_NO_ERROR, config,
-                                           [this](notice_op& op) {
-                                             const char* const text = *op.text() ? op.text() : nullptr;
-                                             if (conf->on_token_needed) conf->on_token_needed(this, text, conf->opaque);
-                                           }));
-}
+// --- threads
 
-void rd_kafka_s::answer_token(const kafka::error& why, kafka::bearer_token token) {
-  kafka::token_answer answer;
-  {
-    const std::lock_guard lock(mutex_);
-    answer = std::exchange(token_answer_, nullptr);
-  }
-  if (answer) answer(why, std::move(token));
+void rd_kafka_s::start_background() {
+  const std::lock_guard lock(mutex_);
+  if (is_over_ || background_thread_.joinable()) return;
+  const kafka::signals_blocked during_the_start;
+  background_thread_ = std::thread([this] { serve_background(); });
 }
 
 void rd_kafka_s::serve_background() {
+  const announced_thread announced(*this, RD_KAFKA_THREAD_BACKGROUND, "background");
+  rd_kafka_queue_t from{background, this};
   while (true) {
-    if (op_ptr next = background->pop(kafka::never)) {
+    const bool is_last = is_over_;
+    op_ptr next(rd_kafka_queue_poll(&from, is_last ? 0 : -1));
+    if (!next && is_last) return;
+    if (!next) continue;
+    const bool has_callback = next->type() == RD_KAFKA_EVENT_OAUTHBEARER_TOKEN_REFRESH && conf->on_token_needed;
+    if (conf->on_background_event && !has_callback) {
       conf->on_background_event(this, next.release(), conf->opaque);
+    } else {
+      next->serve();
     }
-    const std::lock_guard lock(mutex_);
-    if (is_over_) return;
   }
 }
 
+void rd_kafka_s::tick_soon() {
+  const std::lock_guard lock(mutex_);
+  is_due_ = true;
+  due_.notify_one();
+}
+
 void rd_kafka_s::keep_time() {
-  using namespace std::chrono_literals;
+  const announced_thread announced(*this, RD_KAFKA_THREAD_MAIN, "main");
   const auto period = std::chrono::milliseconds(conf->texts.number("statistics.interval.ms"));
-  const auto begin = std::chrono::steady_clock::now();
-  auto next_statistics = period > 0ms ? begin + period : kafka::never;
-  kafka::error reported;
-  std::unique_lock lock(mutex_);
-  while (!over_.wait_for(
-      lock, std::min<std::chrono::steady_clock::duration>(200ms, next_statistics - std::chrono::steady_clock::now()),
-      [this] { return is_over_; })) {
-    lock.unlock();
-    if (producer && !brokers().empty()) {
-      const kafka::error why = producer->unreachable();
-      if (why && !reported) {
-        report_error(code_of(why), why.message());
-        report_error(RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN, "No broker can be reached: " + why.message());
-      }
-      reported = why;
-    }
-    if (next_statistics <= std::chrono::steady_clock::now()) {
-      next_statistics += period;
+  kafka::steady_time statistics_at = period.count() > 0 ? std::chrono::steady_clock::now() + period : kafka::never;
+  while (!is_over_) {
+    const kafka::steady_time now = std::chrono::steady_clock::now();
+    if (statistics_at <= now) {
+      statistics_at = now + period;
       emit_statistics();
     }
-    lock.lock();
+    const kafka::steady_time next = std::min({now + std::chrono::hours(1), statistics_at, login->tick(now),
+                                              producer ? producer->tick(now) : consumer->tick(now)});
+    std::unique_lock lock(mutex_);
+    due_.wait_until(lock, next, [this] { return std::exchange(is_due_, false); });
   }
 }
 
 void rd_kafka_s::emit_statistics() {
-  main->push(std::make_unique<notice_op>(RD_KAFKA_EVENT_STATS, RD_KAFKA_RESP_ERR_NO_ERROR, statistics_of(*this),
-                                         [this](notice_op& op) {
-                                           if (!conf->on_statistics) return;
-                                           const std::string_view text = op.text();
-                                           char* const copy = copy_text(text);
-                                           // The application may keep the text: it says so by not returning 0, and
-                                           // frees it later.
-                                           if (conf->on_statistics(this, copy, text.size(), conf->opaque) == 0)
-                                             std::free(copy);
-                                         }));
+  const auto call = [this](notice_op& op) {
+    if (!conf->on_statistics) return;
+    const std::string_view text = op.text();
+    char* const copy = copy_text(text);
+    // With 1, the application keeps the text, and frees it later.
+    if (conf->on_statistics(this, copy, text.size(), conf->opaque) != 1) std::free(copy);
+  };
+  main->push(std::make_unique<notice_op>(RD_KAFKA_EVENT_STATS, RD_KAFKA_RESP_ERR_NO_ERROR, statistics_of(*this), call));
 }
 
-int kafka::rdkafka::serve(queue& from, steady_time end) {
+int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
+  const std::size_t messages_max = client.consumer && client.conf->on_message ? 1 : 0;
   int count = 0;
   yields = false;
-  while (op_ptr next = from.pop_event(count == 0 ? end : steady_time{})) {
-    next->serve();
-    ++count;
-    if (!std::exchange(yields, false)) continue;
-    if (next->has_rest()) from.put_back(std::move(next));
-    break;
+  // What callbacks cause belongs to the next call, or this one might never end.
+  for (std::size_t left = 1; left > 0 && !yields; --left, ++count) {
+    patience wait(count == 0 ? timeout_ms : 0);
+    rd_kafka_message_t* message = nullptr;
+    op_ptr next;
+    if (from.take(&message, messages_max, wait, next) == 0 && !next) break;
+    if (count == 0) left += from.size();
+    if (next) {
+      next->serve();
+      if (next->has_rest()) from.put_back(std::move(next));
+    } else if (client.consumer->hand_over(&message, 1) == 1) {
+      serve_message(client, *message);
+    }
   }
   return count;
 }
@@ -357,11 +283,8 @@ rd_kafka_t* rd_kafka_new(rd_kafka_type_t type, rd_kafka_conf_t* conf, char* text
   try {
     const rd_kafka_conf_t standard;
     auto made = std::make_unique<rd_kafka_t>(type, conf ? *conf : standard);
-    if (type == RD_KAFKA_PRODUCER) {
-      made->producer->check(made->conf->topic_defaults ? *made->conf->topic_defaults : rd_kafka_topic_conf_t());
-    } else {
-      made->consumer->check();
-    }
+    made->start((conf ? *conf : standard).interceptors);
+    if (conf) made->conf->interceptors = std::move(conf->interceptors);
     delete conf;
     report(RD_KAFKA_RESP_ERR_NO_ERROR);
     return made.release();
@@ -376,6 +299,10 @@ void rd_kafka_destroy(rd_kafka_t* client) {
 }
 void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
   if (!client) return;
+  if (announced_thread::owner == client) {
+    client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() on a thread of this client: it ends after the callback");
+    return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
+  }
   if (client->consumer && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0) (void)client->consumer->close();
   client->interceptors.on_destroy.call(client);
   const auto of_conf = client->conf->interceptors.on_destroy;
@@ -396,40 +323,7 @@ void* rd_kafka_opaque(const rd_kafka_t* client) {
   return client->conf->opaque;
 }
 int rd_kafka_brokers_add(rd_kafka_t* client, const char* addresses) {
-  return client->add_brokers(addresses);
-}
-
-rd_kafka_topic_t* rd_kafka_topic_new(rd_kafka_t* client, const char* topic, rd_kafka_topic_conf_t* conf) {
-  const std::unique_ptr<rd_kafka_topic_conf_t> owned(conf);
-  constexpr std::size_t name_max = 512;
-  if (!topic || std::string_view(topic).size() > name_max) {
-    report(RD_KAFKA_RESP_ERR__INVALID_ARG);
-    return nullptr;
-  }
-  try {
-    if (conf && client->producer) client->producer->check(*conf);
-  } catch (const std::exception& wrong) {
-    client->log(LOG_ERR, "TOPICCONF", std::string(topic) + ": " + wrong.what());
-    report(RD_KAFKA_RESP_ERR__INVALID_ARG);
-    return nullptr;
-  }
-  rd_kafka_topic_t* const out = client->topic_of(topic, conf);
-  // Brokers may create the topic when a producer asks for it, and programs rely on that.
-  if (client->producer && !client->brokers().empty()) client->producer->look_up(*out);
-  return out;
-}
-void rd_kafka_topic_destroy(rd_kafka_topic_t* topic) {
-  if (topic) topic->drop();
-}
-const char* rd_kafka_topic_name(const rd_kafka_topic_t* topic) {
-  return topic->name.c_str();
-}
-void* rd_kafka_topic_opaque(const rd_kafka_topic_t* topic) {
-  return topic->conf.opaque;
-}
-rd_kafka_topic_conf_t* rd_kafka_default_topic_conf_dup(rd_kafka_t* client) {
-  return client->conf->topic_defaults ? new rd_kafka_topic_conf_t(*client->conf->topic_defaults)
-                                      : new rd_kafka_topic_conf_t;
+  return addresses ? client->brokers->add(addresses) : 0;
 }
 
 rd_kafka_resp_err_t rd_kafka_fatal_error(rd_kafka_t* client, char* text, size_t text_size) {
@@ -439,20 +333,19 @@ rd_kafka_resp_err_t rd_kafka_fatal_error(rd_kafka_t* client, char* text, size_t 
   return code;
 }
 rd_kafka_resp_err_t rd_kafka_test_fatal_error(rd_kafka_t* client, rd_kafka_resp_err_t code, const char* why) {
-  if (client->fatal_error() != RD_KAFKA_RESP_ERR_NO_ERROR) return RD_KAFKA_RESP_ERR__PREV_IN_PROGRESS;
-  client->fail(code, std::string("test_fatal_error: ") + why);
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
+  return client->fail(code, std::string("test_fatal_error: ") + why) ? RD_KAFKA_RESP_ERR_NO_ERROR
+                                                                     : RD_KAFKA_RESP_ERR__PREV_IN_PROGRESS;
 }
 
 int rd_kafka_poll(rd_kafka_t* client, int timeout_ms) {
-  if (client->consumer) client->consumer->note_poll();
-  return serve(*client->main, until(timeout_ms));
+  return serve(*client, *client->main, timeout_ms);
 }
 void rd_kafka_yield(rd_kafka_t*) {
   yields = true;
 }
 int rd_kafka_outq_len(rd_kafka_t* client) {
-  return static_cast<int>(client->main->size() + (client->producer ? client->producer->waiting() : 0));
+  return static_cast<int>(client->main->size() + client->background->size() +
+                          (client->producer ? client->producer->waiting() : 0));
 }
 int rd_kafka_wait_destroyed(int timeout_ms) {
   std::unique_lock lock(live_clients.mutex);
@@ -462,7 +355,7 @@ int rd_kafka_wait_destroyed(int timeout_ms) {
   return -1;
 }
 int rd_kafka_thread_cnt(void) {
-  return counted_thread::count;
+  return announced_thread::count;
 }
 
 void* rd_kafka_mem_malloc(rd_kafka_t*, size_t size) {
@@ -473,38 +366,4 @@ void* rd_kafka_mem_calloc(rd_kafka_t*, size_t count, size_t size) {
 }
 void rd_kafka_mem_free(rd_kafka_t*, void* memory) {
   std::free(memory);
-}
-
-// --- logging
-
-void rd_kafka_set_log_level(rd_kafka_t* client, int level) {
-  client->log_level = level;
-}
-void rd_kafka_set_logger(rd_kafka_t* client, void (*call)(const rd_kafka_t*, int, const char*, const char*)) {
-  client->conf->on_log = call;
-}
-rd_kafka_resp_err_t rd_kafka_set_log_queue(rd_kafka_t* client, rd_kafka_queue_t* queue) {
-  if (!client->conf->texts.flag("log.queue")) return RD_KAFKA_RESP_ERR__NOT_CONFIGURED;
-  client->logs->forward(queue ? queue->to : client->main);
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
-}
-void rd_kafka_log_print(const rd_kafka_t* client, int level, const char* facility, const char* line) {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
-  (void)std::fprintf(stderr, "%%%d|%lld.%03d|%s|%s| %s\n", level, static_cast<long long>(ms / 1000),
-                     static_cast<int>(ms % 1000), facility, client ? client->name.c_str() : "", line);
-}
-void rd_kafka_log_syslog(const rd_kafka_t* client, int level, const char* facility, const char* line) {
-  syslog(level, "%s: %s: %s", facility, client ? client->name.c_str() : "", line);
-}
-
-// --- events of the log
-
-int rd_kafka_event_log(rd_kafka_event_t* event, const char** facility, const char** text, int* level) {
-  const auto* const line = dynamic_cast<log_op*>(event);
-  if (!line) return -1;
-  if (facility) *facility = line->facility().c_str();
-  if (text) *text = line->text();
-  if (level) *level = line->level();
-  return 0;
 }

@@ -31,7 +31,7 @@ struct error_row {
     RD_KAFKA_RESP_ERR_##name, #name, nullptr \
   }
 
-constexpr error_row rows[] = {
+constexpr error_row error_rows[] = {
     KAFKA_LOCAL(_BAD_MSG, "Bad message format"),
     KAFKA_LOCAL(_BAD_COMPRESSION, "Invalid compressed data"),
     KAFKA_LOCAL(_DESTROY, "Broker handle destroyed"),
@@ -229,11 +229,11 @@ struct error_table {
   static constexpr std::size_t size = RD_KAFKA_RESP_ERR_END_ALL - first;
 
   error_table() {
-    texts.reserve(std::size(rows));  // the slots point into them
+    texts.reserve(std::size(error_rows));  // the slots point into them
     for (std::size_t index = 0; index < size; ++index) {
       slots[index].code = static_cast<rd_kafka_resp_err_t>(first + static_cast<int>(index));
     }
-    for (const error_row& row : rows) {
+    for (const error_row& row : error_rows) {
       rd_kafka_err_desc& slot = slots[static_cast<std::size_t>(row.code - first)];
       slot.name = row.name;
       slot.desc = texts.emplace_back(text_of(row)).c_str();
@@ -331,14 +331,12 @@ rd_kafka_resp_err_t code_of(client_errc code) noexcept {
 
 rd_kafka_resp_err_t code_of(const error& why) noexcept {
   if (why.code().category() == client_category()) return code_of(static_cast<client_errc>(why.code().value()));
+  if (why && why.code().category() != broker_category()) return RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE;
   return static_cast<rd_kafka_resp_err_t>(why.code().value());
 }
 
 rd_kafka_resp_err_t delivery_code_of(const error& why) noexcept {
   if (why == client_errc::timed_out) return RD_KAFKA_RESP_ERR__MSG_TIMED_OUT;
-  if (why == broker_errc::unknown_topic_or_partition && why.outcome() == write_outcome::not_written) {
-    return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-  }
   if (why == client_errc::cancelled || why == client_errc::closed) {
     return why.outcome() == write_outcome::not_written ? RD_KAFKA_RESP_ERR__PURGE_QUEUE
                                                        : RD_KAFKA_RESP_ERR__PURGE_INFLIGHT;
@@ -348,8 +346,7 @@ rd_kafka_resp_err_t delivery_code_of(const error& why) noexcept {
 
 rd_kafka_error_t* new_error(const error& why) {
   if (!why) return nullptr;
-  return new rd_kafka_error_t{code_of(why), why.message(), why.severity() == error_class::fatal, why.retriable(),
-                              why.severity() == error_class::abortable};
+  return new rd_kafka_error_t{code_of(why), why.message(), false, why.retriable()};
 }
 
 rd_kafka_error_t* new_error(rd_kafka_resp_err_t code, std::string text) {

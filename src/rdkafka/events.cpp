@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions for queues and events.
+#include <cstdlib>
 #include <string>
+#include <system_error>
 #include <utility>
 
 #include "rdkafka/client.hpp"
+#include "rdkafka/consume/reading.hpp"
 #include "rdkafka/errors.hpp"
-#include "rdkafka/reading.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -52,7 +54,8 @@ constexpr std::pair<rd_kafka_event_type_t, const char*> names[] = {
 /// A message that was taken out of its queue, as an event.
 class message_op final : public rd_kafka_op_s {
  public:
-  explicit message_op(rd_kafka_message_t* message) noexcept : message_(message) {}
+  message_op(const rd_kafka_t& client, rd_kafka_message_t* message)
+      : message_(message), code_(message->err == RD_KAFKA_RESP_ERR__FATAL ? client.fatal_error() : message->err) {}
   ~message_op() override { rd_kafka_message_destroy(message_); }
 
   [[nodiscard]] rd_kafka_event_type_t type() const noexcept override {
@@ -63,11 +66,14 @@ class message_op final : public rd_kafka_op_s {
     return std::exchange(was_shown_, true) ? nullptr : message_;
   }
   [[nodiscard]] std::size_t message_count() const noexcept override { return was_shown_ ? 0 : 1; }
-  [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return message_->err; }
+  [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return code_; }
+  [[nodiscard]] bool is_fatal() const noexcept override { return message_->err == RD_KAFKA_RESP_ERR__FATAL; }
+  [[nodiscard]] const rd_kafka_message_t& message() const noexcept { return *message_; }
   [[nodiscard]] const char* text() const noexcept override { return rd_kafka_message_errstr(message_); }
 
  private:
   rd_kafka_message_t* message_;
+  rd_kafka_resp_err_t code_;
   bool was_shown_ = false;
 };
 
@@ -76,22 +82,26 @@ class message_op final : public rd_kafka_op_s {
 // --- queues
 
 rd_kafka_queue_t* rd_kafka_queue_new(rd_kafka_t* client) {
-  return reference_to(client, std::make_shared<queue>(client));
+  return new rd_kafka_queue_t{std::make_shared<queue>(client), client, true};
 }
 void rd_kafka_queue_destroy(rd_kafka_queue_t* queue) {
+  if (queue && queue->is_owner) queue->to->close();
   delete queue;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_main(rd_kafka_t* client) {
   return reference_to(client, client->main);
 }
 rd_kafka_queue_t* rd_kafka_queue_get_background(rd_kafka_t* client) {
+  try {
+    client->start_background();
+  } catch (const std::system_error&) {
+    return nullptr;
+  }
   return reference_to(client, client->background);
 }
-rd_kafka_queue_t* rd_kafka_queue_get_sasl(rd_kafka_t* client) {
-  return client->conf->has_sasl_queue ? reference_to(client, client->logins) : nullptr;
-}
 rd_kafka_queue_t* rd_kafka_queue_get_consumer(rd_kafka_t* client) {
-  return client->consumer ? reference_to(client, client->consumer->messages()) : nullptr;
+  return client->consumer && client->consumer->has_group() ? reference_to(client, client->consumer->messages())
+                                                           : nullptr;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_partition(rd_kafka_t* client, const char* topic, int32_t partition) {
   return client->consumer ? reference_to(client, client->consumer->queue_of({topic, partition})) : nullptr;
@@ -112,15 +122,24 @@ void rd_kafka_queue_yield(rd_kafka_queue_t* queue) {
   queue->to->interrupt();
 }
 int rd_kafka_queue_poll_callback(rd_kafka_queue_t* queue, int timeout_ms) {
-  return serve(*queue->to, until(timeout_ms));
+  return serve(*queue->client, *queue->to, timeout_ms);
 }
 rd_kafka_event_t* rd_kafka_queue_poll(rd_kafka_queue_t* queue, int timeout_ms) {
-  if (queue->client && queue->client->consumer) queue->client->consumer->note_poll();
-  rd_kafka_message_t* message = nullptr;
-  op_ptr other;
-  if (queue->to->take(&message, 1, until(timeout_ms), other) == 0) return other.release();
-  if (queue->client && queue->client->consumer) queue->client->consumer->handed_over(&message, 1);
-  return new message_op(message);
+  patience wait(timeout_ms);
+  while (true) {
+    rd_kafka_message_t* message = nullptr;
+    op_ptr other;
+    if (queue->to->take(&message, 1, wait, other) == 1) {
+      reading* const from = queue->client->consumer.get();
+      if (!from || from->hand_over(&message, 1) == 1) return new message_op(*queue->client, message);
+    } else if (other && other->type() == RD_KAFKA_EVENT_NONE) {
+      yields = false;
+      other->serve();  // a callback for which there is no event
+      if (yields) return nullptr;
+    } else {
+      return other.release();
+    }
+  }
 }
 
 // --- events
@@ -149,18 +168,18 @@ size_t rd_kafka_event_message_count(rd_kafka_event_t* event) {
   return event->message_count();
 }
 const char* rd_kafka_event_config_string(rd_kafka_event_t* event) {
-  return event->type() == RD_KAFKA_EVENT_OAUTHBEARER_TOKEN_REFRESH ? event->text() : nullptr;
+  return event->type() == RD_KAFKA_EVENT_OAUTHBEARER_TOKEN_REFRESH && *event->text() ? event->text() : nullptr;
 }
 rd_kafka_resp_err_t rd_kafka_event_error(rd_kafka_event_t* event) {
   return event->error_code();
 }
 const char* rd_kafka_event_error_string(rd_kafka_event_t* event) {
-  if (event->error_code() == RD_KAFKA_RESP_ERR_NO_ERROR) return "";
+  if (event->error_code() == RD_KAFKA_RESP_ERR_NO_ERROR) return rd_kafka_err2str(RD_KAFKA_RESP_ERR_NO_ERROR);
   const char* const text = event->text();
   return text && *text ? text : rd_kafka_err2str(event->error_code());
 }
 int rd_kafka_event_error_is_fatal(rd_kafka_event_t* event) {
-  return event->error_code() == RD_KAFKA_RESP_ERR__FATAL ? 1 : 0;
+  return event->is_fatal() ? 1 : 0;
 }
 void* rd_kafka_event_opaque(rd_kafka_event_t* event) {
   return event->opaque();
@@ -177,6 +196,13 @@ rd_kafka_topic_partition_list_t* rd_kafka_event_topic_partition_list(rd_kafka_ev
   return event->partitions();
 }
 rd_kafka_topic_partition_t* rd_kafka_event_topic_partition(rd_kafka_event_t* event) {
-  rd_kafka_topic_partition_list_t* const all = event->partitions();
-  return all && all->cnt > 0 ? &all->elems[0] : nullptr;
+  const auto* const about = dynamic_cast<message_op*>(event);
+  if (!about || !about->message().rkt || about->message().partition < 0) return nullptr;
+  auto* const out = static_cast<rd_kafka_topic_partition_t*>(std::calloc(1, sizeof(rd_kafka_topic_partition_t)));
+  if (!out) return nullptr;
+  out->topic = copy_text(about->message().rkt->name);
+  out->partition = about->message().partition;
+  out->offset = about->message().offset;
+  out->err = about->error_code();
+  return out;
 }

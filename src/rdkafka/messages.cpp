@@ -15,10 +15,10 @@ namespace {
 
 struct notice : message_box {
   std::string text;
+  std::shared_ptr<topic_table> topics;
 };
 
 void release_notice(message_box* box) noexcept {
-  if (box->message.rkt) box->message.rkt->drop();
   delete static_cast<notice*>(box);
 }
 
@@ -52,21 +52,13 @@ message_box* make_notice(rd_kafka_resp_err_t code, const std::string& text, rd_k
   out->text = text;
   out->release = release_notice;
   out->message.err = code;
-  if (topic) out->message.rkt = topic->keep();
+  out->message._private = &out->message;
+  out->message.rkt = topic;
+  if (topic) out->topics = topic->table.shared_from_this();
   out->message.partition = partition;
   out->message.offset = offset;
   out->message.payload = out->text.data();
   out->message.len = out->text.size();
-  return out;
-}
-
-std::vector<header> views_of(const rd_kafka_headers_t* from) {
-  std::vector<header> out;
-  if (!from) return out;
-  out.reserve(from->entries.size());
-  for (const auto& one : from->entries) {
-    out.push_back({one.name, one.value ? bytes_view(*one.value) : bytes_view()});
-  }
   return out;
 }
 
@@ -130,16 +122,17 @@ size_t rd_kafka_header_cnt(const rd_kafka_headers_t* headers) {
 void rd_kafka_message_destroy(rd_kafka_message_t* message) {
   if (!message) return;
   message_box* const box = message_box::of(message);
+  if (!box->release) return;  // a delivery report, which is not the application's to destroy
   delete std::exchange(box->headers, nullptr);
   box->release(box);
 }
 const char* rd_kafka_message_errstr(const rd_kafka_message_t* message) {
   if (message->err == RD_KAFKA_RESP_ERR_NO_ERROR) return nullptr;
-  const bool is_notice = message_box::of(message)->release == release_notice;
-  return is_notice ? static_cast<const char*>(message->payload) : rd_kafka_err2str(message->err);
+  // Programs also pass structures of their own, which have no box. Only a notice points to itself.
+  return message->_private == message ? static_cast<const char*>(message->payload) : rd_kafka_err2str(message->err);
 }
 const char* rd_kafka_message_produce_errstr(const rd_kafka_message_t* message) {
-  return message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? nullptr : rd_kafka_err2str(message->err);
+  return message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? nullptr : message_box::of(message)->cause;
 }
 int64_t rd_kafka_message_timestamp(const rd_kafka_message_t* message, rd_kafka_timestamp_type_t* type) {
   const message_box* const box = message_box::of(message);
@@ -172,6 +165,6 @@ rd_kafka_resp_err_t rd_kafka_message_detach_headers(rd_kafka_message_t* message,
 }
 void rd_kafka_message_set_headers(rd_kafka_message_t* message, rd_kafka_headers_t* headers) {
   message_box* const box = message_box::of(message);
-  delete std::exchange(box->headers, headers);
+  if (box->headers != headers) delete std::exchange(box->headers, headers);
   box->encoded_headers = {};
 }

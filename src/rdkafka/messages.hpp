@@ -25,7 +25,7 @@ namespace kafka::rdkafka {
 /// What every rd_kafka_message_t that the library hands out is part of.
 struct message_box {
   rd_kafka_message_t message{};  // first: a pointer to it is one to the box
-  /// Ends the box and releases its memory.
+  /// Ends the box and releases its memory. Null for a delivery report.
   void (*release)(message_box*) noexcept = nullptr;
   std::int64_t timestamp = -1;
   rd_kafka_timestamp_type_t timestamp_type = RD_KAFKA_TIMESTAMP_NOT_AVAILABLE;
@@ -37,18 +37,16 @@ struct message_box {
   /// Owned. Null: none, or not decoded yet.
   rd_kafka_headers_t* headers = nullptr;
   kafka::header_range encoded_headers;
+  /// Of a delivery that failed: why, in words.
+  const char* cause = nullptr;
 
   [[nodiscard]] static message_box* of(const rd_kafka_message_t* message) noexcept {
     return reinterpret_cast<message_box*>(const_cast<rd_kafka_message_t*>(message));
   }
 };
 
-/// A message without a record: an error, or the end of a partition. `topic` may be null; the message has a reference of
-/// its own.
+/// A message without a record: an error, or the end of a partition. `topic` may be null.
 [[nodiscard]] message_box* make_notice(rd_kafka_resp_err_t code, const std::string& text, rd_kafka_topic_t* topic,
                                        std::int32_t partition, std::int64_t offset);
-
-/// The headers for a record that is sent. They borrow from `from`, which may be null.
-[[nodiscard]] std::vector<header> views_of(const rd_kafka_headers_t* from);
 
 }  // namespace kafka::rdkafka

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <vector>
 
 #include <librdkafka/rdkafka.h>
@@ -12,12 +13,20 @@
 #include <kafka/group.hpp>
 #include <kafka/types.hpp>
 
+struct rd_kafka_consumer_group_metadata_s : kafka::group_metadata {};
+
 namespace kafka::rdkafka {
 
 struct list_deleter {
   void operator()(rd_kafka_topic_partition_list_t* list) const noexcept { rd_kafka_topic_partition_list_destroy(list); }
 };
 using list_ptr = std::unique_ptr<rd_kafka_topic_partition_list_t, list_deleter>;
+
+/// Null: none.
+[[nodiscard]] inline std::span<rd_kafka_topic_partition_t> entries_of(
+    const rd_kafka_topic_partition_list_t* list) noexcept {
+  return list ? std::span(list->elems, static_cast<std::size_t>(list->cnt)) : std::span<rd_kafka_topic_partition_t>();
+}
 
 /// An entry, appended to the list; its offset is RD_KAFKA_OFFSET_INVALID.
 rd_kafka_topic_partition_t& add(rd_kafka_topic_partition_list_t& list, const topic_partition& what);

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -30,6 +31,12 @@ struct rd_kafka_op_s {
   [[nodiscard]] virtual bool has_rest() const noexcept { return false; }
   /// Whether polls for messages return something of it.
   [[nodiscard]] virtual bool has_messages() const noexcept { return false; }
+  /// Whether it waits behind the messages that came before it. Other elements overtake them.
+  [[nodiscard]] virtual bool keeps_its_place() const noexcept { return has_messages(); }
+  /// Whether the application must not get it any more.
+  [[nodiscard]] virtual bool is_outdated() const noexcept { return false; }
+  /// The bytes of fetched records that it keeps; never changes.
+  [[nodiscard]] virtual std::size_t weight() const noexcept { return 0; }
   /// The next message, which the caller owns. Null: there is none any more. Called under the lock of its queue.
   [[nodiscard]] virtual rd_kafka_message_t* next_message() { return nullptr; }
   /// How many messages are left.
@@ -37,6 +44,7 @@ struct rd_kafka_op_s {
 
   // What single kinds of events have.
   [[nodiscard]] virtual rd_kafka_resp_err_t error_code() const noexcept { return RD_KAFKA_RESP_ERR_NO_ERROR; }
+  [[nodiscard]] virtual bool is_fatal() const noexcept { return false; }
   [[nodiscard]] virtual const char* text() const noexcept { return nullptr; }
   [[nodiscard]] virtual void* opaque() const noexcept { return nullptr; }
   [[nodiscard]] virtual rd_kafka_topic_partition_list_t* partitions() const noexcept { return nullptr; }
@@ -49,28 +57,49 @@ using op_ptr = std::unique_ptr<rd_kafka_op_s>;
 /// When `timeout_ms` from now is over; negative: never.
 [[nodiscard]] steady_time until(int timeout_ms) noexcept;
 
-class queue : public std::enable_shared_from_this<queue> {
+/// The time limit of a call. Reads the clock only if the call has to wait.
+class patience {
+ public:
+  explicit patience(int timeout_ms) noexcept : timeout_ms_(timeout_ms) {}
+  [[nodiscard]] bool is_none() const noexcept { return timeout_ms_ == 0; }
+  [[nodiscard]] steady_time end() noexcept { return end_ == steady_time{} ? end_ = until(timeout_ms_) : end_; }
+
+ private:
+  int timeout_ms_;
+  steady_time end_{};
+};
+
+/// A forwarded queue stands for the one in which its elements end up, in all functions but forward(), signal_with() and
+/// close().
+class queue {
  public:
   explicit queue(rd_kafka_t* client) noexcept : client_(client) {}
 
   void push(op_ptr what);
-  /// The oldest element. Waits for one until `end`; null: none came, or interrupt() ended the wait.
-  [[nodiscard]] op_ptr pop(steady_time end);
   /// What was taken, but not served to its end, comes first again.
   void put_back(op_ptr what);
-  /// The same as pop(), but leaves messages where they are.
-  [[nodiscard]] op_ptr pop_event(steady_time end);
   /// Takes up to `max` messages, of which only the first is waited for. Stops at an element that is none: if it is the
-  /// first one, `other` gets it.
-  [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, steady_time end, op_ptr& other);
+  /// first one, `other` gets it. With a `max` of 0, messages stay where they are. Takes nothing if interrupt() ends the
+  /// wait.
+  [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other);
+  /// The oldest element that is no message; null: none came.
+  [[nodiscard]] op_ptr pop_event(patience wait);
 
   /// Whoever waits, or waits next, returns.
   void interrupt();
-  /// Elements go to `to` from now on, those that are here, too; null: they stay here.
+  /// Elements go to `to` from now on, those that are here, too; null: they stay here. Does nothing if they would go in
+  /// a circle.
   void forward(const std::shared_ptr<queue>& to);
   [[nodiscard]] std::size_t size();
-  /// Drops what is here.
-  void clear();
+  /// When this returns, no thread is taking a message that was outdated before the call.
+  void drop_outdated();
+  /// Drops what is here, and what comes later.
+  void close();
+  /// Whether records of at least `weight_max` bytes wait. Then `on_room` is called once, on any thread, when that may
+  /// have changed.
+  [[nodiscard]] bool is_full(std::size_t weight_max, const std::function<void()>& on_room);
+  /// Whether the application has asked for elements since the last call, or waits for some.
+  [[nodiscard]] bool was_polled();
 
   using callback = void (*)(rd_kafka_t*, void*);
   /// What happens when an element comes into the empty queue.
@@ -78,28 +107,36 @@ class queue : public std::enable_shared_from_this<queue> {
   void signal_with(callback call, void* opaque);
 
  private:
-  enum class wanted : std::uint8_t { anything, no_messages };
-  /// Locks the queue in which elements end up, when it has one. Without a lock: none came.
-  [[nodiscard]] std::unique_lock<std::mutex> wait(std::shared_ptr<queue>& at, steady_time end, wanted what);
-  struct signal {
-    int descriptor = -1;
-    std::string payload;
-    callback call = nullptr;
-    void* opaque = nullptr;
+  /// The queue in which elements end up, locked.
+  struct target {
+    explicit target(queue& first);
+    void follow();
+    queue* operator->() const noexcept { return at; }
 
-    void send(rd_kafka_t* client) const noexcept;
+    std::shared_ptr<queue> kept;
+    queue* at;
+    std::unique_lock<std::mutex> lock;
   };
+  // With the lock.
+  void insert(op_ptr what);
+  [[nodiscard]] op_ptr remove(const std::deque<op_ptr>::iterator& which);
+  [[nodiscard]] std::size_t take_now(rd_kafka_message_t** to, std::size_t max, op_ptr& other);
 
   rd_kafka_t* const client_;
+  /// False if a poll that does not wait needs no lock.
+  std::atomic<bool> may_have_some_{false};
+  std::atomic<bool> was_polled_{false};
   std::mutex mutex_;
   std::condition_variable filled_;
   std::deque<op_ptr> ops_;
-  /// How many elements there are, or 1 if elements are forwarded: with 0, a poll that does not wait needs no lock.
-  std::atomic<std::size_t> hint_{0};
   std::shared_ptr<queue> forward_;
-  std::shared_ptr<const signal> signal_;
+  std::function<void()> signal_;
+  std::function<void()> on_room_;
+  std::size_t weight_ = 0;
+  std::size_t room_below_ = 0;
   int waiting_ = 0;
   bool interrupted_ = false;
+  bool is_closed_ = false;
 };
 
 using queue_ptr = std::shared_ptr<queue>;
@@ -113,4 +150,6 @@ inline thread_local bool yields = false;
 struct rd_kafka_queue_s {
   kafka::rdkafka::queue_ptr to;
   rd_kafka_t* client = nullptr;
+  /// The application has made the queue, which ends with this reference.
+  bool is_owner = false;
 };

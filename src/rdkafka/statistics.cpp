@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/statistics.hpp"
 
+#include <algorithm>
 #include <chrono>
+#include <cmath>
 #include <cstdint>
 #include <map>
 #include <string_view>
@@ -10,8 +12,9 @@
 #include <kafka/metrics.hpp>
 
 #include "protocol/printer.hpp"
-#include "rdkafka/producing.hpp"
-#include "rdkafka/reading.hpp"
+#include "rdkafka/brokers.hpp"
+#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/produce/producing.hpp"
 
 namespace kafka::rdkafka {
 
@@ -51,7 +54,7 @@ class object {
 
  private:
   void begin(std::string_view name) {
-    if (!is_first_) out_ += ',';
+    if (!is_first_) out_ += ", ";
     is_first_ = false;
     protocol::append_json_string(out_, name);
     out_ += ':';
@@ -61,145 +64,203 @@ class object {
   bool is_first_ = true;
 };
 
-void write_window(object&& out, const summary& from) {
-  out.number("min", from.min)
-      .number("max", from.max)
-      .number("avg", from.count == 0 ? 0 : from.sum / from.count)
-      .number("sum", from.sum)
-      .number("cnt", from.count)
-      .zeros({"stddev", "hdrsize", "p50", "p75", "p90", "p95", "p99", "p99_99", "outofrange"});
+void write_window(object&& out, window from) {
+  std::ranges::sort(from.samples);
+  const auto size = static_cast<double>(from.samples.size());
+  double variance = 0;
+  for (const std::int64_t one : from.samples)
+    variance += std::pow(static_cast<double>(one) - from.all.mean(), 2) / size;
+  out.number("min", from.all.min)
+      .number("max", from.all.max)
+      .number("avg", std::llround(from.all.mean()))
+      .number("sum", from.all.sum)
+      .number("stddev", std::llround(std::sqrt(variance)));
+  for (const auto& [name, share] :
+       {std::pair("p50", 0.5), {"p75", 0.75}, {"p90", 0.9}, {"p95", 0.95}, {"p99", 0.99}, {"p99_99", 0.9999}}) {
+    out.number(name, from.samples.empty() ? 0 : from.samples[static_cast<std::size_t>(share * size)]);
+  }
+  out.zeros({"outofrange", "hdrsize"}).number("cnt", from.all.count);
 }
 
-/// What one broker's counters have in both kinds of clients.
-template <class Broker>
-void write_broker(object&& out, std::int32_t id, const Broker& from, std::uint64_t sent, std::uint64_t received) {
-  out.text("name", std::to_string(id))
-      .number("nodeid", id)
-      .text("nodename", std::to_string(id))
-      .text("source", "learned")
-      .text("state", from.connected ? "UP" : "DOWN")
-      .number("tx", from.requests)
-      .number("txbytes", sent)
-      .number("txerrs", from.requests_failed)
-      .number("rx", from.requests - from.requests_failed)
-      .number("rxbytes", received)
-      .zeros({"stateage", "outbuf_cnt", "outbuf_msg_cnt", "waitresp_cnt", "waitresp_msg_cnt", "txretries", "txidle",
-              "req_timeouts", "rxerrs", "rxcorriderrs", "rxpartial", "rxidle", "zbuf_grow", "buf_grow", "wakeups",
-              "connects", "disconnects"});
-  write_window(out.nested("int_latency"), {});
+/// Partitions of producers take the form of those of consumers.
+struct described_topic {
+  sent_totals sent;
+  std::vector<read_partition> partitions;
+};
+using described_topics = std::map<std::string, described_topic>;
+
+void write_broker(object&& out, const broker_state& from, const described_topics& topics) {
+  const auto idle = [](steady_time since) { return since == steady_time{} ? -1 : microseconds_since(since); };
+  out.text("name", from.name())
+      .number("nodeid", from.address.id)
+      .text("nodename", from.endpoint())
+      .text("source", from.is_learned ? "learned" : "configured")
+      .text("state", from.state)
+      .number("stateage", microseconds_since(from.changed_at))
+      .number("waitresp_cnt", from.in_flight)
+      .number("tx", from.sent)
+      .number("txbytes", from.sent_bytes)
+      .number("txerrs", from.failed)
+      .number("txidle", idle(from.sent_at))
+      .number("req_timeouts", from.timeouts)
+      .number("rx", from.received)
+      .number("rxbytes", from.received_bytes)
+      .number("rxidle", idle(from.received_at))
+      .number("connects", from.connects)
+      .number("disconnects", from.disconnects)
+      .zeros({"outbuf_cnt", "outbuf_msg_cnt", "waitresp_msg_cnt", "txretries", "rxerrs", "rxcorriderrs", "rxpartial",
+              "zbuf_grow", "buf_grow", "wakeups"});
+  write_window(out.nested("int_latency"), from.queued_us);
   write_window(out.nested("outbuf_latency"), {});
-  write_window(out.nested("rtt"), from.request_latency_us);
-  summary throttled;
-  if (from.throttle_ms > 0) throttled.add(from.throttle_ms);
-  write_window(out.nested("throttle"), throttled);
-  (void)out.nested("toppars");
+  write_window(out.nested("rtt"), from.round_trip_us);
+  write_window(out.nested("throttle"), from.throttle_ms);
+  {
+    object requests = out.nested("req");
+    for (const auto& [key, count] : from.requests) requests.number(to_string(key), count);
+  }
+  object led = out.nested("toppars");
+  for (const auto& [name, topic] : topics) {
+    for (const read_partition& one : topic.partitions) {
+      if (one.broker < 0 || one.broker != from.address.id) continue;
+      led.nested(name + "-" + std::to_string(one.where.partition))
+          .text("topic", name)
+          .number("partition", one.where.partition);
+    }
+  }
 }
 
-void write_partition(object&& out, const read_partition& from, std::int64_t end) {
-  const std::int64_t position = from.position;
-  const std::int64_t stored = from.stored;
+void write_partition(object&& out, const read_partition& from, bool is_sent, bool reads_committed) {
+  const auto [stored, stored_epoch] = from.progress->stored();
+  const std::int64_t end = reads_committed ? from.stable : from.high;
+  const auto lag = [end](std::int64_t offset) { return offset >= 0 && offset <= end ? end - offset : -1; };
   out.number("partition", from.where.partition)
-      .number("broker", -1)
-      .number("leader", -1)
-      .number("desired", true)
-      .number("unknown", false)
-      .text("fetch_state", "active")
-      .number("next_offset", position)
-      .number("app_offset", position)
-      .number("stored_offset", from.to_store.load())
-      .number("stored_leader_epoch", from.to_store_epoch.load())
-      .number("committed_offset", stored)
-      .number("commited_offset", stored)
-      .number("committed_leader_epoch", -1)
-      .number("eof_offset", end)
-      .number("lo_offset", -1)
-      .number("hi_offset", end)
-      .number("ls_offset", end)
-      .number("consumer_lag", end >= 0 && position >= 0 ? end - position : -1)
-      .number("consumer_lag_stored", end >= 0 && stored >= 0 ? end - stored : -1)
-      .number("leader_epoch", -1)
-      .zeros({"msgq_cnt", "msgq_bytes", "xmit_msgq_cnt", "xmit_msgq_bytes", "fetchq_cnt", "fetchq_size", "query_offset",
-              "txmsgs", "txbytes", "rxmsgs", "rxbytes", "msgs", "rx_ver_drops", "msgs_inflight", "next_ack_seq",
-              "next_err_seq", "acked_msgid"});
+      .number("broker", from.broker)
+      .number("leader", from.leader.leader)
+      .number("desired", from.is_assigned)
+      .number("unknown", from.is_assigned && from.leader.leader < 0)
+      .number("fetchq_cnt", from.progress->queued.load())
+      .number("fetchq_size", from.progress->queued_bytes.load())
+      .text("fetch_state", !from.is_assigned ? "none"
+                           : from.high < 0   ? "offset-wait"
+                                             : "active")
+      .number("query_offset", from.begin)
+      .number("next_offset", from.fetched_to)
+      .number("app_offset", from.progress->position().offset)
+      .number("stored_offset", stored)
+      .number("stored_leader_epoch", stored_epoch)
+      .number("commited_offset", from.committed)
+      .number("committed_offset", from.committed)
+      .number("committed_leader_epoch", from.committed_epoch)
+      .number("eof_offset", from.end)
+      .number("lo_offset", from.low)
+      .number("hi_offset", from.high)
+      .number("ls_offset", from.stable)
+      .number("consumer_lag", from.is_assigned ? lag(from.committed) : -1)
+      .number("consumer_lag_stored", lag(stored))
+      .number("leader_epoch", from.leader.leader_epoch)
+      .number("txmsgs", is_sent ? from.messages : 0)
+      .number("txbytes", is_sent ? from.bytes : 0)
+      .number("rxmsgs", is_sent ? 0 : from.messages)
+      .number("rxbytes", is_sent ? 0 : from.bytes)
+      .number("msgs", from.messages)
+      .zeros({"msgq_cnt", "msgq_bytes", "xmit_msgq_cnt", "xmit_msgq_bytes", "rx_ver_drops", "msgs_inflight",
+              "next_ack_seq", "next_err_seq", "acked_msgid"});
 }
 
-void write_producer(object& out, producing& from) {
-  const producer_metrics metrics = from.metrics();
-  std::uint64_t requests = 0;
-  std::uint64_t bytes = 0;
+void write_brokers(object& out, rd_kafka_t& client, const described_topics& topics) {
+  broker_state sum;
   {
-    object brokers = out.nested("brokers");
-    for (const auto& [id, one] : metrics.brokers) {
-      write_broker(brokers.nested(std::to_string(id)), id, one, one.bytes_sent, 0);
-      requests += one.requests;
-      bytes += one.bytes_sent;
+    object all = out.nested("brokers");
+    for (const broker_state& one : client.brokers->all(true)) {
+      write_broker(all.nested(one.name()), one, topics);
+      sum.sent += one.sent;
+      sum.sent_bytes += one.sent_bytes;
+      sum.received += one.received;
+      sum.received_bytes += one.received_bytes;
     }
   }
-  {
-    object topics = out.nested("topics");
-    for (const auto& [name, counts] : metrics.topics) {
-      object topic = topics.nested(name);
-      topic.text("topic", name).zeros({"age", "metadata_age"});
-      write_window(topic.nested("batchsize"), metrics.batch_bytes);
-      write_window(topic.nested("batchcnt"), metrics.batch_records);
-      (void)topic.nested("partitions");
-    }
-  }
-  out.number("msg_cnt", from.waiting())
-      .number("msg_size", metrics.buffer_bytes_used)
-      .number("tx", requests)
-      .number("tx_bytes", bytes)
-      .number("rx", requests)
-      .number("txmsgs", metrics.total.records_delivered)
-      .number("txmsg_bytes", metrics.total.bytes_delivered)
-      .zeros({"rx_bytes", "rxmsgs", "rxmsg_bytes"});
+  out.number("tx", sum.sent)
+      .number("tx_bytes", sum.sent_bytes)
+      .number("rx", sum.received)
+      .number("rx_bytes", sum.received_bytes);
 }
 
-void write_consumer(object& out, reading& from) {
-  const consumer_metrics metrics = from.metrics();
-  std::uint64_t requests = 0;
+void write_topics(object& out, rd_kafka_t& client, const described_topics& topics) {
+  const bool is_sent = client.producer != nullptr;
+  const bool reads_committed = client.conf->texts.get("isolation.level") == "read_committed";
+  std::uint64_t messages = 0;
   std::uint64_t bytes = 0;
   {
-    object brokers = out.nested("brokers");
-    for (const auto& [id, one] : metrics.brokers) {
-      write_broker(brokers.nested(std::to_string(id)), id, one, 0, one.bytes_received);
-      requests += one.requests;
-      bytes += one.bytes_received;
-    }
-  }
-  const auto partitions = from.partitions();
-  {
-    std::map<std::string_view, std::vector<const read_partition*>> by_topic;
-    for (const auto& [where, one] : *partitions) by_topic[where.topic].push_back(one.get());
-    object topics = out.nested("topics");
-    for (const auto& [name, all] : by_topic) {
-      object topic = topics.nested(name);
-      topic.text("topic", name).zeros({"age", "metadata_age"});
-      write_window(topic.nested("batchsize"), {});
-      write_window(topic.nested("batchcnt"), {});
-      object described = topic.nested("partitions");
-      for (const read_partition* const one : all) {
-        const auto position = metrics.positions.find(one->where);
-        const auto lag = metrics.lag.find(one->where);
-        const bool knows_end = position != metrics.positions.end() && lag != metrics.lag.end();
-        write_partition(described.nested(std::to_string(one->where.partition)), *one,
-                        knows_end ? position->second + lag->second : -1);
+    object all = out.nested("topics");
+    for (const auto& [name, from] : topics) {
+      object topic = all.nested(name);
+      topic.text("topic", name)
+          .number("age", microseconds_since(client.topics->named(name).made_at) / 1000)
+          .number("metadata_age", microseconds_since(from.sent.refreshed_at) / 1000);
+      write_window(topic.nested("batchsize"), from.sent.batch_bytes);
+      write_window(topic.nested("batchcnt"), from.sent.batch_messages);
+      object partitions = topic.nested("partitions");
+      for (const read_partition& one : from.partitions) {
+        write_partition(partitions.nested(std::to_string(one.where.partition)), one, is_sent, reads_committed);
+        messages += one.messages;
+        bytes += one.bytes;
       }
+      write_partition(partitions.nested("-1"), {{name, RD_KAFKA_PARTITION_UA}}, is_sent, false);  // readers expect it
     }
   }
-  out.nested("cgrp")
-      .text("state", metrics.member_id.empty() ? "init" : "up")
-      .text("join_state", partitions->empty() ? "wait-join" : "steady")
-      .number("rebalance_cnt", metrics.generations)
-      .text("rebalance_reason", "")
-      .number("assignment_size", partitions->size())
-      .zeros({"stateage", "rebalance_age"});
-  out.number("rx", requests)
-      .number("tx", requests)
-      .number("rx_bytes", bytes)
-      .number("rxmsgs", metrics.total.records)
-      .number("rxmsg_bytes", metrics.total.bytes)
-      .zeros({"msg_cnt", "msg_size", "tx_bytes", "txmsgs", "txmsg_bytes"});
+  out.number("txmsgs", is_sent ? messages : 0)
+      .number("txmsg_bytes", is_sent ? bytes : 0)
+      .number("rxmsgs", is_sent ? 0 : messages)
+      .number("rxmsg_bytes", is_sent ? 0 : bytes);
+}
+
+described_topics write_producer(object& out, producing& from) {
+  out.number("msg_cnt", from.waiting()).number("msg_size", from.waiting_bytes()).number("simple_cnt", 0);
+  if (const producer_config& config = from.main_engine().config(); config.idempotence == idempotence::on) {
+    const protocol::producer_stamp stamp = from.stamp();
+    out.nested("eos")
+        .text("idemp_state", stamp.producer_id >= 0 ? "Assigned" : "Init")
+        .text("txn_state", from.transaction().state_name())
+        .number("txn_may_enq", !config.transactional_id.empty() && from.transaction().may_send())
+        .number("producer_id", stamp.producer_id)
+        .number("producer_epoch", stamp.producer_epoch)
+        .zeros({"idemp_stateage", "txn_stateage", "epoch_cnt"});
+  }
+  described_topics topics;
+  for (auto& [name, sent] : from.take_totals()) {
+    described_topic& topic = topics[name];
+    for (const sent_totals::partition& one : sent.partitions) {
+      topic.partitions.push_back({.where = {name, static_cast<std::int32_t>(topic.partitions.size())},
+                                  .leader = one.leader,
+                                  .broker = one.leader.leader,
+                                  .messages = one.messages,
+                                  .bytes = one.bytes});
+    }
+    topic.sent = std::move(sent);
+  }
+  return topics;
+}
+
+described_topics write_consumer(object& out, reading& from, bool is_connected) {
+  reading::snapshot now = from.state();
+  const auto count = [&](bool is_simple) {
+    return std::ranges::count_if(now.partitions,
+                                 [&](const auto& one) { return one.is_assigned && one.is_simple == is_simple; });
+  };
+  out.zeros({"msg_cnt", "msg_size"}).number("simple_cnt", count(true));
+  if (from.has_group()) {
+    out.nested("cgrp")
+        .text("state", is_connected ? "up" : "query-coord")
+        .number("stateage", 0)
+        .text("join_state", now.join_state)
+        .number("rebalance_age", now.rebalances == 0 ? 0 : microseconds_since(now.rebalanced_at) / 1000)
+        .number("rebalance_cnt", now.rebalances)
+        .text("rebalance_reason", now.rebalance_reason)
+        .number("assignment_size", count(false));
+  }
+  described_topics topics;
+  for (const read_partition& one : now.partitions) topics[one.where.topic].partitions.push_back(one);
+  return topics;
 }
 
 }  // namespace
@@ -218,10 +279,13 @@ std::string statistics_of(rd_kafka_t& client) {
         .number("age", duration_cast<microseconds>(steady_clock::now() - client.made_at).count())
         .number("replyq", client.main->size())
         .number("msg_max", texts.number("queue.buffering.max.messages"))
-        .number("msg_size_max", texts.number("queue.buffering.max.kbytes") * 1024)
-        .zeros({"simple_cnt", "metadata_cache_cnt"});
-    if (client.producer) write_producer(out, *client.producer);
-    if (client.consumer) write_consumer(out, *client.consumer);
+        .number("msg_size_max", texts.number("queue.buffering.max.kbytes") * 1024);
+    const described_topics topics = client.producer
+                                        ? write_producer(out, *client.producer)
+                                        : write_consumer(out, *client.consumer, client.brokers->has_connection());
+    out.number("metadata_cache_cnt", topics.size());
+    write_brokers(out, client, topics);
+    write_topics(out, client, topics);
   }
   return json;
 }

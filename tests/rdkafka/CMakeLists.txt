@@ -6,6 +6,7 @@ endif()
 enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
     consuming_test.cpp
+    lifetime_test.cpp
     producing_test.cpp
     settings_test.cpp
   LIBS asio_kafka_rdkafka)
@@ -19,3 +20,13 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" $<TARGET_FILE:asio_kafka_rdkafka>)
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)
+
+# Other people's programs cannot load a library that was built with a sanitizer.
+if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+  function(outside_test name script)
+    add_test(NAME rdkafka/${name} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/outside/${script}" ${ARGN})
+    set_tests_properties(rdkafka/${name} PROPERTIES LABELS rdkafka TIMEOUT 600 ENVIRONMENT "KAFKA_BUILD=${CMAKE_BINARY_DIR}")
+  endfunction()
+  outside_test(the_headers_have_the_values_layouts_and_prototypes_of_librdkafka headers)
+  outside_test(kcat_and_the_wheel_of_confluent_kafka_send_and_read programs kcat python)
+endif()

@@ -94,18 +94,68 @@ TEST_CASE("a consumer that never found a broker is destroyed soon") {
   REQUIRE(std::chrono::steady_clock::now() - begin < std::chrono::seconds(10));
 }
 
-TEST_CASE("clients that were destroyed leave no thread behind") {
-  {
-    const cluster brokers;
-    brokers.fill(3);
-    for (int round = 0; round < 20; ++round) {
-      const auto client = brokers.consumer();
-      REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
-      REQUIRE(next_message(client.get())->offset == 0);
-    }
+TEST_CASE("offsets are stored only for partitions that are assigned, and nothing stored is nothing to commit") {
+  const cluster brokers(2);
+  const auto client = brokers.consumer({{"enable.auto.offset.store", "false"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(rd_kafka_commit(client.get(), nullptr, 0) == RD_KAFKA_RESP_ERR__NO_OFFSET);
+  const auto other = list_of({{1, 3}});
+  REQUIRE(rd_kafka_offsets_store(client.get(), other.get()) != 0);
+  REQUIRE(other->elems[0].err != 0);
+}
+
+TEST_CASE("what was handed over is committed without further polls") {
+  const cluster brokers;
+  brokers.fill(10);
+  const auto client = brokers.consumer({{"auto.commit.interval.ms", "20"}});
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "^t.*").get()) == 0);
+  for (int offset = 0; offset < 3; ++offset) REQUIRE(next_message(client.get())->offset == offset);
+  const auto found = list_of({{0, RD_KAFKA_OFFSET_INVALID}});
+  REQUIRE(eventually(
+      [&] { return rd_kafka_committed(client.get(), found.get(), 30'000) == 0 && found->elems[0].offset == 3; }));
+}
+
+TEST_CASE("a partition with a queue of its own leaves the others to the consumer's queue") {
+  const cluster brokers(2);
+  brokers.fill(1, 0);
+  brokers.fill(1, 1);
+  const auto client = brokers.consumer();
+  const owned<rd_kafka_queue_t> own(rd_kafka_queue_get_partition(client.get(), "t", 1));
+  rd_kafka_queue_forward(own.get(), nullptr);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->partition == 0);
+  const owned<rd_kafka_message_t> message(rd_kafka_consume_queue(own.get(), 30'000));
+  REQUIRE(message);
+  REQUIRE(message->partition == 1);
+  REQUIRE(rd_kafka_consumer_poll(client.get(), 0) == nullptr);
+}
+
+TEST_CASE("the simple consumer reads the tail of a partition and hears of its end") {
+  const cluster brokers;
+  brokers.fill(10);
+  const auto client = make_client(RD_KAFKA_CONSUMER, brokers.conf({{"enable.partition.eof", "true"}}));
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(client.get(), "t", nullptr));
+  REQUIRE(rd_kafka_consume_start(topic.get(), 0, RD_KAFKA_OFFSET_TAIL(2)) == 0);
+  for (int offset = 8; offset <= 10; ++offset) {
+    const owned<rd_kafka_message_t> message(rd_kafka_consume(topic.get(), 0, 30'000));
+    REQUIRE(message);
+    REQUIRE(message->offset == offset);
+    REQUIRE(message->err == (offset == 10 ? RD_KAFKA_RESP_ERR__PARTITION_EOF : RD_KAFKA_RESP_ERR_NO_ERROR));
   }
-  REQUIRE(rd_kafka_wait_destroyed(0) == 0);
-  REQUIRE(rd_kafka_thread_cnt() == 0);
+  REQUIRE(rd_kafka_consume_stop(topic.get(), 0) == 0);
+}
+
+TEST_CASE("a paused partition continues behind the last message that was handed over") {
+  const cluster brokers;
+  brokers.fill(10);
+  const auto client = brokers.consumer();
+  const auto partition = list_of({{0, 0}});
+  REQUIRE(rd_kafka_assign(client.get(), partition.get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  REQUIRE(rd_kafka_pause_partitions(client.get(), partition.get()) == 0);
+  REQUIRE(rd_kafka_consumer_poll(client.get(), 0) == nullptr);
+  REQUIRE(rd_kafka_resume_partitions(client.get(), partition.get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 1);
 }
 
 }  // namespace

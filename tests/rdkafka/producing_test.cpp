@@ -135,5 +135,52 @@ TEST_CASE("interceptors see each message that is sent, and what became of it") {
   REQUIRE(all.acknowledged == 3);
 }
 
+TEST_CASE("a full queue refuses at once, and purging reports each message") {
+  std::vector<rd_kafka_resp_err_t> reports;
+  rd_kafka_conf_t* const conf = conf_of({{"queue.buffering.max.messages", "2"}, {"log_level", "0"}});
+  rd_kafka_conf_set_opaque(conf, &reports);
+  rd_kafka_conf_set_dr_msg_cb(conf, [](rd_kafka_t*, const rd_kafka_message_t* message, void* all) {
+    static_cast<std::vector<rd_kafka_resp_err_t>*>(all)->push_back(message->err);
+  });
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  REQUIRE(cluster::send(client.get(), "a") == 0);
+  REQUIRE(cluster::send(client.get(), "b") == 0);
+  REQUIRE(cluster::send(client.get(), "c") == RD_KAFKA_RESP_ERR__QUEUE_FULL);
+  REQUIRE(rd_kafka_purge(client.get(), RD_KAFKA_PURGE_F_QUEUE) == 0);
+  REQUIRE(reports.empty());
+  REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+  REQUIRE(reports == std::vector(2, RD_KAFKA_RESP_ERR__PURGE_QUEUE));
+}
+
+TEST_CASE("messages wait for brokers that are added later") {
+  const cluster brokers;
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
+  REQUIRE(cluster::send(client.get(), "early") == 0);
+  REQUIRE(rd_kafka_brokers_add(client.get(), brokers.address()) == 1);
+  REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+  std::int64_t low = -1;
+  std::int64_t high = -1;
+  REQUIRE(rd_kafka_query_watermark_offsets(client.get(), "t", 0, &low, &high, 30'000) == 0);
+  REQUIRE(high == 1);
+}
+
+TEST_CASE("a new topic gets the replicas that the program names") {
+  const cluster brokers(1, 3);
+  const auto client = brokers.producer();
+  rd_kafka_NewTopic_t* wanted = rd_kafka_NewTopic_new("placed", 1, -1, nullptr, 0);
+  std::vector<std::int32_t> replicas{3, 1};
+  REQUIRE(rd_kafka_NewTopic_set_replica_assignment(wanted, 0, replicas.data(), 2, nullptr, 0) == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(client.get()));
+  rd_kafka_CreateTopics(client.get(), &wanted, 1, nullptr, queue.get());
+  rd_kafka_NewTopic_destroy(wanted);
+  REQUIRE(owned<rd_kafka_event_t>(rd_kafka_queue_poll(queue.get(), 30'000)));
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(client.get(), "placed", nullptr));
+  const rd_kafka_metadata_t* found = nullptr;
+  REQUIRE(rd_kafka_metadata(client.get(), 0, topic.get(), &found, 30'000) == 0);
+  const rd_kafka_metadata_partition& partition = found->topics[0].partitions[0];
+  CHECK(std::vector(partition.replicas, partition.replicas + partition.replica_cnt) == replicas);
+  rd_kafka_metadata_destroy(found);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

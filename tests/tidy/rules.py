@@ -77,6 +77,8 @@ _LAW = (
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
+    (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
+    (r"src/rdkafka/(config/|connecting)", dict(ours=("base", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
@@ -178,7 +180,7 @@ _CODE_WORDS = (
     (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
     (r"src/|include/", None, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.
-    (r"src/|include/", r"src/base/log_to_stderr\.|src/rdkafka/(client|conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
+    (r"src/|include/", r"src/base/log_to_stderr\.|src/rdkafka/(logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
 )
 
 

@@ -123,6 +123,7 @@ std::vector<admin_operation::addressed> admin_operation::requests() {
   std::vector<addressed> out;
   add_requests(any_node, homeless, true, out);
   for (const auto& [where, ready] : by_node) add_requests(where.first, ready, false, out);
+  for (const auto& amend : amendments_) std::ranges::for_each(out, amend);
   return out;
 }
 
@@ -146,6 +147,7 @@ void admin_operation::add_requests(std::int32_t node, const items& ready, bool l
 }
 
 void admin_operation::on_reply(reply& answer, const items& about, bool looks_up) {
+  if (inspect_) inspect_(answer);
   if (!looks_up) --asks_in_flight_;
   if (answer.failure) return on_failure(answer, about, looks_up);
   looks_up ? on_found(answer, about) : on_answer(answer, about);

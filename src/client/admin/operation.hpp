@@ -67,6 +67,10 @@ class admin_operation {
   /// Why the call failed as a whole: all its items were refused together, or its result cannot report errors of items.
   [[nodiscard]] error failure(const error& unfinished) const;
 
+  /// For a caller that wants more than the result has: `amend` may change each request, and `inspect` sees each reply
+  /// first.
+  void amend_with(std::function<void(addressed&)> amend) { amendments_.push_back(std::move(amend)); }
+  void inspect_with(std::function<void(reply&)> inspect) { inspect_ = std::move(inspect); }
   /// How long brokers may take for a request.
   void set_timeout(std::chrono::milliseconds timeout) noexcept {
     timeout_ms_ = static_cast<std::int32_t>(timeout.count());
@@ -160,6 +164,8 @@ class admin_operation {
   void on_failure(const reply& answer, const items& about, bool looks_up);
 
   std::vector<progress> entries_;
+  std::vector<std::function<void(addressed&)>> amendments_;
+  std::function<void(reply&)> inspect_;
   std::size_t open_count_;
   std::size_t asks_in_flight_ = 0;
   std::size_t weight_max_ = SIZE_MAX;

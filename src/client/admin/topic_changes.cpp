@@ -150,7 +150,8 @@ class topics_creation : public topic_change {
   std::size_t weight_of(std::size_t item) const override {
     constexpr std::size_t by_default = 16;  // partitions, if the brokers decide
     const new_topic& topic = topics_[item];
-    return 1 + topic.configs.size() + (topic.partitions < 0 ? by_default : static_cast<std::size_t>(topic.partitions));
+    return 1 + topic.configs.size() + topic.replicas.size() +
+           (topic.partitions < 0 ? by_default : static_cast<std::size_t>(topic.partitions));
   }
 
   question ask(const items& asked) override {
@@ -161,8 +162,11 @@ class topics_creation : public topic_change {
       const new_topic& wanted = topics_[item];
       auto& topic = request.topics.emplace_back();
       topic.name = wanted.name;
-      topic.num_partitions = wanted.partitions;
-      topic.replication_factor = wanted.replication_factor;
+      topic.num_partitions = wanted.replicas.empty() ? wanted.partitions : -1;
+      topic.replication_factor = wanted.replicas.empty() ? wanted.replication_factor : std::int16_t{-1};
+      for (const auto& brokers : wanted.replicas) {
+        topic.assignments.push_back({static_cast<std::int32_t>(topic.assignments.size()), brokers, {}});
+      }
       for (const auto& [name, value] : wanted.configs) {
         auto& config = topic.configs.emplace_back();
         config.name = name;

@@ -23,11 +23,27 @@ constexpr auto throttling_report_interval = std::chrono::minutes(1);
 
 broker_directory::broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed)
     : config_(config), random_(seed), bootstrap_timeout_(config.bootstrap_connect_timeout, bootstrap.size()) {
+  network_actions none;
+  set_bootstrap(std::move(bootstrap), none);
+}
+
+void broker_directory::set_bootstrap(std::vector<node> bootstrap, network_actions& out) {
+  std::int32_t id = (brokers_.empty() ? 0 : std::min(brokers_.begin()->first, 0)) - 1;
+  for (auto one = brokers_.begin(); one != brokers_.end() && one->first < 0;) {
+    const node& known = one->second.address;
+    if (std::erase_if(bootstrap, [&](const node& each) { return each.host == known.host && each.port == known.port; }) >
+        0) {
+      ++one;
+      continue;
+    }
+    close_all(one->second, "is no bootstrap server any more", out);
+    changed_.erase(one->first);
+    one = brokers_.erase(one);
+  }
   // A random start spreads the clients of one configuration over its bootstrap servers.
   for (std::size_t left = bootstrap.size(); left > 1; --left) {
     std::swap(bootstrap[left - 1], bootstrap[static_cast<std::size_t>(random_.below(left))]);
   }
-  std::int32_t id = -1;
   for (node& server : bootstrap) {
     server.id = id--;
     broker& entry = brokers_[server.id];

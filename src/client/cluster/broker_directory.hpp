@@ -54,6 +54,8 @@ class broker_directory {
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
+  /// Replaces the bootstrap servers. Those that stay keep their connections.
+  void set_bootstrap(std::vector<node> bootstrap, network_actions& out);
 
   /// Takes the brokers that metadata named. A broker whose address changed gets new connections. A broker that is gone
   /// keeps its connections until they are idle. If it is also silent, they are closed, so that its requests can go to
@@ -136,8 +138,12 @@ class broker_directory {
   /// Why a connection last failed: the cause for errors of requests that time out. None if the last connection
   /// succeeded.
   [[nodiscard]] const error& last_failure() const noexcept { return last_failure_; }
+  /// Empty until metadata name it.
+  [[nodiscard]] const std::string& cluster_id() const noexcept { return cluster_id_; }
   /// The brokers that metadata name; before there are any, the bootstrap servers.
   [[nodiscard]] std::vector<std::int32_t> known() const;
+  /// For one of these.
+  [[nodiscard]] const node& address_of(std::int32_t node_id) const { return brokers_.at(node_id).address; }
   /// Why the last connection to this broker failed; no error after a success.
   [[nodiscard]] const error& why_unreachable(std::int32_t node_id) const;
   /// When a new connection to (node, lane) may be tried; `never` while one is open or being opened.

@@ -94,6 +94,7 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
     }
     start(found->second, {where, position::at(known.offset, known.leader_epoch), found->second.version});
     fetched_.push_back(news_of(*found));
+    fetched_.back().is_stored = true;
     if (group::is_own_metadata(known.metadata)) fetched_.back().stored_metadata = known.metadata;
   }
 }

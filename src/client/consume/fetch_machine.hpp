@@ -54,6 +54,12 @@ struct fetched {
   error failure;
   /// from_offset is the offset that the group has stored, with this metadata. Empty for most results.
   std::string stored_metadata = {};
+  /// The oldest offset that the partition has; -1 for results without a fetch.
+  std::int64_t log_start_offset = -1;
+  /// The replica that was read in the place of the leader; -1: none.
+  std::int32_t follower = -1;
+  /// from_offset is the offset that the group has stored.
+  bool is_stored = false;
 };
 
 /// Fetches ahead for the assigned partitions. It resolves positions, groups partitions into requests by the broker to
@@ -86,6 +92,8 @@ class fetch_machine {
   void set_positions(const group::offsets::positions& stored, steady_time now);
   /// Stops fetching a partition until it is moved; ignored if its version has changed.
   void stop(const topic_partition& partition, std::uint64_t version);
+  /// For this topic, in the place of consumer_config::offset_reset.
+  void set_reset(const std::string& topic, offset_reset policy) { own_resets_[topic] = policy; }
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
   /// Nothing more will be read for now: closes the fetch sessions as soon as there are no partitions.
   void let_go() noexcept {
@@ -117,6 +125,11 @@ class fetch_machine {
                     steady_time::duration step, std::vector<found_stall>& out);
 
  private:
+  [[nodiscard]] offset_reset reset_of(const topic_partition& where) const {
+    const auto own = own_resets_.find(where.topic);
+    return own == own_resets_.end() ? config_.offset_reset : own->second;
+  }
+
   enum class phase : std::uint8_t {
     placing,     ///< The group looks up the stored offset.
     looking_up,  ///< The position must be resolved to an offset.
@@ -388,6 +401,7 @@ class fetch_machine {
   std::uint64_t looks_ = 0;
   std::vector<topic_partition> without_position_;
   std::vector<fetched> fetched_;
+  std::map<std::string, offset_reset> own_resets_;
   std::vector<observed_request> observed_;
   std::vector<action::write_log> log_;
 };

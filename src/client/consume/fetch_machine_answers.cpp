@@ -242,10 +242,10 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
                      std::to_string(state.offset_epoch) + ", is no longer in the log, which ";
   what += is_known ? "has leader epoch " + std::to_string(epoch) + " up to offset " + std::to_string(end_offset)
                    : std::string("has nothing of that epoch");
-  if (config_.offset_reset != offset_reset::none) {
+  if (reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
-  if (!is_known || config_.offset_reset == offset_reset::none) {
+  if (!is_known || reset_of(partition.first) == offset_reset::none) {
     return reset(partition, {client_errc::log_truncated, std::move(what)}, now);
   }
   state.offset = end_offset;
@@ -269,11 +269,11 @@ void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t part
   fresh.seen_version = state.seen_version;
   fresh.topic = state.topic;
   fresh.leader = state.leader;
-  fresh.now = config_.offset_reset == offset_reset::none ? phase::stopped : phase::looking_up;
+  fresh.now = reset_of(partition.first) == offset_reset::none ? phase::stopped : phase::looking_up;
   // All records of the new topic arrived while the old one was being read.
   fresh.wanted = config_.new_partitions_from_start
                      ? position::oldest()
-                     : reset_position(config_, wall_clock_()).value_or(position::newest());
+                     : reset_position(reset_of(partition.first), config_, wall_clock_()).value_or(position::newest());
   state = std::move(fresh);
 }
 
@@ -350,6 +350,8 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   fetched result = news_of(partition);
   result.high_watermark = response.high_watermark;
   result.last_stable_offset = response.last_stable_offset;
+  result.log_start_offset = response.log_start_offset;
+  result.follower = state.preferred;
   const shared_bytes set = response.records ? std::move(*response.records) : shared_bytes();
   if (!set.empty()) state.served = turn_;
   protocol::read_limits limits;
@@ -416,7 +418,7 @@ void fetch_machine::reset(entry& partition, error otherwise, steady_time now) {
   partition_state& state = partition.second;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
-  const std::optional<position> to = reset_position(config_, wall_clock_());
+  const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
   if (!to) {
     report(partition, std::move(otherwise));
     state.now = phase::stopped;

@@ -62,7 +62,9 @@ void group_session::subscribe(std::set<std::string> topics, metadata& cluster, s
   resubscribe(cluster, now);
 }
 
-void group_session::subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now) {
+void group_session::subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now,
+                                       topic_matcher own) {
+  own_matcher_ = std::move(own);
   topics_.clear();
   pattern_ = pattern;
   matches_here_ = false;
@@ -83,7 +85,7 @@ void group_session::resubscribe(metadata& cluster, steady_time now) {
 void group_session::match_here(metadata& cluster, steady_time now) {
   matches_here_ = true;
   std::string problem;
-  auto matcher = matcher_of(pattern_, problem);
+  auto matcher = own_matcher_ ? own_matcher_ : matcher_of(pattern_, problem);
   if (!matcher) {
     // The coordinator's patterns have another syntax, and this one was meant for it.
     group_news news;
@@ -95,6 +97,11 @@ void group_session::match_here(metadata& cluster, steady_time now) {
   }
   cluster.want_matching(std::move(matcher), now);
   passed_version_ = 0;
+}
+
+void group_session::make_offers() {
+  makes_offers_ = settings_.times_own_session = true;
+  member_ = make_member(protocol_, settings_, seed_);
 }
 
 void group_session::polled(steady_time now) {
@@ -161,6 +168,7 @@ std::vector<group::offsets::committed> group_session::take_committed() {
 }
 
 error group_session::refusal(const topic_partition& where, std::uint64_t heard) const {
+  if (heard == any_tenure) return {};
   // The partition's new owner has started at the group's stored offset. Another offset would mislead it.
   if (heard == 0 || !member_->assigned().contains(where)) {
     return {broker_errc::illegal_generation, to_string(where) + " is not this member's"};
@@ -229,7 +237,8 @@ void group_session::pass_topics(metadata& cluster, steady_time now) {
     if (!topic) {
       cluster.want(name, now, now);
       complete = false;
-    } else if (!topic->partitions.empty()) {
+    } else if (!topic->partitions.empty() &&
+               !(makes_offers_ && topic->failure == broker_errc::unknown_topic_or_partition)) {
       assignor_topic& reported = known[name];
       reported.partitions = static_cast<std::int32_t>(topic->partitions.size());
       if (member_->wants_racks()) reported.racks = cluster.racks_of(name);
@@ -241,9 +250,11 @@ void group_session::pass_topics(metadata& cluster, steady_time now) {
 }
 
 void group_session::take_assigned(const std::vector<topic_partition>& partitions, const metadata& cluster) {
-  if (partitions.empty()) {
+  if (partitions.empty() || makes_offers_) {
     group_news news;
     news.what = group::membership_news::kind::assigned;
+    news.partitions = partitions;
+    for (const topic_partition& where : partitions) news.since[where] = tenures_[where] = ++last_tenure_;
     news_.push_back(std::move(news));
     return;
   }

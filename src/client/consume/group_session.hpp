@@ -19,6 +19,7 @@
 #include "client/cluster/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/group_status.hpp"
+#include "client/consume/topic_pattern.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
 
@@ -27,6 +28,8 @@ namespace kafka::client {
 /// For each partition, the number of the assignment that gave it to this member. A partition may be lost and assigned
 /// again before a poll reports the loss. Meanwhile, another member may have read it and committed a higher offset.
 using tenures = std::map<topic_partition, std::uint64_t>;
+/// For a commit that the coordinator alone shall judge, whoever has the partition.
+inline constexpr std::uint64_t any_tenure = UINT64_MAX;
 
 /// What the group reports to the consumer, in order.
 struct group_news {
@@ -53,8 +56,12 @@ class group_session {
   void subscribe(std::set<std::string> topics, metadata& cluster, steady_time now);
   /// The coordinator matches `pattern` if it supports that (KIP-848). Otherwise the client does: the pattern is then a
   /// std::regex that must match the whole name of a topic.
-  void subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now);
+  void subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now, topic_matcher own = {});
   void polled(steady_time now);
+  /// For a user who applies assignments, and has to hear all that bears on them. They are reported at once and whole,
+  /// without their stored offsets. Partitions of deleted topics are revoked, and all are lost when the coordinator has
+  /// confirmed nothing for a session timeout.
+  void make_offers();
   /// Gives up partitions that were announced as revoking. The group is informed once all pending offsets are stored, at
   /// `until` at the latest. No offset of these partitions is stored after that.
   void give_up(std::vector<topic_partition> partitions, steady_time until) {
@@ -200,6 +207,8 @@ class group_session {
   bool matches_here_ = false;
   bool cannot_match_ = false;  // the coordinator turned out not to support it
   bool ever_polled_ = false;
+  bool makes_offers_ = false;
+  topic_matcher own_matcher_;  // used in the place of the pattern where this client matches; may be null
   steady_time polled_at_{};
 
   std::int32_t coordinator_ = -1;

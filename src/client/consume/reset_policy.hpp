@@ -10,8 +10,9 @@
 namespace kafka::client {
 
 /// Where a consumer without a position starts; nothing if the user must decide. `now` is the wall-clock time.
-[[nodiscard]] inline std::optional<position> reset_position(const consumer_config& config, timestamp_ms now) {
-  switch (config.offset_reset) {
+[[nodiscard]] inline std::optional<position> reset_position(offset_reset policy, const consumer_config& config,
+                                                            timestamp_ms now) {
+  switch (policy) {
     case offset_reset::earliest:
       return position::oldest();
     case offset_reset::latest:

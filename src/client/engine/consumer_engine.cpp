@@ -49,9 +49,10 @@ consumer_engine::~consumer_engine() {
 }
 
 std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, std::shared_ptr<runtime> running,
-                                                       bool helps) {
+                                                       bool helps, std::function<void()> on_offer) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
   auto made = std::make_shared<consumer_engine>(std::move(config), std::move(running), helps);
+  made->on_offer_ = std::move(on_offer);
   made->start(settings);
   return made;
 }
@@ -59,6 +60,7 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 void consumer_engine::start(const core_config& settings) {
   auto machine = std::make_unique<core>(settings);
   machine->add_consumer(config_, budget_, assignors_of(config_));
+  if (on_offer_) machine->make_offers();
   // Batches that the user's executor opens may outlive the consumer, so releasing them must not depend on it.
   budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
     if (const auto alive = running.lock()) alive->wake();
@@ -129,13 +131,13 @@ error consumer_engine::subscribe(const std::vector<std::string>& topics) {
   return join_group({{topics.begin(), topics.end()}});
 }
 
-error consumer_engine::subscribe_matching(std::string pattern) {
+error consumer_engine::subscribe_matching(std::string pattern, topic_matcher own) {
   if (pattern.empty()) return {client_errc::invalid_argument, "an empty pattern matches no topic"};
   std::string problem;
-  if (config_.group_protocol != group_protocol::consumer && !matcher_of(pattern, problem)) {
+  if (config_.group_protocol != group_protocol::consumer && !own && !matcher_of(pattern, problem)) {
     return {client_errc::invalid_argument, "the pattern " + pattern + ": " + problem};
   }
-  return join_group({{}, std::move(pattern)});
+  return join_group({{}, std::move(pattern), std::move(own)});
 }
 
 error consumer_engine::join_group(event::topics_subscribed wanted) {
@@ -143,7 +145,7 @@ error consumer_engine::join_group(event::topics_subscribed wanted) {
   if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing needs group.id"};
   {
     const auto guard = lock();
-    if (!partitions_.subscribe(wanted.topics)) {
+    if (!on_offer_ && !partitions_.subscribe(wanted.topics)) {
       return {client_errc::invalid_state,
               "partitions are assigned by hand; assign({}) or unsubscribe() before subscribing"};
     }
@@ -156,7 +158,7 @@ error consumer_engine::join_group(event::topics_subscribed wanted) {
 
 void consumer_engine::unsubscribe() {
   const bool by_application = locked([&] {
-    const bool ends = partitions_.unsubscribe();
+    const bool ends = !on_offer_ && partitions_.unsubscribe();
     if (ends) fetched_.clear();
     return ends;
   });
@@ -258,6 +260,7 @@ void consumer_engine::take(actions& step) {
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
   for (auto& changed : step.group_changes) take_decision(changed);
+  if (on_offer_ && !step.group_changes.empty()) on_offer_();
   for (auto& stored : step.commits) take_stored(stored);
   for (auto& [operation, what, failure] : step.look_ups) {
     if (const auto done = look_ups_.take(operation)) done(std::move(failure), std::move(what));
@@ -276,7 +279,7 @@ void consumer_engine::take_outage(outage&& reported) {
   {
     const auto guard = lock();
     if (of_group) inbox_.set_refusal(is_refusal ? reported.why : error());
-    if (!reported.why) return;
+    if (!reported.why || on_offer_) return;
     // A user who assigned partitions manually may do without the group.
     const bool is_thrown = is_lasting || (is_refusal && partitions_.is_chosen_by_group()) ||
                            (is_refused_topic && partitions_.reads_whole_topics());
@@ -381,7 +384,7 @@ std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size
     open_ahead();
     auto next = locked([&] { return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled); });
     if (!next) break;
-    error unopened = next->open(pool_, helps_, room, out);
+    error unopened = next->open(pool_, helps_, room, out, on_offer_ != nullptr);
     failure = finish(std::move(*next), std::move(unopened), !out.empty());
   }
   if (out.empty() && !failure && !budget_->run_out()) drop_unwanted();
@@ -409,6 +412,7 @@ error consumer_engine::finish(fetched_set&& opened, error failure, bool has_reco
     }
     if (!failure) failure = set.failure;
     if (!failure) return {};
+    failed_ = set.partition;
     if (stops) {
       stopped = {set.partition, set.version};
       fetched_.drop(set.partition);

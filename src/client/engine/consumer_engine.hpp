@@ -24,6 +24,7 @@
 #include "client/engine/client_base.hpp"
 #include "client/engine/fetched_queue.hpp"
 #include "client/engine/group_inbox.hpp"
+#include "client/engine/group_offers.hpp"
 #include "client/engine/partition_table.hpp"
 #include "client/engine/poll_waiter.hpp"
 #include "client/engine/unpacking.hpp"
@@ -43,7 +44,10 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
 
   /// `helps`: a poll with nothing else to return opens batches itself that the user's executor has not started with. A
   /// poll on a strand should wait instead. Throws kafka::error (invalid_config).
-  static std::shared_ptr<consumer_engine> make(consumer_config config, std::shared_ptr<runtime> running, bool helps);
+  /// With `on_offer`, the application applies assignments itself; it is called on the strand when next_offer() may have
+  /// one.
+  static std::shared_ptr<consumer_engine> make(consumer_config config, std::shared_ptr<runtime> running, bool helps,
+                                               std::function<void()> on_offer = {});
 
   // --- which partitions to read, and from where
 
@@ -55,7 +59,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   /// Returns invalid_state without a group, or while partitions are assigned manually. Without topics, unsubscribes.
   [[nodiscard]] error subscribe(const std::vector<std::string>& topics);
   /// The same for a pattern. Returns invalid_argument for one that this client may have to match, but cannot.
-  [[nodiscard]] error subscribe_matching(std::string pattern);
+  [[nodiscard]] error subscribe_matching(std::string pattern, topic_matcher own = {});
   /// Returns invalid_argument for a partition that is not assigned.
   [[nodiscard]] error seek(const topic_partition& partition, position to) { return seek(partition, to, nullptr); }
   /// Reads on from an earlier record, behind which only what `beyond` does not cover is to be handled.
@@ -161,6 +165,28 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   /// Why no records will come until topics are subscribed to again; no error if they may come.
   [[nodiscard]] error end_of_membership() const;
 
+  // --- for applications that apply assignments themselves (consumer_engine_offers.cpp)
+  //
+  // The group's decisions are offers then, and change nothing of what is read. The application reads what it likes,
+  // with or without a subscription. Polls are no sign of life, and return only errors of partitions.
+
+  /// The group's next decision; nothing while the last one is not answered.
+  [[nodiscard]] std::optional<group_news> next_offer();
+  /// The application has followed the last decision. A group that waits for partitions gets them when earlier commits
+  /// are stored.
+  void answer_offer();
+  /// Whether the decision that is not answered yet, or a later one, is a loss.
+  [[nodiscard]] bool is_losing() const {
+    return locked([&] { return offers_.has_loss(); });
+  }
+  /// Begins to read these, too, or begins them anew.
+  void add_partitions(const std::vector<assignment>& partitions, offset_reset reset);
+  void remove_partitions(std::vector<topic_partition> partitions);
+  /// The application is alive; see consumer_config::max_poll_interval.
+  void report_poll() { runtime_->post(event::user_polled{}); }
+  /// poll_now() for whole batches. `failed`: the partition of the failure.
+  std::vector<record_chunk> poll_batches(error& failure, topic_partition& failed);
+
   // --- the end
 
   /// Commits (if that is automatic), gives up all partitions and leaves the group. Without a group, only closes the
@@ -243,6 +269,10 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] bool must_store(steady_time now) const {
     return config_.auto_commit && !giving_up_ && now >= store_at_;
   }
+  /// How long a group waits for the offsets of partitions that go: for as long as storing can be expected to succeed.
+  [[nodiscard]] std::chrono::milliseconds commit_patience() const {
+    return std::min(config_.session_timeout, config_.max_poll_interval) / 2;
+  }
   /// What keep_alive() does; `is_processed`: and all records returned before count as processed.
   void serve_group(steady_time now, bool is_processed);
   void apply(action::change_group& change);
@@ -264,6 +294,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
 
   const consumer_config config_;
   const bool helps_;
+  std::function<void()> on_offer_;  // never changes after the start
   const std::shared_ptr<runtime> runtime_;
   const std::shared_ptr<fetch_budget> budget_;
   /// Null: the polls open all batches.
@@ -278,12 +309,14 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   partition_table partitions_;
   fetched_queue fetched_;
   group_inbox inbox_;
+  group_offers offers_;
   std::function<void()> left_;
 
   // Only the polling thread.
   steady_time poll_notified_at_{};
   steady_time store_at_{};
   give_up_handler giving_up_;
+  topic_partition failed_;  // of the last failure that a poll returned
   std::atomic<bool> leaving_{false};
   // Only the strand.
   bool reported_unstored_ = false;

@@ -20,6 +20,7 @@ using kind = group::membership_news::kind;
 
 void consumer_engine::take_decision(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
+  if (on_offer_) return locked([&] { offers_.add(std::move(changed)); });
   {
     const auto guard = lock();
     if (changed.news.what == kind::lost) partitions_.mark_lost(changed.news.partitions);
@@ -64,7 +65,12 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
 }
 
 void consumer_engine::commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done) {
-  tenures heard = locked([&] { return partitions_.tenures_of(what); });
+  tenures heard = locked([&] {
+    tenures out = partitions_.tenures_of(what);
+    if (!on_offer_) return out;
+    for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
+    return out;
+  });
   request_commit(std::move(what), std::move(heard), deadline, std::move(done));
 }
 
@@ -118,7 +124,7 @@ void consumer_engine::keep_alive() {
 }
 
 void consumer_engine::serve_group(steady_time now, bool is_processed) {
-  if (config_.group_id.empty()) return;
+  if (config_.group_id.empty() || on_offer_) return;
   std::vector<action::change_group> decisions;
   {
     const auto guard = lock();
@@ -184,7 +190,7 @@ void consumer_engine::on_assigned(group_news& news) {
                                                                  ", and auto.offset.reset is none"});
           continue;
         } else {
-          from = reset_position(config_, wall_clock_ms()).value_or(position::newest());
+          from = reset_position(config_.offset_reset, config_, wall_clock_ms()).value_or(position::newest());
         }
         made.store_first = config_.commit_first_position;
       }
@@ -223,10 +229,8 @@ void consumer_engine::on_going(group_news& news) {
   if (const auto& listener = config_.on_rebalance.on_lost_with_reason; listener && !may_store) {
     notify([&](const auto& gone) { listener(gone, news.why); }, known);
   }
-  // The group waits until the offsets are stored, including those that the user committed without waiting, for as long
-  // as that can be expected to succeed.
-  const auto patience = std::min(config_.session_timeout, config_.max_poll_interval) / 2;
-  const steady_time stored_by = asked_for ? std::chrono::steady_clock::now() + patience : never;
+  // The group waits until the offsets are stored, including those that the user committed without waiting.
+  const steady_time stored_by = asked_for ? after(commit_patience()) : never;
   event::commit_requested last = remove(news.partitions, may_store, stored_by);
   runtime_->post(event::partitions_given_up{std::move(news.partitions), asked_for, std::move(last), stored_by});
 }

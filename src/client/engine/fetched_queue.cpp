@@ -101,7 +101,8 @@ error fetched_set::open_next(buffer_pool& pool, record_chunk& out) {
   return {};
 }
 
-error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out) {
+error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
+                        bool whole) {
   while (room > 0 && !is_over() && reach(helping && out.empty())) {
     record_chunk chunk;
     if (rest_) {
@@ -110,6 +111,7 @@ error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std:
     } else if (error failure = open_next(pool, chunk)) {
       return failure;
     }
+    if (whole) room = std::max(room, chunk.count);
     if (chunk.count > room) {
       rest_.emplace();
       cut(chunk, room, *rest_);

@@ -36,8 +36,9 @@ class fetched_set {
   [[nodiscard]] bool is_there(bool helping) const;
   /// Appends the records of the next batches until there are `room` of them, and subtracts what it appends. `helping`:
   /// a poll that has nothing yet opens batches itself that the unpacker has not started with. Returns the failure of a
-  /// batch that cannot be opened; that batch stays the next one.
-  [[nodiscard]] error open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out);
+  /// batch that cannot be opened; that batch stays the next one. `whole`: the last batch is not cut.
+  [[nodiscard]] error open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
+                           bool whole = false);
 
  private:
   friend class fetched_queue;

@@ -454,14 +454,9 @@ void producer_engine::on_last_failure(const action::report_last_failure& reporte
   run_waiting();
 }
 
-error producer_engine::unreachable() const {
-  const std::lock_guard lock(mutex_);
-  return unreachable_;
-}
-
-std::size_t producer_engine::known_partitions(std::string_view topic) const {
+const topic_view* producer_engine::view_of(std::string_view topic) const {
   const topic_route* const route = route_to(topic);
-  return route ? route->queues.size() : 0;
+  return route ? &route->reported : nullptr;
 }
 
 error producer_engine::refusal_since(steady_time since) const {

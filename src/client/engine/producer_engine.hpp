@@ -72,10 +72,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] topic_partition lacking() const;
   /// The error for whoever waited for that in vain.
   [[nodiscard]] error wait_timed_out(const topic_partition& lacking) const;
-  /// Why no broker can be reached now; no error if one can.
-  [[nodiscard]] error unreachable() const;
-  /// How many partitions the topic has, as far as the client knows; 0: unknown.
-  [[nodiscard]] std::size_t known_partitions(std::string_view topic) const;
+  /// What the client knows of the topic; null: nothing. Valid until this thread uses a producer again.
+  [[nodiscard]] const topic_view* view_of(std::string_view topic) const;
   /// Why brokers refuse this client, if that was found out at `since` or later.
   [[nodiscard]] error refusal_since(steady_time since) const;
   /// Makes the next flush report the failure of a record for which nobody else waits.
@@ -107,6 +105,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] runtime& running() noexcept { return *runtime_; }
   [[nodiscard]] const producer_config& config() const noexcept { return config_; }
   [[nodiscard]] const accumulator& records() const noexcept { return records_; }
+  [[nodiscard]] accumulator& records() noexcept { return records_; }
 
   /// Handles the results of a step of the core; on the strand.
   void take(actions& step);

@@ -183,6 +183,10 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       if (result.status != append_status::appended) break;
       ++result.count;
     }
+    if (to.open_ && to.open_->writer.record_count() >= records_max_) [[unlikely]] {
+      full.push_back(to.open_);
+      close_open(to);
+    }
     to.appended_ += result.count;
     changed = to.open_.get() != before || !full.empty();
     if (urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true)) changed = true;

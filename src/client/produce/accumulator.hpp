@@ -147,6 +147,8 @@ class accumulator {
   /// Whether a record is larger than any batch may be, regardless of free memory.
   [[nodiscard]] bool exceeds_limit(const message& record) const noexcept;
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }
+  /// Batches are full with so many records, if these are appended one by one. Call it before the first.
+  void limit_records(std::int32_t count) noexcept { records_max_ = count; }
 
   /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed.
   bool wait_for_room(std::size_t bytes, steady_time until);
@@ -222,6 +224,7 @@ class accumulator {
 
   producer_config config_;
   const produce_limits limits_;
+  std::int32_t records_max_ = INT32_MAX;
   buffer_pool& pool_;
   hooks hooks_;
 

@@ -36,6 +36,7 @@ class driver final : public runtime, public net::connection_observer, public std
       : strand_(executor), options_(std::move(options)), timer_(strand_) {
     bound_waits(options_.connection);
     connecting_ = make_connection_supply(options_, strand_);
+    if (options_.observer) options_.observer->prepare(connecting_.options);
   }
 
   void start(std::unique_ptr<core> machine, action_sink sink) override {
@@ -51,7 +52,7 @@ class driver final : public runtime, public net::connection_observer, public std
     }
     asio::dispatch(strand_, [self = shared_from_this()] {
       self->pool_ = std::make_unique<net::connection_pool>(self->strand_, std::move(self->connecting_.options), *self);
-      self->step(event::tick{});
+      self->step(self->options_.observer ? self->options_.observer->on_start() : any_event(event::tick{}));
     });
   }
 
@@ -93,12 +94,16 @@ class driver final : public runtime, public net::connection_observer, public std
         self->core_.reset();
         self->timer_.cancel();
         self->sink_ = nullptr;
+        if (self->options_.observer) self->options_.observer->on_end();
       }
       if (done) done();
     });
   }
 
-  void on_event(net::connection_id connection, net::connection_event& what) override { step(connection, what); }
+  void on_event(net::connection_id connection, net::connection_event& what) override {
+    if (options_.observer) options_.observer->on_event(connection, what);
+    step(connection, what);
+  }
 
  private:
   /// A step that does not come from a connection. What it requests of connections is done together at its end.
@@ -116,6 +121,7 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void carry_out(actions& wanted) {
+    if (options_.observer) options_.observer->on_step(wanted, *core_);
     for (const auto& [level, line] : wanted.log) {
       if (options_.log) options_.log(level, line);
     }

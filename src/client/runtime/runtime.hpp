@@ -10,13 +10,35 @@
 
 #include "client/core.hpp"
 
+namespace kafka::net {
+struct connection_options;
+}
+
 namespace kafka::client {
+
+/// For an interface that shows more of a client than its engine does: sees all that goes in and out of the core. Called
+/// on the strand.
+class runtime_observer {
+ public:
+  virtual ~runtime_observer() = default;
+  /// May change how connections are made. Called once, by whoever makes the runtime.
+  virtual void prepare(net::connection_options& options) = 0;
+  /// The first event for the core.
+  [[nodiscard]] virtual any_event on_start() = 0;
+  /// Before the core gets the event.
+  virtual void on_event(connection_id connection, const net::connection_event& what) = 0;
+  /// Before the actions are carried out.
+  virtual void on_step(const actions& step, const core& machine) = 0;
+  /// Nothing follows.
+  virtual void on_end() = 0;
+};
 
 /// The settings of a runtime.
 struct runtime_options {
   connection_config connection;
   std::string client_id;
   log_handler log;
+  std::shared_ptr<runtime_observer> observer = {};
 };
 
 /// Runs a core on Asio: moves bytes and events and supplies the time, but decides nothing. The core is accessed on one

@@ -284,11 +284,15 @@ login_supply make_login_supply(const security_config& config, const asio::any_io
     };
     return {source, std::move(service)};
   }
-  return {[who = net::credentials{.mechanism = settings.mechanism,
-                                  .username = std::move(settings.username),
-                                  .password = std::move(settings.password),
-                                  .salted = std::make_shared<net::salted_password>()}](
-              const net::login_request&, const login_done& done) { answer_with(who, done); }};
+  return {password_login(std::move(settings.mechanism), std::move(settings.username), std::move(settings.password))};
+}
+
+net::login_source password_login(std::string mechanism, std::string username, secret password) {
+  return [who = net::credentials{.mechanism = std::move(mechanism),
+                                 .username = std::move(username),
+                                 .password = std::move(password),
+                                 .salted = std::make_shared<net::salted_password>()}](
+             const net::login_request&, const login_done& done) { answer_with(who, done); };
 }
 
 }  // namespace kafka::client

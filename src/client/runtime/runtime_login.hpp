@@ -35,5 +35,7 @@ struct login_supply {
 /// for a configuration that cannot log in to any broker.
 [[nodiscard]] login_supply make_login_supply(const security_config& config, const boost::asio::any_io_executor& strand,
                                              const log_handler& log);
+/// The logins with PLAIN or SCRAM. For one strand.
+[[nodiscard]] net::login_source password_login(std::string mechanism, std::string username, secret password);
 
 }  // namespace kafka::client

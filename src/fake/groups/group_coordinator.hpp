@@ -31,6 +31,7 @@ class group_coordinator {
   group_coordinator(cluster_state& state, const group_settings& settings) : state_(state), settings_(settings) {}
 
   [[nodiscard]] const group_settings& settings() const noexcept { return settings_; }
+  [[nodiscard]] group_settings& settings() noexcept { return settings_; }
 
   // --- coordinators
 

@@ -73,6 +73,7 @@ struct tls_channel::state {
 
   std::shared_ptr<const tls_context> context;
   std::string host;
+  certificate_judge judge;
   bool is_server;
   bool is_ready = false;
   bool is_ended = false;
@@ -175,12 +176,23 @@ int tls_channel::state::read_bytes(BIO* bio, char* to, int count) noexcept {
 }
 
 int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept try {
-  if (is_good) return is_good;
   const auto* const connection =
       static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto& self = *static_cast<state*>(SSL_get_app_data(connection));
   X509* const current = X509_STORE_CTX_get_current_cert(check);
   X509* const shown = current ? current : X509_STORE_CTX_get0_cert(check);
+  if (self.judge && shown) {
+    const owned_bio der = writing();
+    int finding = X509_STORE_CTX_get_error(check);
+    if (i2d_X509_bio(der.get(), shown) != 1) return 0;
+    if (error refused = self.judge(written(*der), X509_STORE_CTX_get_error_depth(check), finding)) {
+      self.objection = std::move(refused);
+      if (finding == X509_V_OK) finding = X509_V_ERR_APPLICATION_VERIFICATION;
+    }
+    X509_STORE_CTX_set_error(check, finding);
+    is_good = finding == X509_V_OK;
+  }
+  if (is_good) return is_good;
   if (!self.objection && shown) {
     self.objection =
         explain({X509_STORE_CTX_get_error(check), shown, self.host, std::chrono::system_clock::now(), self.peer()});
@@ -229,7 +241,8 @@ tls_channel::tls_channel(std::shared_ptr<const tls_context> context)
 
 tls_channel::~tls_channel() = default;
 
-void tls_channel::start() {
+void tls_channel::start(certificate_judge judge) {
+  state_->judge = std::move(judge);
   if (!state_->is_over() && !state_->is_ready) static_cast<void>(state_->shake_hands());
 }
 

@@ -10,6 +10,7 @@
 
 #include <kafka/error.hpp>
 
+#include "net/tls/certificate_judge.hpp"
 #include "net/tls/tls_context.hpp"
 
 namespace kafka::net {
@@ -27,7 +28,7 @@ class tls_channel {
   tls_channel& operator=(const tls_channel&) = delete;
   ~tls_channel();
 
-  void start();
+  void start(certificate_judge judge = {});
 
   /// Encrypts plain bytes, in order, until about 256 KiB wait to be sent. Returns how many it took: none before the
   /// handshake is done, and none after the end.

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the application hears of a client's brokers: errors, states, counters.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "client/runtime/runtime.hpp"
+#include "rdkafka/client.hpp"
+#include "rdkafka/statistics.hpp"
+
+namespace kafka::rdkafka {
+
+/// All connections of a client to one address.
+struct broker_state {
+  /// The id is -1 until metadata name the address.
+  node address;
+  bool is_configured = false;
+  bool is_learned = false;
+  int connecting = 0;
+  int ready = 0;
+  const char* state = "INIT";
+  steady_time changed_at = std::chrono::steady_clock::now();
+  /// No connection has succeeded since one failed.
+  bool is_down = false;
+  std::error_code reported;
+  steady_time reported_at{};
+  bool is_throttled = false;
+
+  std::uint64_t connects = 0, disconnects = 0, sent = 0, sent_bytes = 0, received = 0, received_bytes = 0, failed = 0,
+                timeouts = 0, in_flight = 0;
+  steady_time sent_at{}, received_at{};
+  std::map<api_key, std::uint64_t> requests;
+  window round_trip_us, throttle_ms, queued_us;
+
+  [[nodiscard]] std::string endpoint() const;
+  /// `host:port/id`, or `host:port/bootstrap`.
+  [[nodiscard]] std::string name() const;
+};
+
+/// Thread-safe. Calls the application only without its lock.
+class broker_table {
+ public:
+  explicit broker_table(rd_kafka_t& client);
+
+  /// Adds bootstrap servers, and returns how many. Logs those that are no addresses.
+  int add(std::string_view addresses);
+  using step_handler = std::function<void(const client::actions& step, const client::core& machine)>;
+  /// A runtime whose connections count here. With `on_step`, it connects at once.
+  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step);
+  /// Nothing calls the application afterwards, once the runtimes have ended.
+  void end();
+
+  /// `resets`: the windows begin anew.
+  [[nodiscard]] std::vector<broker_state> all(bool resets);
+  [[nodiscard]] bool has_connection();
+  /// What metadata said last; empty and -1 before.
+  struct cluster_facts {
+    std::string id;
+    std::int32_t controller = -1;
+    std::vector<node> brokers = {};
+  };
+  [[nodiscard]] cluster_facts cluster();
+  void learn(const cluster_facts& cluster);
+
+ private:
+  class observer;
+  /// Calls for the application, which are made when the lock is released.
+  using notices = std::vector<std::function<void()>>;
+
+  [[nodiscard]] broker_state& at(const std::string& host, std::int32_t port);
+  void update_state(broker_state& broker, notices& out);
+  void on_failure(broker_state& broker, const net::event::closed& end, bool was_idle, notices& out);
+
+  rd_kafka_t& client_;
+  const std::shared_ptr<struct lookup_gate> lookups_;
+  std::mutex mutex_;
+  std::map<std::pair<std::string, std::int32_t>, broker_state> brokers_;  // none is ever removed
+  std::vector<node> bootstrap_;
+  std::vector<std::pair<std::weak_ptr<client::runtime>, bool>> runtimes_;  // and whether it connects at once
+  cluster_facts cluster_;
+  steady_time all_down_again_at_{};
+};
+
+}  // namespace kafka::rdkafka

@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "rdkafka/config/settings.hpp"
+
+#include <syslog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <utility>
+
+#include <kafka/properties.hpp>
+
+#include "net/tls/tls_context.hpp"
+#include "rdkafka/logins.hpp"
+
+namespace kafka::rdkafka {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+void demand(bool holds, const std::string& rule) {
+  if (!holds) throw error(client_errc::invalid_config, rule);
+}
+
+bool is_idempotent(const property_texts& texts) {
+  return texts.flag("enable.idempotence") || texts.is_set("transactional.id");
+}
+
+milliseconds time_of(const property_texts& texts, std::string_view name) {
+  return milliseconds(texts.number(name));
+}
+std::int32_t count_of(const property_texts& texts, std::string_view name) {
+  return static_cast<std::int32_t>(texts.number(name));
+}
+
+template <class Config>
+void set_security(rd_kafka_t& client, Config& config) {
+  const property_texts& texts = client.conf->texts;
+  const std::string protocol = texts.get("security.protocol");
+  const bool logs_in = protocol.starts_with("sasl");
+  const bool has_tokens = texts.get("sasl.mechanisms") == "OAUTHBEARER";
+  const auto has_effect = [&](const std::string& name) {
+    if (name.starts_with("ssl.") || name.starts_with("enable.ssl.")) return protocol.ends_with("ssl");
+    if (name.starts_with("sasl.oauthbearer.") || name.starts_with("https."))
+      return logs_in && has_tokens && !client.login->has_own_tokens();
+    return name == "security.protocol" ||
+           (logs_in && !has_tokens && (name == "sasl.username" || name == "sasl.password"));
+  };
+  for (const auto& [name, value] : texts.all()) {
+    if (!has_effect(name) || !has_property(config, name)) continue;
+    if (error why = set_property(config, name, value)) throw why;
+  }
+  security_config& security = config.connection.security;
+  const bool has_certificate = !security.certificate_location.empty() || !security.certificate_pem.empty();
+  if (has_certificate && security.key_location.empty() && security.key_pem.empty()) {
+    // librdkafka only reads it.
+    error why;
+    (void)net::tls_context::make({.protocol = security_protocol::ssl,
+                                  .ca_location = std::exchange(security.certificate_location, {}),
+                                  .ca_pem = std::exchange(security.certificate_pem, {})},
+                                 why);
+    if (why) throw why.with_context("ssl.certificate.location or ssl.certificate.pem");
+    client.log(LOG_WARNING, "CONFWARN",
+               "the client's certificate has no key, so it is not presented: set ssl.key.location");
+  }
+  if (logs_in) security.mechanism = texts.get("sasl.mechanisms");
+  if (client.login->has_own_tokens()) {
+    security.token_provider = [&client](const token_request&, token_answer answer) {
+      client.login->want_token(std::move(answer));
+    };
+  }
+}
+
+template <class Config>
+void set_common(rd_kafka_t& client, Config& config) {
+  const property_texts& texts = client.conf->texts;
+  config.bootstrap_servers = "localhost:9092";  // replaced by the broker_table before anything connects
+  config.client_id = texts.get("client.id");
+  config.log = client.log_handler();
+  connection_config& to = config.connection;
+  to.request_timeout = time_of(texts, "socket.timeout.ms");
+  to.connect_timeout = to.connect_timeout_max = time_of(texts, "socket.connection.setup.timeout.ms");
+  to.reconnect_backoff = time_of(texts, "reconnect.backoff.ms");
+  to.reconnect_backoff_max = time_of(texts, "reconnect.backoff.max.ms");
+  to.retry_backoff_max = time_of(texts, "retry.backoff.max.ms");
+  to.retry_backoff = std::min(time_of(texts, "retry.backoff.ms"), to.retry_backoff_max);
+  if (texts.number("connections.max.idle.ms") > 0) to.connections_max_idle = time_of(texts, "connections.max.idle.ms");
+  to.metadata_max_age =
+      time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
+                                                                            : "metadata.max.age.ms");
+  for (const char* const name :
+       {"receive.message.max.bytes", "socket.send.buffer.bytes", "socket.receive.buffer.bytes", "broker.address.family",
+        "metadata.recovery.strategy", "metadata.recovery.rebootstrap.trigger.ms"}) {
+    if (error why = texts.is_set(name) ? set_property(config, name, texts.get(name)) : error()) throw why;
+  }
+  if (!client.mock) set_security(client, config);
+}
+
+void check_consumer(const property_texts& texts) {
+  if (texts.get("group.protocol") == "classic") {
+    demand(texts.number("max.poll.interval.ms") >= texts.number("session.timeout.ms"),
+           "`max.poll.interval.ms` must be >= `session.timeout.ms`");
+  } else {
+    for (const std::string name :
+         {"session.timeout.ms", "partition.assignment.strategy", "group.protocol.type", "heartbeat.interval.ms"}) {
+      demand(!texts.is_set(name), "`" + name + "` is not supported for `group.protocol=consumer`: the broker decides");
+    }
+  }
+  const std::vector<std::string> assignors = words_of(texts.get("partition.assignment.strategy"), ", ");
+  for (const std::string& one : assignors) {
+    demand(one == "range" || one == "roundrobin" || one == "cooperative-sticky",
+           "Unsupported partition.assignment.strategy: " + one);
+    demand((one == "cooperative-sticky") == (assignors.front() == "cooperative-sticky"),
+           "partition.assignment.strategy: all assignors must have the same protocol type");
+  }
+  demand(!texts.is_set("fetch.max.bytes") || texts.number("fetch.max.bytes") >= texts.number("message.max.bytes"),
+         "`fetch.max.bytes` must be >= `message.max.bytes`");
+}
+
+void check_producer(const property_texts& texts) {
+  constexpr int remembered_batches = 5;
+  if (!is_idempotent(texts))
+    return demand(!texts.flag("enable.gapless.guarantee"), "`enable.gapless.guarantee` requires `enable.idempotence`");
+  demand(texts.flag("enable.idempotence") || !texts.is_set("enable.idempotence"),
+         "`transactional.id` requires `enable.idempotence=true`");
+  demand(!texts.is_set("max.in.flight") || texts.number("max.in.flight") <= remembered_batches,
+         "`max.in.flight` must be set <= 5 with `enable.idempotence`");
+  demand(texts.number("retries") >= 1, "`retries` must be set >= 1 with `enable.idempotence`");
+}
+
+}  // namespace
+
+void check_client(rd_kafka_t& client) {
+  const property_texts& texts = client.conf->texts;
+  demand(texts.number("reconnect.backoff.max.ms") >= texts.number("reconnect.backoff.ms"),
+         "`reconnect.backoff.max.ms` must be >= `reconnect.backoff.ms`");
+  demand(!texts.is_set("ssl.keystore.location") || texts.is_set("ssl.keystore.password"),
+         "`ssl.keystore.password` is mandatory with `ssl.keystore.location`");
+  demand(!texts.flag("enable.sasl.oauthbearer.unsecure.jwt") || !client.conf->on_token_needed,
+         "`enable.sasl.oauthbearer.unsecure.jwt` excludes a callback for tokens");
+  if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);
+  check_producer(texts);
+  check_topic(*client.conf, client.topics->defaults());
+}
+
+void check_topic(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic) {
+  const std::int64_t timeout = topic.texts.number("message.timeout.ms");
+  demand(timeout == 0 || !conf.texts.is_set("linger.ms") || timeout > conf.texts.number("linger.ms"),
+         "`message.timeout.ms` must be greater than `linger.ms`");
+  if (!is_idempotent(conf.texts)) return;
+  demand(topic.texts.number("acks") == -1, "`acks` must be set to `all` with `enable.idempotence`");
+  demand(topic.texts.get("queuing.strategy") == "fifo",
+         "`queuing.strategy` must be set to `fifo` with `enable.idempotence`");
+  demand(!conf.texts.is_set("transactional.id") || !topic.texts.is_set("message.timeout.ms") ||
+             timeout <= conf.texts.number("transaction.timeout.ms"),
+         "`message.timeout.ms` must be set <= `transaction.timeout.ms`");
+}
+
+producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_t& topic) {
+  const property_texts& texts = client.conf->texts;
+  producer_config config;
+  set_common(client, config);
+  config.idempotence = is_idempotent(texts) ? idempotence::on : idempotence::off;
+  if (texts.is_set("max.in.flight")) config.in_flight_max = count_of(texts, "max.in.flight");
+  config.retries = count_of(texts, "retries");
+  config.transactional_id = texts.get("transactional.id");
+  config.transaction_timeout = time_of(texts, "transaction.timeout.ms");
+  config.allow_auto_create_topics = !texts.is_set("allow.auto.create.topics") || texts.flag("allow.auto.create.topics");
+  config.partitioner = partitioning::uniform;  // for the messages that no partitioner of the topic places
+  // Messages are refused by their own sizes. These limits only leave room for what the format adds.
+  constexpr std::int32_t framing = 1024;
+  config.request_bytes_max = count_of(texts, "message.max.bytes") + framing;
+  config.batch_bytes_max =
+      static_cast<std::size_t>(std::min(texts.number("batch.size"), texts.number("message.max.bytes")));
+  config.buffer_memory =
+      (static_cast<std::size_t>(texts.number("queue.buffering.max.kbytes")) << 11U) + (std::size_t{1} << 30U);
+
+  const bool follows_transaction = !config.transactional_id.empty() && !topic.texts.is_set("message.timeout.ms");
+  const milliseconds timeout =
+      follows_transaction ? config.transaction_timeout : time_of(topic.texts, "message.timeout.ms");
+  config.delivery_timeout = timeout.count() == 0 ? milliseconds(INT32_MAX) : timeout;
+  config.linger = std::min(time_of(texts, "linger.ms"), config.delivery_timeout - milliseconds(1));
+  const std::int64_t acks = topic.texts.number("acks");
+  config.acks = acks == 0 ? acks::none : acks == 1 ? acks::leader : acks::all;
+  const std::string codec = topic.texts.get("compression.codec");
+  config.compression =
+      parse_compression(codec == "inherit" ? texts.get("compression.codec") : codec).value_or(compression::none);
+  if (const int level = count_of(topic.texts, "compression.level"); level > 0) config.compression_level = level;
+  return config;
+}
+
+consumer_config consumer_settings(rd_kafka_t& client) {
+  const property_texts& texts = client.conf->texts;
+  consumer_config config;
+  set_common(client, config);
+  config.group_id = texts.get("group.id");
+  if (!config.group_id.empty()) config.group_instance_id = texts.get("group.instance.id");
+  if (texts.get("group.protocol") == "consumer") {
+    config.group_protocol = group_protocol::consumer;
+    config.remote_assignor = texts.get("group.remote.assignor");
+  } else {
+    config.assignors = texts.get("partition.assignment.strategy");
+    config.session_timeout = std::max(time_of(texts, "session.timeout.ms"), milliseconds(3));
+    config.heartbeat_interval = std::min(time_of(texts, "heartbeat.interval.ms"), config.session_timeout / 2);
+  }
+  config.max_poll_interval = time_of(texts, "max.poll.interval.ms");
+  config.client_rack = texts.get("client.rack");
+  config.read_committed = texts.get("isolation.level") == "read_committed";
+  config.allow_auto_create_topics = texts.flag("allow.auto.create.topics");
+  config.auto_commit = config.commit_first_position = config.new_partitions_from_start = false;
+  config.fetch_bytes_min = count_of(texts, "fetch.min.bytes");
+  config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), config.connection.request_timeout / 2);
+  config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
+  const std::int64_t queued =
+      std::max(texts.number("queued.max.messages.kbytes") * 1024, texts.number("message.max.bytes"));
+  config.prefetch_bytes_max = static_cast<std::size_t>(queued);
+  config.fetch_bytes_max = static_cast<std::int32_t>(
+      std::min(texts.number("fetch.max.bytes"), texts.is_set("fetch.max.bytes") ? INT32_MAX : queued));
+  return config;
+}
+
+admin_config admin_settings(rd_kafka_t& client) {
+  admin_config config;
+  set_common(client, config);
+  return config;
+}
+
+offset_reset reset_of(const rd_kafka_topic_conf_t& topic) {
+  const std::string word = topic.texts.get("auto.offset.reset");
+  if (word == "error") return offset_reset::none;
+  return word == "smallest" || word == "earliest" || word == "beginning" ? offset_reset::earliest
+                                                                         : offset_reset::latest;
+}
+
+}  // namespace kafka::rdkafka

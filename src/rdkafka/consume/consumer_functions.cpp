@@ -1,0 +1,271 @@
+// SPDX-License-Identifier: Apache-2.0
+// The functions for consumers, of groups and of single partitions.
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "rdkafka/client.hpp"
+#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/errors.hpp"
+
+using namespace kafka::rdkafka;
+
+namespace {
+
+constexpr rd_kafka_resp_err_t no_consumer = RD_KAFKA_RESP_ERR__UNKNOWN_GROUP;
+
+/// Null unless it is a consumer with a group.
+reading* member_of(const rd_kafka_t* client) {
+  return client->consumer && client->consumer->has_group() ? client->consumer.get() : nullptr;
+}
+
+/// Takes messages until there are `max` of them or the time is over, and serves what comes between them. As in
+/// librdkafka, rd_kafka_yield() does not end the calls for batches.
+std::size_t take(reading& from, queue& queue, rd_kafka_message_t** to, std::size_t max, int timeout_ms,
+                 bool is_batch = false) {
+  patience wait(timeout_ms);
+  std::size_t count = 0;
+  rd_kafka_resp_err_t end = RD_KAFKA_RESP_ERR__TIMED_OUT;
+  while (count < max) {
+    op_ptr other;
+    const std::size_t more = queue.take(to + count, max - count, wait, other);
+    count += more;
+    if (count == max && (count = from.hand_over(to, count)) > 0) return count;
+    if (more > 0) continue;
+    if (!other) break;
+    yields = false;
+    other->serve();
+    yields = yields && !is_batch;
+    if (yields) end = RD_KAFKA_RESP_ERR__INTR;
+    if (yields || (!wait.is_none() && wait.end() <= std::chrono::steady_clock::now())) break;
+  }
+  report(count == 0 ? end : RD_KAFKA_RESP_ERR_NO_ERROR);
+  return from.hand_over(to, count);
+}
+
+kafka::group_offset offset_behind(const rd_kafka_message_t& message) {
+  return {{message.rkt->name, message.partition}, message.offset + 1, rd_kafka_message_leader_epoch(&message), {}, {}};
+}
+
+rd_kafka_error_t* error_of(rd_kafka_resp_err_t code) {
+  return code == RD_KAFKA_RESP_ERR_NO_ERROR ? nullptr : new_error(code, rd_kafka_err2str(code));
+}
+
+/// For functions that return -1 and leave the error behind.
+int result_of(rd_kafka_resp_err_t code) {
+  return report(code) == RD_KAFKA_RESP_ERR_NO_ERROR ? 0 : -1;
+}
+
+int call_for_each(reading& from, queue& queue, int timeout_ms, void (*call)(rd_kafka_message_t*, void*), void* opaque,
+                  std::int64_t max = 0) {
+  int count = 0;
+  std::size_t left = 1;  // what comes during the call is for the next one
+  rd_kafka_message_t* message = nullptr;
+  while (left-- > 0 && take(from, queue, &message, 1, count == 0 ? timeout_ms : 0) == 1) {
+    if (count == 0) left = queue.size();
+    yields = false;
+    call(message, opaque);
+    rd_kafka_message_destroy(message);
+    ++count;
+    if (yields || count == max) break;
+  }
+  return count;
+}
+
+}  // namespace
+
+// --- members of groups
+
+rd_kafka_resp_err_t rd_kafka_subscribe(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* topics) {
+  if (!member_of(client) || !topics || topics->cnt == 0)
+    return member_of(client) ? RD_KAFKA_RESP_ERR__INVALID_ARG : no_consumer;
+  return client->consumer->subscribe(topics);
+}
+rd_kafka_resp_err_t rd_kafka_unsubscribe(rd_kafka_t* client) {
+  return member_of(client) ? client->consumer->subscribe(nullptr) : no_consumer;
+}
+rd_kafka_resp_err_t rd_kafka_subscription(rd_kafka_t* client, rd_kafka_topic_partition_list_t** topics) {
+  if (!member_of(client)) return no_consumer;
+  *topics = client->consumer->subscription().release();
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_message_t* rd_kafka_consumer_poll(rd_kafka_t* client, int timeout_ms) {
+  if (!member_of(client)) return &make_notice(no_consumer, rd_kafka_err2str(no_consumer), nullptr, -1, -1)->message;
+  rd_kafka_message_t* out = nullptr;
+  return take(*member_of(client), *client->consumer->messages(), &out, 1, timeout_ms) == 1 ? out : nullptr;
+}
+rd_kafka_resp_err_t rd_kafka_poll_set_consumer(rd_kafka_t* client) {
+  if (!member_of(client)) return no_consumer;
+  client->main->forward(client->consumer->messages());
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_resp_err_t rd_kafka_consumer_close(rd_kafka_t* client) {
+  return member_of(client) ? client->consumer->close() : no_consumer;
+}
+rd_kafka_error_t* rd_kafka_consumer_close_queue(rd_kafka_t* client, rd_kafka_queue_t* queue) {
+  rd_kafka_error_t* const out = error_of(!queue              ? RD_KAFKA_RESP_ERR__INVALID_ARG
+                                         : member_of(client) ? client->consumer->begin_close(queue->to)
+                                                             : no_consumer);
+  if (out && out->code == RD_KAFKA_RESP_ERR__FATAL) {
+    out->is_fatal = true;
+    out->code = client->fatal_error(&out->text);
+  }
+  return out;
+}
+int rd_kafka_consumer_closed(rd_kafka_t* client) {
+  return member_of(client) && client->consumer->is_closed() ? 1 : 0;
+}
+
+rd_kafka_resp_err_t rd_kafka_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
+  if (!member_of(client)) return no_consumer;
+  const std::unique_ptr<rd_kafka_error_t> why(client->consumer->assign(partitions, reading::change::replace));
+  return rd_kafka_error_code(why.get());
+}
+rd_kafka_error_t* rd_kafka_incremental_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
+  if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
+  return member_of(client) ? client->consumer->assign(partitions, reading::change::add) : error_of(no_consumer);
+}
+rd_kafka_error_t* rd_kafka_incremental_unassign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
+  if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
+  return member_of(client) ? client->consumer->assign(partitions, reading::change::remove) : error_of(no_consumer);
+}
+rd_kafka_resp_err_t rd_kafka_assignment(rd_kafka_t* client, rd_kafka_topic_partition_list_t** partitions) {
+  if (!member_of(client)) return no_consumer;
+  *partitions = client->consumer->assignment().release();
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+int rd_kafka_assignment_lost(rd_kafka_t* client) {
+  return member_of(client) && client->consumer->is_assignment_lost() ? 1 : 0;
+}
+const char* rd_kafka_rebalance_protocol(rd_kafka_t* client) {
+  return member_of(client) ? client->consumer->protocol() : "NONE";
+}
+char* rd_kafka_memberid(const rd_kafka_t* client) {
+  return member_of(client) ? copy_text(client->consumer->group().member_id) : nullptr;
+}
+
+// --- offsets and positions
+
+rd_kafka_resp_err_t rd_kafka_commit(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, int is_async) {
+  if (is_async == 0 || !member_of(client)) return rd_kafka_commit_queue(client, offsets, nullptr, nullptr, nullptr);
+  client->consumer->commit(offsets, {});
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_resp_err_t rd_kafka_commit_message(rd_kafka_t* client, const rd_kafka_message_t* message, int is_async) {
+  if (!message || message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  return rd_kafka_commit(client, list_of(std::vector{offset_behind(*message)}).get(), is_async);
+}
+rd_kafka_resp_err_t rd_kafka_commit_queue(
+    rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, rd_kafka_queue_t* queue,
+    void (*call)(rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*), void* opaque) {
+  if (!member_of(client)) return no_consumer;
+  const queue_ptr to = queue ? queue->to : std::make_shared<kafka::rdkafka::queue>(client);
+  client->consumer->commit(offsets, {to, call, opaque});
+  if (queue) return RD_KAFKA_RESP_ERR_NO_ERROR;
+  const op_ptr result = to->pop_event(patience(-1));
+  result->serve();
+  return result->error_code();
+}
+rd_kafka_resp_err_t rd_kafka_committed(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions,
+                                       int timeout_ms) {
+  if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  return member_of(client) ? client->consumer->committed(*partitions, timeout_ms) : no_consumer;
+}
+rd_kafka_resp_err_t rd_kafka_position(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
+  if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (!client->consumer) return no_consumer;
+  client->consumer->positions(*partitions);
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_resp_err_t rd_kafka_offsets_store(rd_kafka_t* client, rd_kafka_topic_partition_list_t* offsets) {
+  if (!client->consumer || !offsets || client->consumer->stores_by_itself()) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  bool has_any = offsets->cnt == 0;
+  for (rd_kafka_topic_partition_t& one : entries_of(offsets)) {
+    one.err = client->consumer->store(offset_of(one));
+    has_any = has_any || one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
+  return has_any ? RD_KAFKA_RESP_ERR_NO_ERROR : entries_of(offsets).back().err;
+}
+rd_kafka_error_t* rd_kafka_offset_store_message(rd_kafka_message_t* message) {
+  reading* const by =
+      message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? message->rkt->client->consumer.get() : nullptr;
+  return error_of(by ? by->store(offset_behind(*message)) : RD_KAFKA_RESP_ERR__INVALID_ARG);
+}
+rd_kafka_resp_err_t rd_kafka_offset_store(rd_kafka_topic_t* topic, int32_t partition, int64_t offset) {
+  reading* const by = topic->client->consumer.get();
+  return by ? by->store({{topic->name, partition}, offset + 1, -1, {}, {}}) : RD_KAFKA_RESP_ERR__INVALID_ARG;
+}
+rd_kafka_resp_err_t rd_kafka_pause_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
+  if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (!client->consumer) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  client->consumer->set_paused(*partitions, true);
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_resp_err_t rd_kafka_resume_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
+  if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (!client->consumer) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  client->consumer->set_paused(*partitions, false);
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+rd_kafka_error_t* rd_kafka_seek_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions, int) {
+  if (!client->consumer || entries_of(partitions).empty()) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
+  client->consumer->seek(*partitions);
+  return nullptr;
+}
+rd_kafka_resp_err_t rd_kafka_seek(rd_kafka_topic_t* topic, int32_t partition, int64_t offset, int) {
+  if (!topic->client->consumer) return no_consumer;
+  const list_ptr one(rd_kafka_topic_partition_list_new(1));
+  add(*one, {topic->name, partition}).offset = offset;
+  topic->client->consumer->seek(*one);
+  return partition < 0 ? RD_KAFKA_RESP_ERR__INVALID_ARG : one->elems->err;
+}
+
+// --- single partitions
+
+int rd_kafka_consume_start(rd_kafka_topic_t* topic, int32_t partition, int64_t offset) {
+  return rd_kafka_consume_start_queue(topic, partition, offset, nullptr);
+}
+int rd_kafka_consume_start_queue(rd_kafka_topic_t* topic, int32_t partition, int64_t offset, rd_kafka_queue_t* queue) {
+  reading* const by = topic->client->consumer.get();
+  return result_of(by ? by->start(*topic, partition, offset, queue ? queue->to : nullptr)
+                      : RD_KAFKA_RESP_ERR__INVALID_ARG);
+}
+int rd_kafka_consume_stop(rd_kafka_topic_t* topic, int32_t partition) {
+  return result_of(topic->client->consumer ? topic->client->consumer->stop({topic->name, partition}) : no_consumer);
+}
+ssize_t rd_kafka_consume_batch(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
+                               rd_kafka_message_t** messages, size_t messages_max) {
+  reading* const in = topic->client->consumer.get();
+  if (!in) return result_of(no_consumer);
+  const queue_ptr from = in->started_queue(*topic, partition);
+  if (!from) return result_of(RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+  return static_cast<ssize_t>(take(*in, *from, messages, messages_max, timeout_ms));
+}
+rd_kafka_message_t* rd_kafka_consume(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms) {
+  rd_kafka_message_t* out = nullptr;
+  if (rd_kafka_consume_batch(topic, partition, timeout_ms, &out, 1) == 1) return out;
+  return nullptr;
+}
+int rd_kafka_consume_callback(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
+                              void (*call)(rd_kafka_message_t*, void*), void* opaque) {
+  reading* const in = topic->client->consumer.get();
+  if (!in) return result_of(no_consumer);
+  return call_for_each(*in, *in->queue_of({topic->name, partition}), timeout_ms, call, opaque,
+                       topic->conf.texts.number("consume.callback.max.messages"));
+}
+ssize_t rd_kafka_consume_batch_queue(rd_kafka_queue_t* queue, int timeout_ms, rd_kafka_message_t** messages,
+                                     size_t messages_max) {
+  if (!queue->client->consumer) return result_of(no_consumer);
+  return static_cast<ssize_t>(take(*queue->client->consumer, *queue->to, messages, messages_max, timeout_ms, true));
+}
+rd_kafka_message_t* rd_kafka_consume_queue(rd_kafka_queue_t* queue, int timeout_ms) {
+  rd_kafka_message_t* out = nullptr;
+  reading* const in = queue->client->consumer.get();
+  if (!in) report(no_consumer);
+  return in && take(*in, *queue->to, &out, 1, timeout_ms) == 1 ? out : nullptr;
+}
+int rd_kafka_consume_callback_queue(rd_kafka_queue_t* queue, int timeout_ms, void (*call)(rd_kafka_message_t*, void*),
+                                    void* opaque) {
+  if (!queue->client->consumer) return result_of(no_consumer);
+  return call_for_each(*queue->client->consumer, *queue->to, timeout_ms, call, opaque);
+}

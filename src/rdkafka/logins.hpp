@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// Tokens and passwords, which the application may set at any time.
+#pragma once
+
+#include <memory>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include <kafka/security.hpp>
+
+#include "rdkafka/client.hpp"
+
+namespace kafka::rdkafka {
+
+/// Thread-safe.
+class logins {
+ public:
+  explicit logins(rd_kafka_t& client);
+
+  /// Whether the client logs in with OAUTHBEARER, and does not fetch its tokens from an OpenID provider.
+  [[nodiscard]] bool has_own_tokens() const noexcept { return has_own_tokens_; }
+  /// Where the application is asked for tokens.
+  [[nodiscard]] const queue_ptr& questions() const noexcept { return questions_; }
+  /// Asks for a token if that is due. Returns when to call it again.
+  steady_time tick(steady_time now);
+  /// Answers as soon as there is a valid token.
+  void want_token(token_answer answer);
+  void set_token(bearer_token token);
+  void set_failure(const std::string& text);
+  void end();
+
+  struct account {
+    std::string user;
+    secret password;
+  };
+  void change_account(account to);
+  /// Null: that of the configuration holds.
+  [[nodiscard]] std::shared_ptr<const account> changed_account();
+
+ private:
+  void make_unsecured_token();
+
+  rd_kafka_t& client_;
+  const bool has_own_tokens_;
+  const queue_ptr questions_;
+  std::mutex mutex_;
+  bearer_token token_;
+  std::string failure_;
+  steady_time ask_at_;
+  std::vector<token_answer> waiting_;
+  std::shared_ptr<const account> account_;
+};
+
+}  // namespace kafka::rdkafka
