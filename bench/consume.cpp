@@ -16,6 +16,7 @@
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
 #include <kafka/properties.hpp>
+#include <kafka/share_consumer.hpp>
 
 #include "bench/arguments.hpp"
 #include "bench/commands.hpp"
@@ -34,6 +35,7 @@ struct consume_options {
   std::string topic;
   std::optional<std::uint64_t> records;
   std::string group;
+  std::string share_group;
   std::string isolation = "read_uncommitted";
   bool check = false;
   std::size_t threads = 1;
@@ -72,6 +74,10 @@ void add_options(CLI::App& app, consume_options& options) {
       ->check(CLI::Range(0.001, 1e6));
   app.add_option("-X", options.properties, "key=value: any property of the consumer (docs/configuration.md)");
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
+  app.add_option("--share-group", options.share_group,
+                 "Read as a member of this share group, and accept each record by itself")
+      ->needs("--records")
+      ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
 }
 
 void set(consumer_config& config, std::string_view key, std::string_view value) {
@@ -266,6 +272,40 @@ report run(const consume_options& options, const consumer_config& config) {
   return measured;
 }
 
+/// The time ends when the brokers have stored the last decision.
+report run_in_share_group(const consume_options& options, consumer_config config) {
+  config.group_id = options.share_group;
+  config.offset_reset = offset_reset::latest;  // the group's own setting decides
+  const auto patience =
+      std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(options.timeout_seconds));
+  report measured{.benchmark = "consume", .outcome = "accepted", .checksum = 0};
+  const process_usage before = process_usage::now();
+  const auto began = steady_clock::now();
+  share_consumer from(std::move(config));
+  from.subscribe({options.topic});
+  for (std::uint64_t left = *options.records; left > 0;) {
+    const acquired_records found = from.poll(patience);
+    if (found.empty()) {
+      measured.error = "no record came in time, see --timeout";
+      break;
+    }
+    if (!measured.first_record_ms)
+      measured.first_record_ms = std::chrono::duration<double, std::milli>(steady_clock::now() - began).count();
+    for (const acquired_record& record : found) {
+      const std::string_view value = record.value().view();
+      measured.bytes += record.key().size() + value.size();
+      if (!value.empty()) *measured.checksum += static_cast<unsigned char>(value.back());
+      record.accept();
+      if (--left == 0) break;
+    }
+  }
+  if (const auto failed = from.flush(patience); !failed.empty()) measured.error = failed.front().failure.what();
+  measured.used = process_usage::now() - before;
+  measured.records = from.metrics().accepted;
+  measured.failed = *options.records - measured.records;
+  return measured;
+}
+
 }  // namespace
 
 int consume(int argc, char** argv) {
@@ -274,6 +314,7 @@ int consume(int argc, char** argv) {
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
   consumer_config config = make_config(options);
+  if (!options.share_group.empty()) return finish(run_in_share_group(options, config), options.json);
   worker_threads unpacking(options.unpack_threads);
   if (options.unpack_threads > 0) {
     config.unpack_on = [&unpacking](std::function<void()> work) { unpacking.post(std::move(work)); };

@@ -10,7 +10,7 @@
 #include <sys/resource.h>
 #include <time.h>
 
-enum { value_size = 100, batch_max = 1000 };
+enum { value_size = 100, value_count = 2000, word_size = 10, batch_max = 1000 };
 
 static long reported = 0;
 
@@ -26,6 +26,8 @@ static rd_kafka_t *make_client(rd_kafka_type_t type, const char *brokers, char *
   rd_kafka_conf_t *conf = rd_kafka_conf_new();
   rd_kafka_conf_set(conf, "bootstrap.servers", brokers, why, sizeof(why));
   rd_kafka_conf_set(conf, "group.id", "speed", why, sizeof(why));
+  /* By default librdkafka rests for a second whenever its queue is full. */
+  rd_kafka_conf_set(conf, "fetch.queue.backoff.ms", "10", why, sizeof(why));
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
   for (; *settings; ++settings) {
     char *value = strchr(*settings, '=');
@@ -42,12 +44,19 @@ static rd_kafka_t *make_client(rd_kafka_type_t type, const char *brokers, char *
 }
 
 static void send_all(rd_kafka_t *client, const char *topic, long count) {
-  char value[value_size];
+  static const char *const words[] = {"red shirt ", "blue coat ", "wool socks", "small hat ", "large bag ", "old boots "};
+  static char values[value_count][value_size];
+  unsigned random = 1;
+  size_t at;
   long sent = 0;
   rd_kafka_topic_t *to = rd_kafka_topic_new(client, topic, NULL);
-  memset(value, 'x', sizeof(value));
+  for (at = 0; at < sizeof(values); at += word_size) {
+    random = random * 1103515245U + 12345U;
+    memcpy((char *)values + at, words[(random >> 16U) % 6], word_size);
+  }
   while (sent < count) {
-    if (rd_kafka_produce(to, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, value, sizeof(value), NULL, 0, NULL) == 0) {
+    char *value = values[sent % value_count];
+    if (rd_kafka_produce(to, RD_KAFKA_PARTITION_UA, RD_KAFKA_MSG_F_COPY, value, value_size, NULL, 0, NULL) == 0) {
       ++sent;
       if (sent % 256 == 0) rd_kafka_poll(client, 0);
     } else {
@@ -85,6 +94,16 @@ static long read_all(rd_kafka_t *client, const char *topic, long count, int in_b
   return read;
 }
 
+/* Unlike getrusage, without what the parent process had. */
+static long peak_kib(void) {
+  char line[256];
+  long out = 0;
+  FILE *status = fopen("/proc/self/status", "r");
+  while (status && fgets(line, sizeof(line), status)) sscanf(line, "VmHWM: %ld", &out);
+  if (status) fclose(status);
+  return out;
+}
+
 int main(int argc, char **argv) {
   struct rusage used;
   struct timespec begin;
@@ -105,11 +124,11 @@ int main(int argc, char **argv) {
   }
   clock_gettime(CLOCK_MONOTONIC, &end);
   getrusage(RUSAGE_SELF, &used);
-  printf("%s %s: %ld messages, %.2f s, CPU %.2f s, %ld MiB\n", rd_kafka_version_str(), argv[1], reported,
+  printf("%s: %ld messages, %.2f s, CPU %.2f s, %ld MiB\n", argv[1], reported,
          (double)(end.tv_sec - begin.tv_sec) + (double)(end.tv_nsec - begin.tv_nsec) / 1e9,
          (double)(used.ru_utime.tv_sec + used.ru_stime.tv_sec) +
              (double)(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e6,
-         used.ru_maxrss / 1024);
+         peak_kib() / 1024);
   rd_kafka_destroy(client);
   return reported == count ? 0 : 1;
 }

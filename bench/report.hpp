@@ -14,7 +14,7 @@ namespace kafka::bench {
 /// The results of a benchmark that sends or reads records.
 struct report {
   std::string_view benchmark = {};
-  /// What happened to the counted records: `acknowledged` or `read`.
+  /// What happened to the counted records: `acknowledged`, `read` or `accepted`.
   std::string_view outcome = "acknowledged";
   std::uint64_t records = 0;  ///< acknowledged, or read
   std::uint64_t failed = 0;   ///< refused, failed, or not read

@@ -51,6 +51,9 @@ add_library(kafka_cli_parts STATIC
   commands/topics/topics_list.cpp
   commands/topics/topics_rate.cpp
   commands/verifiable/verifiable_config.cpp
+  commands/share_findings.cpp
+  commands/share_reading.cpp
+  commands/verifiable/verifiable_share_consumer.cpp
   commands/verifiable/verifiable_consumer.cpp
   commands/verifiable/verifiable_events.cpp
   commands/verifiable/verifiable_producer.cpp

@@ -52,6 +52,11 @@ endif()
 kafka_example(dead_letters EXPECT "booked 20.*booked 10.*failed: a sack of gold, not a sum")
 kafka_example(slow_and_fast EXPECT "90 pictures done before the first of 10 videos")
 
+# Share groups.
+kafka_example(worker_pool EXPECT "1000 pictures resized")
+kafka_example(slow_job EXPECT "locks last 2 s.*converted at attempt 1")
+kafka_example(poison_record EXPECT "booked 30.*failed: a sack of gold.*offset=1.*delivery.count=5")
+
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")
 if(KAFKA_HAVE_TLS)

@@ -26,6 +26,7 @@ void declare_produce(command_set& program);
 void declare_consume(command_set& program);
 void declare_verifiable_producer(command_set& program);
 void declare_verifiable_consumer(command_set& program);
+void declare_verifiable_share_consumer(command_set& program);
 void declare_groups_list(command_set& program);
 void declare_groups_lag(command_set& program);
 void declare_groups_delete(command_set& program);
@@ -52,6 +53,7 @@ inline constexpr void (*commands[])(command_set&) = {declare_topics_list,
                                                      declare_records_delete,
                                                      declare_verifiable_producer,
                                                      declare_verifiable_consumer,
+                                                     declare_verifiable_share_consumer,
                                                      declare_groups_list,
                                                      declare_groups_lag,
                                                      declare_groups_delete,

@@ -392,6 +392,10 @@ void consume(const consume_options& options, context& work) {
   if (options.csv_mark && !options.csv) throw usage_error("--csv-mark needs --csv");
   if (options.format) (void)record_format(*options.format);
   if (options.count == 0U) return;
+  if (options.share_group) {
+    begin_output(options, work);
+    return consume_for_share_group(options, work);
+  }
   if (options.group) return consume_for_group(options, work);
   consumer_config config = make_groupless_config(options.cluster);
   config.read_committed = config.read_committed || options.read_committed;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cli/commands/commands.hpp"
+#include "cli/session/share_groups.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
 #include "cli/text/usage_error.hpp"
@@ -17,6 +18,7 @@ constexpr const char* consume_examples =
     "  kafka-cli consume orders -e --json                       all there is\n"
     "  kafka-cli consume orders --from -10 -e -p 0              the last ten of partition 0\n"
     "  kafka-cli consume orders -g billing -e                   what the group has not read yet\n"
+    "  kafka-cli consume jobs --share-group workers -n 1        take one record from a queue\n"
     "  kafka-cli consume orders returns -o @-48h:-24h           of two topics, what came the day before\n"
     "  kafka-cli consume --pattern 'orders-.*' -o :end --grep apples\n"
     "  kafka-cli consume --pattern 'orders-.*' --follow-new     also topics that are created later\n"
@@ -33,7 +35,24 @@ struct consume_words {
   std::vector<std::string> grep_header = {};
 };
 
+void check_sharing(const consume_options& options, const consume_words& given) {
+  if (!options.share_group) {
+    if (options.release || options.reject) throw usage_error("--release and --reject need --share-group");
+    return;
+  }
+  if (options.group || options.pattern || !options.partitions.empty())
+    throw usage_error("--share-group excludes --group, --pattern and --partition");
+  if (given.from || given.from_beginning)
+    throw usage_error("a share group begins where its own setting says: " + command_for_oldest(*options.share_group));
+  if (options.read_committed) throw usage_error("a share group reads what its own setting share.isolation.level says");
+  if (!given.grep.empty() || !given.grep_key.empty() || !given.grep_header.empty())
+    throw usage_error("--share-group excludes --grep: records that are not shown would be used up, too");
+  if (options.release && options.stop_at_end)
+    throw usage_error("--release excludes --end: it would end when all records have used up their attempts");
+}
+
 void finish_consume(consume_options& options, const consume_words& given) {
+  check_sharing(options, given);
   if (given.from && given.from_beginning) throw usage_error("--from and --from-beginning exclude each other");
   options.range = parse_reading_range(given.from.value_or("oldest"), wall_clock_now());
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
@@ -72,6 +91,14 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
   consume.add("-g,--group", options.group,
               "Read as a member of this group, which divides the partitions among its members and remembers what was "
               "printed; --from says where a group begins that has read nothing yet (oldest or newest)");
+  consume.add(
+      "--share-group", options.share_group,
+      "Read as a member of this share group, which gives each record to one member, and accept what was printed;\n"
+      "with -e, end when the group has finished all records");
+  const option release =
+      consume.flag("--release", options.release,
+                   "Release what was printed: it comes again until its attempts are used up, then never");
+  consume.flag("--reject", options.reject, "Reject what was printed: it never comes again").excludes(release);
   consume.add("-n,--count", options.count, "End after this many records").whole_from(0);
   consume.add("--max-messages", options.count, "As --count").whole_from(0).hidden();
   consume.flag(

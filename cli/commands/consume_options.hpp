@@ -41,6 +41,10 @@ struct consume_options {
   bool raw = false;
   /// Begin CSV with a byte-order mark.
   bool csv_mark = false;
+  /// The share group to read for, and what becomes of records that were printed instead of being accepted.
+  std::optional<std::string> share_group;
+  bool release = false;
+  bool reject = false;
 };
 
 /// Whether a line of progress is drawn. `is_bounded`: reading has an end. Records that go to the same terminal would
@@ -49,5 +53,7 @@ struct consume_options {
 
 /// The work of the command `consume`.
 void consume(const consume_options& options, context& work);
+/// Its part for --share-group.
+void consume_for_share_group(const consume_options& options, context& work);
 
 }  // namespace kafka::cli

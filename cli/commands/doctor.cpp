@@ -8,6 +8,7 @@
 #include <kafka/diagnosis.hpp>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/share_findings.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/table.hpp"
 
@@ -74,21 +75,28 @@ void run_diagnosis(const doctor_options& options, context& work) {
   const interrupts::guard guard(work.interrupted, [&stop] { stop.request_stop(); });
   const admin_config config = make_admin_config(options.cluster);
   list lines(work.out.text, config.bootstrap_servers);
-  const bool works =
-      kafka::diagnose(config, {options.topic, options.group, stop.get_token()}, [&](const finding& found) {
-        if (options.json) {
-          append_line(work.out.text, true,
-                      {{"subject", found.subject},
-                       {"step", to_string(found.step)},
-                       {"verdict", to_string(found.verdict)},
-                       {"text", found.text},
-                       {"mend", found.mend.empty() ? bytes_view() : bytes_view(found.mend)},
-                       {"microseconds", found.time.count()}});
-        } else {
-          lines.add(found);
-        }
-        work.out.flush();
-      });
+  const auto print = [&](const finding& found) {
+    if (options.json) {
+      append_line(work.out.text, true,
+                  {{"subject", found.subject},
+                   {"step", to_string(found.step)},
+                   {"verdict", to_string(found.verdict)},
+                   {"text", found.text},
+                   {"mend", found.mend.empty() ? bytes_view() : bytes_view(found.mend)},
+                   {"microseconds", found.time.count()}});
+    } else {
+      lines.add(found);
+    }
+    work.out.flush();
+  };
+  bool works = kafka::diagnose(config, {options.topic, options.group, stop.get_token()}, print);
+  if (works && !options.group.empty()) {
+    admin_session admin(options.cluster, work.interrupted);
+    for (const finding& found : examine_share_group(admin, options.group, work.interrupted)) {
+      print(found);
+      works = works && found.verdict != verdict::failed;
+    }
+  }
   if (!works && !work.interrupted) throw std::runtime_error("a client would not work like this");
 }
 
@@ -105,7 +113,9 @@ void declare_doctor(command_set& program) {
       "TLS, login, metadata. Changes nothing. Tries a refused login only once, since accounts get locked.\n"
       "Exit code 0 if a client would work, 1 if not. --timeout limits the whole command.\n");
   doctor.add("-t,--topic", options->topic, "Find out whether this topic can be read and written, too");
-  doctor.add("-g,--group", options->group, "Find out whether this group can be joined, too");
+  doctor.add("-g,--group", options->group,
+             "Find out whether this group can be joined, too; of a share group also whether it skips records, has an\n"
+             "unusable dead-letter topic, or waits for one record");
   doctor.flag("--json", options->json,
               "A JSON object a line: subject, step, verdict (ok, warning, failed, skipped), text, mend, microseconds");
   doctor.runs(run_diagnosis, options);

@@ -30,13 +30,4 @@ inline void add_missing(admin_session& admin, const group_list& list, failures& 
   return names;
 }
 
-/// Why a group has no offsets to show or to move; no error if it may have some.
-[[nodiscard]] inline error why_without_offsets(const group_description& group) {
-  if (group.type != group_type::share) return {};
-  return {client_errc::invalid_argument,
-          "group " + group.group_id + " is a share group: its members share the records of each partition, and it " +
-              "stores no offsets as groups of consumers do; kafka-cli groups members " + group.group_id +
-              " shows who reads what"};
-}
-
 }  // namespace kafka::cli

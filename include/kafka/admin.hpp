@@ -215,6 +215,21 @@ class admin {
   std::vector<partition_result> delete_group_offsets(const std::string& group,
                                                      const std::vector<topic_partition>& partitions, error& failure);
 
+  /// Start offset and lag of each partition that these share groups have been assigned.
+  std::vector<share_group_offsets> list_share_group_offsets(const std::vector<std::string>& groups);
+  std::vector<share_group_offsets> list_share_group_offsets(const std::vector<std::string>& groups, error& failure);
+  /// Sets start offsets, and forgets the states and attempts of records there. Creates the share group if there is
+  /// none. Fails with non_empty_group while it has members.
+  std::vector<partition_result> alter_share_group_offsets(const std::string& group,
+                                                          const std::vector<group_offset>& offsets);
+  std::vector<partition_result> alter_share_group_offsets(const std::string& group,
+                                                          const std::vector<group_offset>& offsets, error& failure);
+  /// Makes a share group without members forget these topics.
+  std::vector<topic_result> delete_share_group_offsets(const std::string& group,
+                                                       const std::vector<std::string>& topics);
+  std::vector<topic_result> delete_share_group_offsets(const std::string& group, const std::vector<std::string>& topics,
+                                                       error& failure);
+
   /// Removes static members (KIP-345) from a classic group at once. Fails with unknown_member_id for a member that does
   /// not exist.
   std::vector<member_result> remove_group_members(const std::string& group,

@@ -70,6 +70,11 @@ struct admin_calls {
                                                                           std::vector<group_offset> offsets);
   static admin_call<std::vector<partition_result>> delete_group_offsets(const std::string& group,
                                                                         std::vector<topic_partition> partitions);
+  static admin_call<std::vector<share_group_offsets>> list_share_group_offsets(std::vector<std::string> groups);
+  static admin_call<std::vector<partition_result>> alter_share_group_offsets(std::string group,
+                                                                             std::vector<group_offset> offsets);
+  static admin_call<std::vector<topic_result>> delete_share_group_offsets(std::string group,
+                                                                          std::vector<std::string> topics);
   static admin_call<std::vector<member_result>> remove_group_members(const std::string& group,
                                                                      std::vector<std::string> instance_ids);
   static admin_call<std::vector<acl_binding>> describe_acls(acl_filter filter);

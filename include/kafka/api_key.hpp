@@ -71,6 +71,8 @@ enum class api_key : std::int16_t {
   share_acknowledge = 79,
   streams_group_describe = 89,
   describe_share_group_offsets = 90,
+  alter_share_group_offsets = 91,
+  delete_share_group_offsets = 92,
 };
 
 /// Kafka's name for the request, such as `FindCoordinator`; `Unknown` for any other number.

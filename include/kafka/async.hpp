@@ -9,3 +9,4 @@
 #include <kafka/async_admin.hpp>
 #include <kafka/async_consumer.hpp>
 #include <kafka/async_producer.hpp>
+#include <kafka/async_share_consumer.hpp>

@@ -167,6 +167,20 @@ class admin {
                 std::move(partitions));
   }
   template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_list_share_group_offsets(std::vector<std::string> groups, Token&& token = {}) {
+    return call(client::admin_calls::list_share_group_offsets, std::forward<Token>(token), std::move(groups));
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_alter_share_group_offsets(std::string group, std::vector<group_offset> offsets, Token&& token = {}) {
+    return call(client::admin_calls::alter_share_group_offsets, std::forward<Token>(token), std::move(group),
+                std::move(offsets));
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_delete_share_group_offsets(std::string group, std::vector<std::string> topics, Token&& token = {}) {
+    return call(client::admin_calls::delete_share_group_offsets, std::forward<Token>(token), std::move(group),
+                std::move(topics));
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
   auto async_remove_group_members(std::string group, std::vector<std::string> instance_ids, Token&& token = {}) {
     return call(client::admin_calls::remove_group_members, std::forward<Token>(token), std::move(group),
                 std::move(instance_ids));

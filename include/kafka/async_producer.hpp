@@ -29,6 +29,7 @@ class admin_engine;
 class consumer_engine;
 class producer_engine;
 class send_queue;
+class share_engine;
 }  // namespace kafka::client
 
 #pragma GCC visibility push(default)
@@ -90,6 +91,7 @@ class record_argument {
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::send_queue& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::consumer_engine& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::admin_engine& of) noexcept;
+[[nodiscard]] boost::asio::any_io_executor executor_of(const client::share_engine& of) noexcept;
 
 /// Starts an operation of a client. Tokens such as asio::cancel_after ask it for the client's executor.
 template <class Client, class Start>

@@ -281,6 +281,9 @@ struct consumer_config {
   /// Hides the records of open and aborted transactions.
   bool read_committed = false;
   log_handler log = {};
+  /// For share consumers: acquire no more records than a poll returns (KIP-1206). Off: brokers complete the last batch,
+  /// which is faster.
+  bool exact_records = false;
 };
 
 /// Configuration of kafka::admin.

@@ -45,6 +45,9 @@ enum class client_errc {
   corrupt_batch,        ///< The CRC or structure of a record batch is wrong.
   limit_exceeded,       ///< A size, count or decompressed size exceeds its limit.
   value_not_encodable,  ///< The negotiated version cannot carry the value of a field.
+  // Share groups.
+  lock_expired,    ///< The lock of a record ended before its decision could be sent.
+  handler_failed,  ///< A handler of the application threw; the message has the record and what was thrown.
 };
 
 /// The category of client_errc; `name()` is "kafka.client".

@@ -69,6 +69,23 @@ struct fake_record {
   friend bool operator==(const fake_record&, const fake_record&) = default;
 };
 
+/// What a share group knows of one partition.
+struct fake_share_state {
+  /// `archived`: rejected, out of attempts, or no record for consumers.
+  enum class status : std::uint8_t { available, acquired, acknowledged, archived };
+  struct record {
+    status now = status::available;
+    int attempts = 0;
+
+    friend bool operator==(const record&, const record&) = default;
+  };
+
+  /// All records before it are finished. -1: the group has not read there.
+  std::int64_t start_offset = -1;
+  /// From there up to the last record that was ever acquired.
+  std::vector<record> records = {};
+};
+
 /// A complete Kafka cluster inside this process, for tests. It listens on loopback TCP ports and speaks the wire
 /// protocol, so any client can use it. It writes nothing to disk: records stay in memory until the cluster is
 /// destroyed, their topic is deleted or its retention.bytes is reached.
@@ -127,6 +144,8 @@ class fake_cluster {
   /// The offset that a group committed for a partition. Empty if there is none.
   [[nodiscard]] std::optional<std::int64_t> committed_offset(std::string_view group, std::string_view topic,
                                                              std::int32_t partition) const;
+  [[nodiscard]] fake_share_state share_state(std::string_view group, std::string_view topic,
+                                             std::int32_t partition) const;
 
   // --- intercepting requests
 

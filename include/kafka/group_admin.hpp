@@ -155,5 +155,23 @@ struct group_offsets {
   error failure{};
 };
 
+/// How far a share group is in one partition.
+struct share_offset {
+  topic_partition partition{};
+  /// All records before it are finished. Brokers store it one decision late. -1: nothing was decided there yet.
+  std::int64_t start_offset = -1;
+  /// The offsets from there on that are not finished. -1: not known.
+  std::int64_t lag = -1;
+  error failure{};
+};
+
+struct share_group_offsets {
+  std::string group_id{};
+  /// Sorted by topic and partition.
+  std::vector<share_offset> offsets{};
+  /// Why the group could not be queried at all.
+  error failure{};
+};
+
 }  // namespace kafka
 #pragma GCC visibility pop

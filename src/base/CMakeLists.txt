@@ -6,6 +6,7 @@ target_sources(asio_kafka_compact PRIVATE
   backoff.cpp
   base64.cpp
   error.cpp
+  iso_duration.cpp
   json_object.cpp
   log.cpp
   log_to_stderr.cpp

@@ -48,9 +48,11 @@ constexpr client_error table[] = {
     {"corrupt_batch", lasting, "A record batch is corrupt"},
     {"limit_exceeded", lasting, "A size or count is over its limit"},
     {"value_not_encodable", lasting, "The version of the request cannot carry a value"},
+    {"lock_expired", lasting, "The lock of the record has expired"},
+    {"handler_failed", lasting, "The handler of a record threw"},
 };
 
-static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::value_not_encodable));
+static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::handler_failed));
 
 const client_error* find(int code) noexcept {
   return code >= 0 && code < static_cast<int>(std::size(table)) ? &table[code] : nullptr;

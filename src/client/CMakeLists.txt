@@ -35,7 +35,11 @@ target_sources(asio_kafka_client PRIVATE
   loops/consumer_workers_threads.cpp
   loops/kept_batch.cpp
   engine/partition_table.cpp
-  engine/poll_waiter.cpp)
+  engine/poll_waiter.cpp
+  loops/share_workers.cpp
+  share/acquired_queue.cpp
+  share/acquisition.cpp
+  share/share_ledger.cpp)
 target_sources(asio_kafka_compact PRIVATE
   admin/access_words.cpp
   admin/acl_operations.cpp
@@ -73,7 +77,6 @@ target_sources(asio_kafka_compact PRIVATE
   config/config_value.cpp
   config/configuration_page.cpp
   config/file_layout.cpp
-  config/iso_duration.cpp
   config/jaas.cpp
   config/layout_sorter.cpp
   config/login_settings.cpp
@@ -121,6 +124,14 @@ target_sources(asio_kafka_compact PRIVATE
   runtime/runtime_probe.cpp
   runtime/token_source.cpp
   consume/handled_beyond.cpp
-  consume/topic_pattern.cpp)
+  consume/topic_pattern.cpp
+  admin/share_offsets.cpp
+  engine/share_engine.cpp
+  facade/async_share_consumer.cpp
+  facade/share_consumer.cpp
+  facade/share_dead_letters.cpp
+  share/share_machine.cpp
+  share/share_member.cpp
+  share/share_session.cpp)
 
 target_compile_definitions(asio_kafka_compact PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

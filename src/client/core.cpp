@@ -192,6 +192,7 @@ void core::take(event::closed& event, steady_time now) {
   if (producer_) producer_->fail_all(event.why, now);
   if (fetcher_) fetcher_->assign({}, metadata_, now);
   if (group_) group_->fail_all(event.why);
+  if (attached_) std::exchange(attached_, nullptr)->fail_all(event.why);
 }
 
 void core::learn(const std::vector<node>& brokers, bool whole_cluster) {
@@ -224,6 +225,9 @@ void core::deliver_replies(steady_time now) {
       case owner::group:
         if (group_) learn(group_->on_reply(answer, now), false);
         break;
+      case owner::attached:
+        if (attached_) learn(attached_->on_reply(answer, metadata_, now), false);
+        break;
       case owner::fetcher:
         if (fetcher_) learn(fetcher_->on_reply(answer, metadata_, now), false);
         break;
@@ -250,6 +254,7 @@ void core::step_machines(steady_time now) {
   // broker would let everything behind it wait.
   if (leaving_group_ && fetcher_ && (!group_ || group_->is_over())) fetcher_->end(now);
   if (fetcher_) fetcher_->step(metadata_, next_request_, now, out);
+  if (attached_) attached_->step({metadata_, router_.directory(), now, next_request_, out});
   admin_.step(next_request_, router_.directory(), now, out);
   if (!closed_) {
     if (router_.directory().notices_silence(now)) metadata_.invalidate();
@@ -422,6 +427,7 @@ steady_time core::deadline() const {
   if (producer_) first = std::min(first, producer_->deadline());
   if (transaction_) first = std::min(first, transaction_->deadline());
   if (fetcher_) first = std::min(first, fetcher_->deadline(metadata_));
+  if (attached_) first = std::min(first, attached_->deadline());
   first = std::min(first, outages_.deadline());
   if (group_ && !closed_) first = std::min(first, group_->deadline());
   if (has_work() || (reported_stalls_ && !closed_)) first = std::min(first, stalls_checked_at_ + stall_check);

@@ -14,6 +14,7 @@
 #include "base/compact_variant.hpp"
 #include "base/time.hpp"
 #include "client/admin/admin_requests.hpp"
+#include "client/cluster/attached_machine.hpp"
 #include "client/cluster/metadata.hpp"
 #include "client/cluster/outage_reporter.hpp"
 #include "client/cluster/router.hpp"
@@ -267,6 +268,9 @@ class core {
   void add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
                     std::vector<std::shared_ptr<assignor>> assignors = {});
 
+  /// Before the first event. The machine must live until the core is closed.
+  void attach(attached_machine& machine) noexcept { attached_ = &machine; }
+
   /// See group_session::make_offers. Before the first event.
   void make_offers() {
     if (group_) group_->make_offers();
@@ -350,6 +354,7 @@ class core {
   accumulator* records_ = nullptr;
   std::optional<fetch_machine> fetcher_;
   std::optional<group_session> group_;
+  attached_machine* attached_ = nullptr;
   whole_topics whole_topics_;
   std::uint64_t whole_assignment_ = 0;
   outage_reporter outages_;

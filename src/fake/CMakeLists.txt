@@ -25,7 +25,9 @@ target_sources(asio_kafka_fake PRIVATE
   handlers/partition_reassignments.cpp
   handlers/scram_credentials.cpp
   handlers/api_versions.cpp
-  handlers/consumer_group_heartbeat.cpp
+  handlers/group_members.cpp
+  handlers/share_offsets.cpp
+  handlers/share_records.cpp
   handlers/acls.cpp
   handlers/topic_changes.cpp
   handlers/group_lists.cpp
@@ -53,6 +55,10 @@ target_sources(asio_kafka_fake PRIVATE
   log/records.cpp
   sasl_server.cpp
   groups/server_assignor.cpp
+  share/share_coordinator.cpp
+  share/share_group.cpp
+  share/share_partition.cpp
+  share/share_settings.cpp
   tcp_server.cpp
   tcp_server_tls.cpp
   topic_creation.cpp

@@ -34,6 +34,27 @@ constexpr config_key keys[] = {
     {"group.max.size", "", "2147483647", int32, "", 1, "How many members a classic group has at most."},
     {"group.min.session.timeout.ms", "", "6000", int32, "", 1,
      "The shortest session timeout that members of classic groups may ask for."},
+    {"group.share.delivery.count.limit", "", "5", int32, "", 2, "How often a share group gets a record at most."},
+    {"group.share.heartbeat.interval.ms", "", "5000", int32, "", 1,
+     "How often members of share groups send heartbeats."},
+    {"group.share.max.delivery.count.limit", "", "10", int32, "", 2, "The most that a group may set."},
+    {"group.share.max.heartbeat.interval.ms", "", "15000", int32, "", 1, "The most that a group may set."},
+    {"group.share.max.partition.max.record.locks", "", "4000", int32, "", 100, "The most that a group may set."},
+    {"group.share.max.record.lock.duration.ms", "", "60000", int32, "", 1000, "The most that a group may set."},
+    {"group.share.max.session.timeout.ms", "", "60000", int32, "", 1, "The most that a group may set."},
+    {"group.share.max.share.sessions", "", "2000", int32, "", 1, "How many share sessions a broker has at most."},
+    {"group.share.max.size", "", "200", int32, "", 1, "How many members a share group has at most."},
+    {"group.share.min.delivery.count.limit", "", "2", int32, "", 2, "The least that a group may set."},
+    {"group.share.min.heartbeat.interval.ms", "", "5000", int32, "", 1, "The least that a group may set."},
+    {"group.share.min.partition.max.record.locks", "", "100", int32, "", 100, "The least that a group may set."},
+    {"group.share.min.record.lock.duration.ms", "", "15000", int32, "", 1000, "The least that a group may set."},
+    {"group.share.min.session.timeout.ms", "", "45000", int32, "", 1, "The least that a group may set."},
+    {"group.share.partition.max.record.locks", "", "2000", int32, "", 100,
+     "How far a share group may be ahead of its oldest open record."},
+    {"group.share.record.lock.duration.ms", "", "30000", int32, "", 1000,
+     "How long a member of a share group has a record."},
+    {"group.share.session.timeout.ms", "", "45000", int32, "", 1,
+     "After which silence a member of a share group is removed."},
     {"num.partitions", "", "1", int32, "", 1, "How many partitions topics have that do not say."},
     {"offset.metadata.max.bytes", "", "4096", int32, "", INT64_MIN, "The largest text beside a stored offset."},
     {"offsets.retention.check.interval.ms", "", "600000", int64, "", 1,
@@ -66,6 +87,12 @@ const config_key* find_in(std::span<const config_key> among, std::string_view co
 
 std::span<const config_key> broker_config_keys() noexcept {
   return keys;
+}
+
+std::optional<std::string> broker_value(const fake_cluster_options& options, const std::string& name) {
+  if (const auto given = options.broker_configs.find(name); given != options.broker_configs.end()) return given->second;
+  const config_key* const key = find_in(keys, &config_key::name, name);
+  return key ? std::optional(std::string(key->standard)) : std::nullopt;
 }
 
 broker_settings::broker_settings(const std::map<std::string, std::string>& configs) {

@@ -18,6 +18,9 @@ namespace kafka::fake {
 /// (`config_key::broker_name` of topic_config_keys()).
 [[nodiscard]] std::span<const config_key> broker_config_keys() noexcept;
 
+/// What is configured for one of these keys, or its default. Nothing for other names.
+[[nodiscard]] std::optional<std::string> broker_value(const fake_cluster_options& options, const std::string& name);
+
 /// The part of the brokers' configuration that group coordinators use.
 struct group_settings {
   std::chrono::milliseconds initial_rebalance_delay{3000};

@@ -82,6 +82,8 @@ constexpr row rows[] = {
     {api_key::share_acknowledge, {-1, -1, -1, 2, 2}, 1},
     {api_key::streams_group_describe, {-1, -1, -1, 0, 1}, 0},
     {api_key::describe_share_group_offsets, {-1, -1, -1, 1, 1}, 0},
+    {api_key::alter_share_group_offsets, {-1, -1, -1, 0, 0}, 0},
+    {api_key::delete_share_group_offsets, {-1, -1, -1, 0, 0}, 0},
 };
 
 /// Announces only features that this cluster implements.
@@ -89,7 +91,11 @@ std::vector<broker_feature> features_of(std::size_t column) {
   if (column < 2) return {};
   if (column == 2) return {{"metadata.version", 1, 21, 21}};
   const std::int16_t metadata = column == first_of_4 ? 29 : 33;
-  return {{"group.version", 0, 1, 1}, {"metadata.version", 7, metadata, metadata}, {"transaction.version", 0, 2, 2}};
+  const std::int16_t share = column == first_of_4 ? 1 : 2;
+  return {{"group.version", 0, 1, 1},
+          {"metadata.version", 7, metadata, metadata},
+          {"share.version", 0, share, share},
+          {"transaction.version", 0, 2, 2}};
 }
 
 }  // namespace

@@ -128,6 +128,7 @@ void cluster::disconnect(connection_id id) {
   set_timer(one, never);
   waiting_.erase(id);
   connections_.erase(found);
+  state_.shares().connection_ended(id);
 }
 
 std::size_t cluster::connection_count() const noexcept {
@@ -156,6 +157,7 @@ void cluster::drop(connection& one) {
   set_timer(one, never);
   waiting_.erase(one.id);
   dropped_.push_back(one.id);
+  state_.shares().connection_ended(one.id);
   if (!one.gone) actions_.emplace_back(close{one.id});
 }
 

@@ -190,6 +190,7 @@ bool cluster_state::delete_topic(std::string_view name) {
   if (found == topics_.end()) return false;
   for (const auto& partition : found->second.partitions) signal(partition.changed);
   offsets_.forget_topic(name);
+  shares_.forget_topic(found->second.id);
   topics_by_id_.erase(found->second.id);
   topics_.erase(found);
   ++topics_version_;

@@ -30,6 +30,7 @@
 #include "fake/log/producer_state.hpp"
 #include "fake/refusal.hpp"
 #include "fake/sasl_server.hpp"
+#include "fake/share/share_coordinator.hpp"
 #include "fake/topic_settings.hpp"
 #include "fake/transaction_coordinator.hpp"
 
@@ -265,14 +266,18 @@ class cluster_state {
   [[nodiscard]] transaction_coordinator& transactions() noexcept { return transactions_; }
   [[nodiscard]] group_offsets& offsets() noexcept { return offsets_; }
   [[nodiscard]] group_coordinator& groups() noexcept { return groups_; }
+  [[nodiscard]] share_coordinator& shares() noexcept { return shares_; }
 
   // --- time
 
   /// When something happens next without a request: a transaction times out, markers are due, a group member expires.
-  [[nodiscard]] steady_time deadline() const noexcept { return std::min(transactions_.deadline(), groups_.deadline()); }
+  [[nodiscard]] steady_time deadline() const noexcept {
+    return std::min({transactions_.deadline(), groups_.deadline(), shares_.deadline()});
+  }
   void advance(instant now) {
     transactions_.advance(now);
     groups_.advance(now);
+    shares_.advance(now);
   }
 
   // --- events
@@ -318,6 +323,7 @@ class cluster_state {
   transaction_coordinator transactions_{*this};
   group_offsets offsets_;
   group_coordinator groups_;
+  share_coordinator shares_{*this};
   std::uint64_t topics_version_ = 1;
   std::map<api_key, std::chrono::milliseconds> throttles_;
   std::int64_t next_producer_id_ = 1000;

@@ -211,6 +211,13 @@ std::optional<std::int64_t> fake_cluster::committed_offset(std::string_view grou
   });
 }
 
+fake_share_state fake_cluster::share_state(std::string_view group, std::string_view topic,
+                                           std::int32_t partition) const {
+  return impl_->on_thread([&](fake::cluster& core, instant) {
+    return core.state().shares().state_of(group, {topic_or_throw(core, topic).id, partition});
+  });
+}
+
 // --- intercepting requests -------------------------------------------------------------------------------------------
 
 fake_cluster::control_id fake_cluster::control(api_key key, control_function function, std::size_t times) {

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "fake/share/share_settings.hpp"
+
 namespace kafka::fake {
 
 namespace {
@@ -57,13 +59,21 @@ bool is_among(const Words& words, std::string_view word) {
   return std::find(std::begin(words), std::end(words), word) != std::end(words);
 }
 
-kept_config_problem check_group(const config_key& key, const std::string& value) {
+kept_config_problem check_group(const config_key& key, const std::string& value, const fake_cluster_options& options) {
   if (auto problem = config_problem(key, value)) return {broker_errc::invalid_config, *std::move(problem)};
-  const bool is_session = key.name.ends_with(".session.timeout.ms");
-  if (!is_session && !key.name.ends_with(".heartbeat.interval.ms")) return {};
-  // A broker's defaults for group.consumer.min.session.timeout.ms and its like.
-  const std::int64_t least = is_session ? 45'000 : 5'000;
-  const std::int64_t most = is_session ? 60'000 : 15'000;
+  if (key.name == "share.auto.offset.reset" && value != "earliest" && value != "latest" && !reset_duration(value))
+    return {broker_errc::invalid_config, "Invalid value " + value + " for configuration share.auto.offset.reset"};
+  if (key.name == "errors.deadletterqueue.topic.name" && value.starts_with("__"))
+    return {broker_errc::invalid_config, "The name of a dead-letter topic must not begin with __"};
+  // Other kinds of groups have the bounds that share groups have by default.
+  const std::string rest(key.name.substr(key.name.find('.')));
+  const fake_cluster_options usual;
+  const fake_cluster_options& bounding = key.name.starts_with("share.") ? options : usual;
+  const auto lower = broker_value(bounding, "group.share.min" + rest);
+  const auto upper = broker_value(bounding, "group.share.max" + rest);
+  if (!lower || !upper) return {};
+  const std::int64_t least = std::stoll(*lower);
+  const std::int64_t most = std::stoll(*upper);
   const std::int64_t wanted = std::strtoll(value.c_str(), nullptr, 10);
   if (wanted >= least && wanted <= most) return {};
   return {broker_errc::invalid_config, std::string(key.name) + " must be in the range " + std::to_string(least) +
@@ -114,7 +124,7 @@ std::int8_t source_number(kept_resource type) noexcept {
 }
 
 kept_config_problem check_kept_config(kept_resource type, std::string_view name,
-                                      const std::optional<std::string>& value) {
+                                      const std::optional<std::string>& value, const fake_cluster_options& options) {
   const auto keys = kept_config_keys(type);
   const auto key = std::find_if(keys.begin(), keys.end(), [&](const config_key& one) { return one.name == name; });
   const std::string text(name);
@@ -124,7 +134,7 @@ kept_config_problem check_kept_config(kept_resource type, std::string_view name,
     return {broker_errc::invalid_request, "Unknown client metrics configuration: " + text};
   }
   if (!value) return {};
-  if (type == kept_resource::group) return check_group(*key, *value);
+  if (type == kept_resource::group) return check_group(*key, *value, options);
   if (type == kept_resource::client_metrics) return check_metrics(*key, *value);
   if (is_among(log_levels, *value)) return {};
   return {broker_errc::invalid_config, "Cannot set the log level of " + text + " to " + *value +

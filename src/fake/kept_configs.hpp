@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The configurations of groups, client metrics and loggers: the cluster keeps and describes them, without other
-// effects.
+// The configurations of groups, client metrics and loggers: the cluster keeps and describes them. Only those of share
+// groups have an effect.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 #include <kafka/broker_errc.hpp>
 
-#include "fake/topic_settings.hpp"
+#include "fake/broker_settings.hpp"
 
 namespace kafka::fake {
 
@@ -32,6 +32,7 @@ struct kept_config_problem {
 };
 /// Why a broker refuses this value, or this name; no code if it does not. Without a value only the name counts.
 [[nodiscard]] kept_config_problem check_kept_config(kept_resource type, std::string_view name,
-                                                    const std::optional<std::string>& value);
+                                                    const std::optional<std::string>& value,
+                                                    const fake_cluster_options& options);
 
 }  // namespace kafka::fake

@@ -13,6 +13,11 @@ struct refusal {
   std::string message{};
 
   [[nodiscard]] explicit operator bool() const noexcept { return code != broker_errc::none; }
+  template <class Part>
+  void write_to(Part& out) const {
+    out.error_code = static_cast<std::int16_t>(code);
+    if (!message.empty()) out.error_message = message;
+  }
 };
 
 }  // namespace kafka::fake

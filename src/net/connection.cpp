@@ -296,6 +296,7 @@ void connection::deliver() {
       log_in_again();
       continue;
     }
+    if (auto* begun = std::get_if<event::ready>(&event)) begun->socket = stream_.descriptor();
     if (const auto* end = std::get_if<event::closed>(&event)) {
       if (end->why && !session_.was_ready()) dialer_.disappointed();
       shut();

@@ -17,6 +17,8 @@ namespace event {
 /// The handshake is done: requests may be sent, in the versions that the broker supports.
 struct ready {
   protocol::api_versions versions;
+  /// For observers; -1 without one.
+  int socket = -1;
   friend bool operator==(const ready&, const ready&) = default;
 };
 /// The body of a response, without its header; a slice of the received frame.

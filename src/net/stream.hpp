@@ -53,6 +53,7 @@ class stream {
     tls_->start(std::move(judge));
     unreported_ = 0;
   }
+  [[nodiscard]] int descriptor() noexcept { return socket_.native_handle(); }
   /// Null without TLS.
   [[nodiscard]] const tls_channel* tls() const noexcept { return tls_.get(); }
   /// Why TLS failed. Says more than the error code of the failed operation; no error without TLS.

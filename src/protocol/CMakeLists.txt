@@ -12,7 +12,8 @@ target_sources(asio_kafka_compact PRIVATE
   messages/instantiate_5.cpp
   messages/instantiate_6.cpp
   messages/instantiate_7.cpp
-  messages/instantiate_8.cpp)
+  messages/instantiate_8.cpp
+  messages/instantiate_share.cpp)
 
 # Record batches, checksums and compression.
 include(${CMAKE_CURRENT_LIST_DIR}/records.cmake OPTIONAL)

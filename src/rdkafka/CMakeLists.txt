@@ -38,6 +38,8 @@ add_library(asio_kafka_rdkafka SHARED
   produce/slab.cpp
   produce/transactions.cpp
   queue.cpp
+  share/share_functions.cpp
+  share/sharing.cpp
   statistics.cpp
   topics.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
@@ -53,8 +55,8 @@ endif()
 kafka_link_inside(asio_kafka_rdkafka)
 target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
-kafka_compile_together(asio_kafka_rdkafka admin admin mock mock client .)
-# No message passes these.
+kafka_compile_together(asio_kafka_rdkafka admin admin mock "mock|share" client .)
+# These are used rarely.
 set(units "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/asio_kafka_rdkafka.dir/Unity")
 set_source_files_properties("${units}/unity_admin_cxx.cxx" "${units}/unity_mock_cxx.cxx" PROPERTIES COMPILE_OPTIONS $<${KAFKA_OPTIMIZED}:-Os>)
 

@@ -49,48 +49,10 @@ Result absent(const char* name) {
     return kafka::rdkafka::absent<result>(#name); \
   }
 
-KAFKA_ABSENT(size_t, rd_kafka_messages_count, (const rd_kafka_messages_t*))
-KAFKA_ABSENT(rd_kafka_message_t*, rd_kafka_messages_get, (const rd_kafka_messages_t*, size_t))
-KAFKA_ABSENT(void, rd_kafka_messages_destroy, (rd_kafka_messages_t*))
 KAFKA_ABSENT(void, rd_kafka_conf_set_open_cb, (rd_kafka_conf_t*, int (*)(const char*, int, mode_t, void*)))
 KAFKA_ABSENT(void, rd_kafka_conf_set_engine_callback_data, (rd_kafka_conf_t*, void*))
 KAFKA_ABSENT(void, rd_kafka_topic_conf_set_msg_order_cmp,
              (rd_kafka_topic_conf_t*, int (*)(const rd_kafka_message_t*, const rd_kafka_message_t*)))
-KAFKA_ABSENT(rd_kafka_queue_t*, rd_kafka_share_queue_get_sasl, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_oauthbearer_set_token,
-             (rd_kafka_share_t*, const char*, int64_t, const char*, const char**, size_t, char*, size_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_oauthbearer_set_token_failure, (rd_kafka_share_t*, const char*))
-KAFKA_ABSENT(size_t, rd_kafka_share_partition_offsets_list_count, (const rd_kafka_share_partition_offsets_list_t*))
-KAFKA_ABSENT(const rd_kafka_share_partition_offsets_t*, rd_kafka_share_partition_offsets_list_get,
-             (const rd_kafka_share_partition_offsets_list_t*, size_t))
-KAFKA_ABSENT(void, rd_kafka_share_partition_offsets_list_destroy, (rd_kafka_share_partition_offsets_list_t*))
-KAFKA_ABSENT(const rd_kafka_topic_partition_t*, rd_kafka_share_partition_offsets_partition,
-             (const rd_kafka_share_partition_offsets_t*))
-KAFKA_ABSENT(const int64_t*, rd_kafka_share_partition_offsets_offsets, (const rd_kafka_share_partition_offsets_t*))
-KAFKA_ABSENT(size_t, rd_kafka_share_partition_offsets_offsets_cnt, (const rd_kafka_share_partition_offsets_t*))
-KAFKA_ABSENT(rd_kafka_share_t*, rd_kafka_share_consumer_new, (rd_kafka_conf_t*, char*, size_t))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_set_acknowledgement_commit_cb,
-             (rd_kafka_share_t*,
-              void (*)(rd_kafka_share_t*, rd_kafka_share_partition_offsets_list_t*, rd_kafka_resp_err_t, void*), void*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_subscribe, (rd_kafka_share_t*, const rd_kafka_topic_partition_list_t*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_unsubscribe, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_subscription, (rd_kafka_share_t*, rd_kafka_topic_partition_list_t**))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_poll, (rd_kafka_share_t*, int, rd_kafka_messages_t**))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_acknowledge, (rd_kafka_share_t*, const rd_kafka_message_t*))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_acknowledge_type,
-             (rd_kafka_share_t*, const rd_kafka_message_t*, rd_kafka_share_AcknowledgeType_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_share_acknowledge_offset,
-             (rd_kafka_share_t*, const char*, int32_t, int64_t, rd_kafka_share_AcknowledgeType_t))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_commit_async, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_commit_sync, (rd_kafka_share_t*, int, rd_kafka_topic_partition_list_t**))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_consumer_close, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_consumer_close_queue, (rd_kafka_share_t*, rd_kafka_queue_t*))
-KAFKA_ABSENT(int, rd_kafka_share_consumer_closed, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_destroy, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_destroy_flags, (rd_kafka_share_t*, int))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_set_log_queue, (rd_kafka_share_t*, rd_kafka_queue_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_sasl_background_callbacks_enable, (rd_kafka_share_t*))
-KAFKA_ABSENT(rd_kafka_error_t*, rd_kafka_share_sasl_set_credentials, (rd_kafka_share_t*, const char*, const char*))
 KAFKA_ABSENT(void, rd_kafka_dump, (FILE*, rd_kafka_t*))
 KAFKA_ABSENT(int, rd_kafka_unittest, ())
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_requested_metrics,
@@ -102,15 +64,6 @@ KAFKA_ABSENT(void, rd_kafka_mock_cgrp_consumer_target_assignment_destroy,
              (rd_kafka_mock_cgrp_consumer_target_assignment_t*))
 KAFKA_ABSENT(void, rd_kafka_mock_cgrp_consumer_target_assignment,
              (rd_kafka_mock_cluster_t*, const char*, rd_kafka_mock_cgrp_consumer_target_assignment_t*))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_session_timeout, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_heartbeat_interval, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_max_delivery_attempts, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_record_lock_duration, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_isolation_level, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_max_size, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_max_fetch_sessions, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_max_record_locks, (rd_kafka_mock_cluster_t*, int))
-KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_set_auto_offset_reset, (rd_kafka_mock_cluster_t*, int))
 KAFKA_ABSENT(void, rd_kafka_mock_sharegroup_target_assignment,
              (rd_kafka_mock_cluster_t*, const char*, const char**, rd_kafka_topic_partition_list_t**, size_t))
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_sharegroup_get_member_ids,

@@ -68,6 +68,7 @@ class broker_table::observer final : public client::runtime_observer {
   };
   struct link {
     broker_state& to;
+    int socket = -1;
     bool is_ready = false;
     bool is_given_up = false;
     bool has_lost_requests = false;
@@ -111,9 +112,11 @@ class broker_table::observer final : public client::runtime_observer {
     ++broker.requests[request.key];
     broker.sent_bytes += sent.request.body.size;
     if (client_.interceptors.on_request_sent.empty()) return;
-    notices_.emplace_back([this, request, name = broker.name(), id = broker.address.id, size = sent.request.body.size] {
-      client_.interceptors.on_request_sent.call(&client_, -1, name.c_str(), id, static_cast<std::int16_t>(request.key),
-                                                request.version, static_cast<std::int32_t>(request.id), size);
+    notices_.emplace_back([this, request, socket = found->second.socket, name = broker.name(), id = broker.address.id,
+                           size = sent.request.body.size] {
+      client_.interceptors.on_request_sent.call(&client_, socket, name.c_str(), id,
+                                                static_cast<std::int16_t>(request.key), request.version,
+                                                static_cast<std::int32_t>(request.id), size);
     });
   }
 
@@ -146,18 +149,20 @@ class broker_table::observer final : public client::runtime_observer {
     if (found == on.requests.end()) return 0;
     const std::int64_t time = microseconds_since(found->at);
     if (!client_.interceptors.on_response_received.empty()) {
-      notices_.emplace_back([=, this, request = *found, name = on.to.name(), node_id = on.to.address.id] {
-        client_.interceptors.on_response_received.call(&client_, -1, name.c_str(), node_id,
-                                                       static_cast<std::int16_t>(request.key), request.version,
-                                                       static_cast<std::int32_t>(id), size, time, code);
-      });
+      notices_.emplace_back(
+          [=, this, request = *found, socket = on.socket, name = on.to.name(), node_id = on.to.address.id] {
+            client_.interceptors.on_response_received.call(&client_, socket, name.c_str(), node_id,
+                                                           static_cast<std::int16_t>(request.key), request.version,
+                                                           static_cast<std::int32_t>(id), size, time, code);
+          });
     }
     on.requests.erase(found);
     --on.to.in_flight;
     return time;
   }
 
-  void take(link& on, const net::event::ready&) {
+  void take(link& on, const net::event::ready& ready) {
+    on.socket = ready.socket;
     on.is_ready = true;
     --on.to.connecting;
     ++on.to.ready;

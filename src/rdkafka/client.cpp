@@ -84,8 +84,8 @@ rd_kafka_s::rd_kafka_s(rd_kafka_type_t what, const rd_kafka_conf_t& settings)
   count_client(1);
 }
 
-void rd_kafka_s::start(const conf_interceptors& from) {
-  check_client(*this);
+void rd_kafka_s::start(const conf_interceptors& from, bool shares) {
+  check_client(*this, shares);
   for (const auto& one : from.on_new) {
     char problem[512] = "";
     const rd_kafka_resp_err_t why = one.call(this, conf.get(), one.opaque, problem, sizeof problem);
@@ -104,7 +104,7 @@ void rd_kafka_s::start(const conf_interceptors& from) {
   if (type == RD_KAFKA_PRODUCER) {
     producer = std::make_unique<producing>(*this);
     producer->start();
-  } else {
+  } else if (!shares) {
     consumer = std::make_unique<reading>(*this);
     consumer->start();
   }
@@ -127,6 +127,7 @@ rd_kafka_s::~rd_kafka_s() {
   background->interrupt();
   if (background_thread_.joinable()) background_thread_.join();
   end_calls();
+  (void)std::unique_lock(waiting_calls);
   login->end();
   if (producer) producer->end();
   if (consumer) consumer->end();
@@ -228,8 +229,9 @@ void rd_kafka_s::keep_time() {
       statistics_at = now + period;
       emit_statistics();
     }
-    const kafka::steady_time next = std::min({now + std::chrono::hours(1), statistics_at, login->tick(now),
-                                              producer ? producer->tick(now) : consumer->tick(now)});
+    const kafka::steady_time next =
+        std::min({now + std::chrono::hours(1), statistics_at, login->tick(now),
+                  producer ? producer->tick(now) : kafka::never, consumer ? consumer->tick(now) : kafka::never});
     std::unique_lock lock(mutex_);
     due_.wait_until(lock, next, [this] { return std::exchange(is_due_, false); });
   }

@@ -9,6 +9,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <shared_mutex>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -42,7 +43,8 @@ struct rd_kafka_s {
   ~rd_kafka_s();
 
   /// Makes the parts and their threads. Throws if the configuration does not work.
-  void start(const kafka::rdkafka::conf_interceptors& from);
+  /// `shares`: the client of an rd_kafka_share_t, with neither `producer` nor `consumer`.
+  void start(const kafka::rdkafka::conf_interceptors& from, bool shares = false);
   void start_background();
   /// Something is due earlier than the last tick of a part said.
   void tick_soon();
@@ -79,6 +81,8 @@ struct rd_kafka_s {
   const std::unique_ptr<kafka::rdkafka::logins> login;
   std::unique_ptr<kafka::rdkafka::producing> producer;  // null for consumers
   std::unique_ptr<kafka::rdkafka::reading> consumer;    // null for producers
+  /// Shared by the calls that may still wait when the client is destroyed. Its end waits until they have returned.
+  std::shared_mutex waiting_calls;
 
  private:
   void serve_background();

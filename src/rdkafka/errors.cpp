@@ -290,7 +290,10 @@ rd_kafka_resp_err_t code_of(client_errc code) noexcept {
     case client_errc::closed:
       return RD_KAFKA_RESP_ERR__DESTROY;
     case client_errc::would_deadlock:
+    case client_errc::lock_expired:
+      return RD_KAFKA_RESP_ERR_INVALID_RECORD_STATE;
     case client_errc::invalid_state:
+    case client_errc::handler_failed:
       return RD_KAFKA_RESP_ERR__STATE;
     case client_errc::cancelled:
       return RD_KAFKA_RESP_ERR__INTR;

@@ -148,8 +148,8 @@ int32_t rd_kafka_message_broker_id(const rd_kafka_message_t* message) {
 int32_t rd_kafka_message_leader_epoch(const rd_kafka_message_t* message) {
   return message_box::of(message)->leader_epoch;
 }
-int16_t rd_kafka_message_delivery_count(const rd_kafka_message_t*) {
-  return 0;  // only messages of share groups are counted
+int16_t rd_kafka_message_delivery_count(const rd_kafka_message_t* message) {
+  return message_box::of(message)->delivery_count;
 }
 rd_kafka_msg_status_t rd_kafka_message_status(const rd_kafka_message_t* message) {
   return message_box::of(message)->status;

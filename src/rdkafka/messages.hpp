@@ -32,6 +32,8 @@ struct message_box {
   std::int32_t broker = -1;
   std::int32_t leader_epoch = -1;
   rd_kafka_msg_status_t status = RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
+  /// Only for share consumers.
+  std::int16_t delivery_count = 0;
   /// Microseconds from producing it until its report; -1: none.
   std::int64_t latency = -1;
   /// Owned. Null: none, or not decoded yet.

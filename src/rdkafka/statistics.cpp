@@ -280,9 +280,10 @@ std::string statistics_of(rd_kafka_t& client) {
         .number("replyq", client.main->size())
         .number("msg_max", texts.number("queue.buffering.max.messages"))
         .number("msg_size_max", texts.number("queue.buffering.max.kbytes") * 1024);
-    const described_topics topics = client.producer
-                                        ? write_producer(out, *client.producer)
-                                        : write_consumer(out, *client.consumer, client.brokers->has_connection());
+    const described_topics topics = client.producer ? write_producer(out, *client.producer)
+                                    : client.consumer
+                                        ? write_consumer(out, *client.consumer, client.brokers->has_connection())
+                                        : described_topics();
     out.number("metadata_cache_cnt", topics.size());
     write_brokers(out, client, topics);
     write_topics(out, client, topics);

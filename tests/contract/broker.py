@@ -16,7 +16,8 @@ from cluster import Cluster
 # The embedded cluster answers as brokers do that neither change the protocol of a group with members nor put assignments off,
 # and compacts at once.
 OF_BROKERS = ("group.consumer.migration.policy=disabled", "group.consumer.assignment.interval.ms=0",
-              "log.cleaner.backoff.ms=200")
+              "group.share.assignment.interval.ms=0", "group.share.min.session.timeout.ms=45000", "group.share.session.timeout.ms=45000",
+              "group.share.heartbeat.interval.ms=5000", "log.cleaner.backoff.ms=200")
 
 
 def main(command: str, script: str, folder: str, version: str, scripts: str, *apis: str) -> int:

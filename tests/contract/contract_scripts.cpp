@@ -42,7 +42,7 @@ const std::map<std::string, std::string> settings_of_brokers = {
 std::vector<script> all_scripts() {
   std::vector<script> out;
   for (const auto part : {topic_scripts(), admin_scripts(), access_scripts(), broker_scripts(), record_scripts(),
-                          group_scripts(), offset_scripts(), transaction_scripts()}) {
+                          group_scripts(), offset_scripts(), share_scripts(), transaction_scripts()}) {
     out.insert(out.end(), part.begin(), part.end());
   }
   return out;

@@ -23,6 +23,7 @@ struct script {
 [[nodiscard]] std::span<const script> record_scripts() noexcept;
 [[nodiscard]] std::span<const script> group_scripts() noexcept;
 [[nodiscard]] std::span<const script> offset_scripts() noexcept;
+[[nodiscard]] std::span<const script> share_scripts() noexcept;
 [[nodiscard]] std::span<const script> transaction_scripts() noexcept;
 
 }  // namespace kafka::contract

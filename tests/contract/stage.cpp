@@ -98,7 +98,11 @@ void stage::compare(const protocol::api_spec& api, std::int16_t version, const b
   std::set<std::int16_t> errors;
   collect_errors(*broker, errors);
   for (const std::int16_t code : errors) found_.refusals.emplace(api.key, code);
-  for (const std::string& line : differences(*broker, *embedded, known_)) note(line);
+  // About share groups the embedded cluster has the same codes, but sentences of its own.
+  const bool has_own_words = to_string(api.key).find("Share") != std::string_view::npos;
+  for (const std::string& line : differences(*broker, *embedded, known_)) {
+    if (!has_own_words || !line.substr(0, line.find(':')).ends_with("rrorMessage")) note(line);
+  }
   if (answers.broker.batches == answers.embedded.batches) return;
   for (const side at : sides) {
     std::string all = at == side::broker ? "records: broker " : "records: embedded ";

@@ -64,20 +64,19 @@ class GroupTools(ClusterTest):
         self.assertEqual([row[:6] for row in self.rows("groups", "lag", "gt-lag")], theirs)
         self.assertEqual(theirs, [["gt-lag", topic, "0", "4", "10", "6"], ["gt-lag", topic, "2", "10", "10", "0"]])
 
-    def test_share_groups_are_called_what_they_are(self):
+    def test_a_share_group_of_java_is_moved_and_shown_as_java_shows_it(self):
         if self.version < (4, 2):
             self.skipTest("share groups are a preview there")
         topic = self.filled("gt-share", partitions=1)
         self.run_cli("configs", "set", "group:gt-sharers", "share.auto.offset.reset=earliest")
         self.tool("org.apache.kafka.tools.consumer.ConsoleShareConsumer", "--bootstrap-server", self.brokers, "--topic", topic,
                   "--group", "gt-sharers", "--max-messages", "1")
-        for command in (("lag", "gt-sharers"), ("reset-offsets", "gt-sharers", "-t", topic, "--to-latest", "--yes"),
-                        ("delete-offsets", "gt-sharers", "-t", topic, "--yes")):
-            with self.subTest(command):
-                _, told = self.run_cli("groups", *command, code=1)
-                self.assertIn("gt-sharers is a share group", told)
+        self.run_cli("groups", "reset-offsets", "gt-sharers", "-t", topic, "--to-offset", "4", "--yes")
+        theirs = self.tool("org.apache.kafka.tools.consumer.group.ShareGroupCommand", "--bootstrap-server", self.brokers, "--describe",
+                           "--group", "gt-sharers")
+        self.assertEqual(theirs.split()[-2:], [b"4", b"6"])
         self.assertEqual([row[1] for row in self.rows("groups", "describe") if row[0] == "gt-sharers"], ["share"])
-        self.assertNotIn("gt-sharers", [row[0] for row in self.rows("groups", "lag")])
+        self.assertEqual(self.rows("groups", "lag", "gt-sharers")[0][3:6], ["4", "10", "6"])
 
     def members_agree(self, group, topic, arguments, kind):
         member = self.member([self.cli, "consume", topic, "-g", group, "-X", "client.id=reader", *arguments])

@@ -145,6 +145,42 @@ TEST_CASE("the simple consumer reads the tail of a partition and hears of its en
   REQUIRE(rd_kafka_consume_stop(topic.get(), 0) == 0);
 }
 
+TEST_CASE("a share consumer sends the last acknowledgement of each record with the commit") {
+  const cluster brokers;
+  brokers.fill(3);
+  rd_kafka_mock_sharegroup_set_auto_offset_reset(brokers.brokers.get(), 1);
+  rd_kafka_share_t* const consumer = rd_kafka_share_consumer_new(
+      brokers.conf({{"group.id", "g"}, {"share.acknowledgement.mode", "explicit"}}), nullptr, 0);
+  REQUIRE(rd_kafka_share_subscribe(consumer, list_of({{-1, 0}}).get()) == 0);
+  std::size_t stored = 0;
+  const auto count = [](rd_kafka_share_t*, rd_kafka_share_partition_offsets_list_t* list, rd_kafka_resp_err_t code,
+                        void* sum) {
+    if (code == 0)
+      *static_cast<std::size_t*>(sum) +=
+          rd_kafka_share_partition_offsets_offsets_cnt(rd_kafka_share_partition_offsets_list_get(list, 0));
+  };
+  REQUIRE(rd_kafka_share_set_acknowledgement_commit_cb(consumer, count, &stored) == nullptr);
+  rd_kafka_messages_t* first = nullptr;
+  REQUIRE(rd_kafka_share_poll(consumer, 30'000, &first) == nullptr);
+  rd_kafka_messages_t* second = nullptr;
+  REQUIRE(rd_kafka_error_code(owned<rd_kafka_error_t>(rd_kafka_share_poll(consumer, 0, &second)).get()) ==
+          RD_KAFKA_RESP_ERR__STATE);
+  for (std::size_t at = 0; at < rd_kafka_messages_count(first); ++at)
+    REQUIRE(rd_kafka_share_acknowledge(consumer, rd_kafka_messages_get(first, at)) == 0);
+  REQUIRE(rd_kafka_share_acknowledge_type(consumer, rd_kafka_messages_get(first, 0),
+                                          RD_KAFKA_SHARE_ACKNOWLEDGE_TYPE_RELEASE) == 0);
+  rd_kafka_topic_partition_list_t* results = nullptr;
+  REQUIRE(rd_kafka_share_commit_sync(consumer, 30'000, &results) == nullptr);
+  REQUIRE(owned<rd_kafka_topic_partition_list_t>(results)->elems[0].err == 0);
+  REQUIRE(stored == rd_kafka_messages_count(first));
+  REQUIRE(rd_kafka_share_poll(consumer, 30'000, &second) == nullptr);
+  REQUIRE(rd_kafka_share_destroy(consumer) == nullptr);
+  REQUIRE(rd_kafka_messages_get(second, 0)->offset == rd_kafka_messages_get(first, 0)->offset);
+  REQUIRE(rd_kafka_message_delivery_count(rd_kafka_messages_get(second, 0)) == 2);
+  rd_kafka_messages_destroy(first);
+  rd_kafka_messages_destroy(second);
+}
+
 TEST_CASE("a paused partition continues behind the last message that was handed over") {
   const cluster brokers;
   brokers.fill(10);

@@ -62,7 +62,7 @@ def _matches(pattern, text):
 # The first pattern that fits a file decides. "ours" are folders under src/, "boost" the Boost libraries and "system" the
 # others that the file may name beyond the standard library; None: anything. Public headers: see _PUBLIC_BY_FLOOR.
 _LAW = (
-    (r"include/kafka/async(_abi|_admin|_consumer|_producer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
+    (r"include/kafka/async(_abi|_admin|_consumer|_producer|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict", "intrin"))),
@@ -90,12 +90,13 @@ _LAW = (
 _ROOMS = {
     "src/client": {
         "config": (), "cluster": ("config",), "produce": ("config", "cluster"), "consume": ("config", "cluster"),
-        "admin": ("config", "cluster"), "": ("config", "cluster", "produce", "consume", "admin"),
-        "runtime": ("config", "cluster", ""), "engine": ("config", "cluster", "produce", "consume", "admin", "", "runtime"),
-        **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "", "runtime", "engine")),
-        "facade": ("config", "cluster", "produce", "consume", "admin", "", "runtime", "engine", "loops", "async"),
+        "admin": ("config", "cluster"), "share": ("config", "cluster"), "": ("config", "cluster", "produce", "consume", "admin"),
+        "runtime": ("config", "cluster", ""), "engine": ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime"),
+        **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime", "engine")),
+        "facade": ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime", "engine", "loops", "async"),
     },
-    "src/fake": {"log": (), "groups": ("", "log"), "handlers": ("", "log", "groups"), "": ("log", "groups")},
+    "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
+                 "": ("log", "groups", "share")},
     "cli": {"text": (), "session": ("text",), "commands": ("text", "session"), "": ("text", "session", "commands")},
 }
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")

@@ -40,7 +40,9 @@ func (p *pool) PutRecords(put []kgo.Record) { p.records.Put(put) }
 func (o options) consumer() *kgo.Client {
 	settings := append(o.connection(), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchMaxPartitionBytes(int32(o.fetchBytes)))
-	if o.group != "" {
+	if o.shareGroup != "" {
+		settings = append(o.connection(), kgo.ShareGroup(o.shareGroup), kgo.ConsumeTopics(o.topic), kgo.ShareMaxRecords(100_000))
+	} else if o.group != "" {
 		settings = append(settings, kgo.ConsumerGroup(o.group), kgo.ConsumeTopics(o.topic))
 	} else {
 		offsets := make(map[int32]kgo.Offset)
@@ -85,6 +87,9 @@ func consume(o options) {
 						if length := len(record.Value); length > 0 {
 							checksum += uint64(record.Value[length-1])
 						}
+						if o.shareGroup != "" {
+							record.Ack(kgo.AckAccept)
+						}
 						if o.pools {
 							record.Recycle()
 						}
@@ -94,6 +99,11 @@ func consume(o options) {
 		}
 		if first == 0 && records > 0 {
 			first = time.Since(begin)
+		}
+	}
+	if o.shareGroup != "" {
+		if err := client.FlushAcks(background); err != nil {
+			die("FlushAcks", err)
 		}
 	}
 	elapsed := time.Since(begin).Seconds()

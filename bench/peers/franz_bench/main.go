@@ -28,6 +28,7 @@ const sampleEvery = 1000
 var began = time.Now()
 
 type options struct {
+	shareGroup               string
 	brokers, topic, payload  string
 	records, warmUp          int
 	size, buffered, inFlight int
@@ -208,6 +209,7 @@ func parse(arguments []string) options {
 	flags.BoolVar(&o.withKeys, "keys", false, "records have keys, which choose their partitions")
 	flags.BoolVar(&o.firstAck, "first-ack", false, "tell of the first acknowledged record")
 	flags.StringVar(&o.group, "group", "", "consume as a member of this group; without: partitions by hand")
+	flags.StringVar(&o.shareGroup, "share-group", "", "consume as a member of this share group, and accept each record")
 	flags.IntVar(&o.partitions, "partitions", 1, "that the topic has")
 	flags.BoolVar(&o.pools, "pools", false, "reuse the memory of consumed records")
 	flags.StringVar(&o.ca, "ca", "", "a file of certificates to trust: speaks TLS")

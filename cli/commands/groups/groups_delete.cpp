@@ -7,7 +7,7 @@
 #include "cli/session/admin_session.hpp"
 #include "cli/session/confirmation.hpp"
 #include "cli/session/failures.hpp"
-#include "cli/session/group_names.hpp"
+#include "cli/session/share_groups.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
@@ -53,13 +53,25 @@ bool is_chosen(const topic_partition& where, const std::vector<topic_choice>& ch
   });
 }
 
+std::vector<partition_result> forget_topics(admin_session& admin, const std::string& share_group,
+                                            const std::vector<topic_partition>& partitions) {
+  std::vector<std::string> topics(partitions.size());
+  std::ranges::transform(partitions, topics.begin(), &topic_partition::topic);
+  std::vector<partition_result> out;
+  for (const topic_result& each : admin->delete_share_group_offsets(share_group, topics))
+    out.push_back({partitions.at(out.size()), each.failure});
+  return out;
+}
+
 void delete_offsets(const delete_offsets_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
-  if (const error none = why_without_offsets(admin->describe_groups({options.group}).at(0))) throw error(none);
-  const group_offsets stored = admin->list_group_offsets({{options.group, std::nullopt}}).at(0);
-  if (stored.failure) throw error(stored.failure);
+  const bool is_share = admin->describe_groups({options.group}).at(0).type == group_type::share;
+  if (is_share &&
+      std::ranges::any_of(options.topics, [](const topic_choice& each) { return !each.partitions.empty(); }))
+    throw error(client_errc::invalid_argument,
+                "group " + options.group + " is a share group, and forgets only whole topics");
   std::vector<topic_partition> partitions;
-  for (const group_offset_result& each : stored.offsets) {
+  for (const group_offset_result& each : stored_offsets(admin, options.group, is_share)) {
     if (is_chosen(each.stored.partition, options.topics)) partitions.push_back(each.stored.partition);
   }
   if (partitions.empty()) return notice("group " + options.group + " has stored no such offsets");
@@ -67,7 +79,8 @@ void delete_offsets(const delete_offsets_options& options, context& work) {
   if (!options.yes) confirm("Delete " + what + "?", what + " would be deleted", work.interrupted);
   failures wrong;
   std::vector<topic_partition> deleted;
-  for (const partition_result& each : admin->delete_group_offsets(options.group, partitions)) {
+  for (const partition_result& each : is_share ? forget_topics(admin, options.group, partitions)
+                                               : admin->delete_group_offsets(options.group, partitions)) {
     if (wrong.passes(each.failure)) deleted.push_back(each.partition);
   }
   if (!deleted.empty()) notice("deleted the offsets of group " + options.group + " for " + text_of(deleted));

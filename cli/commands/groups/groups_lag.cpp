@@ -39,8 +39,11 @@ struct partition_lag {
   std::optional<std::int64_t> end;
   /// The member that has the partition; null if there is none.
   const described_member* owner = nullptr;
+  /// Of a share group, which has finished some records behind its offset, too.
+  std::optional<std::int64_t> unfinished;
 
   [[nodiscard]] std::optional<std::int64_t> lag() const {
+    if (unfinished) return unfinished;
     if (!committed || !end) return std::nullopt;
     return std::max<std::int64_t>(0, *end - *committed);
   }
@@ -69,23 +72,32 @@ struct group_lag {
 };
 
 /// Combines the committed offsets of the groups with the partitions of their members.
-std::vector<group_lag> gather(const std::vector<group_offsets>& stored, const std::vector<group_description>& described,
-                              bool are_named, failures& wrong) {
-  std::vector<group_lag> out;
-  for (std::size_t index = 0; index < stored.size(); ++index) {
-    const group_description& group = described.at(index);
-    if (const error none = why_without_offsets(group)) {
-      if (are_named) wrong.add(none);
-      continue;
-    }
-    wrong.add(group.failure ? group.failure : stored[index].failure);
-    if (group.failure || stored[index].failure) continue;
-    group_lag& one = out.emplace_back();
-    one.group = group.group_id;
-    for (const group_offset_result& each : stored[index].offsets) {
+std::vector<group_lag> gather(admin_session& admin, const std::vector<group_description>& described, failures& wrong) {
+  std::vector<group_query> queries;
+  std::vector<std::string> sharing;
+  for (const group_description& group : described) {
+    group.type == group_type::share ? sharing.push_back(group.group_id) : queries.push_back({group.group_id});
+  }
+  std::map<std::string, std::map<topic_partition, partition_lag>> stored;
+  std::map<std::string, error> refused;
+  for (const group_offsets& group : admin->list_group_offsets(queries)) {
+    refused[group.group_id] = group.failure;
+    for (const group_offset_result& each : group.offsets) {
       wrong.add(each.failure);
-      one.partitions[each.stored.partition].committed = known(each.stored.offset);
+      stored[group.group_id][each.stored.partition].committed = known(each.stored.offset);
     }
+  }
+  for (const share_group_offsets& group : admin->list_share_group_offsets(sharing)) {
+    refused[group.group_id] = group.failure;
+    for (const share_offset& each : group.offsets) {
+      wrong.add(each.failure);
+      stored[group.group_id][each.partition] = {known(each.start_offset), {}, nullptr, known(each.lag)};
+    }
+  }
+  std::vector<group_lag> out;
+  for (const group_description& group : described) {
+    if (!wrong.passes(group.failure ? group.failure : refused[group.group_id])) continue;
+    group_lag& one = out.emplace_back(group_lag{group.group_id, stored[group.group_id]});
     for (const described_member& member : group.members) {
       wrong.add(member.failure);
       for (const topic_partition& where : member.assignment) one.partitions[where].owner = &member;
@@ -178,11 +190,8 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
 
 void show_lag_once(admin_session& admin, const groups_lag_options& options, context& work, failures& wrong) {
   const std::vector<std::string> names = names_or_all(admin, options.groups, wrong);
-  std::vector<group_query> queries;
-  queries.reserve(names.size());
-  for (const std::string& name : names) queries.push_back({name, std::nullopt});
   const std::vector<group_description> described = admin->describe_groups(names);
-  std::vector<group_lag> groups = gather(admin->list_group_offsets(queries), described, !options.groups.empty(), wrong);
+  std::vector<group_lag> groups = gather(admin, described, wrong);
   keep_topics(options.topics, groups);
   look_up_ends(admin, groups, wrong);
   std::string& out = work.out.text;
@@ -229,8 +238,10 @@ void declare_groups_lag(command_set& program) {
       "  kafka-cli groups lag -s --watch                            the sum of each group, live\n"
       "  kafka-cli groups lag billing --by-topic\n"
       "  kafka-cli groups lag -t orders                             who reads the topic\n"
-      "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed. Share groups store\n"
-      "no offsets and have no lag. Members of streams groups have tasks, and who reads a partition is not known.\n");
+      "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed. Of a share group, the\n"
+      "records before the offset are finished, the lag counts what is not finished, and one of the readers is "
+      "shown.\n"
+      "Members of streams groups have tasks, and who reads a partition is not known.\n");
   lag.add("GROUP,-g,--group", options->groups, "The groups (default: all)");
   lag.repeatable("-t,--topic", options->topics, "Only what is read of this topic; may be repeated");
   const option summary = lag.flag("-s,--summary", options->totals_only, "A line a group: its name and the sum");

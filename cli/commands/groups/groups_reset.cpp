@@ -8,7 +8,7 @@
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
-#include "cli/session/group_names.hpp"
+#include "cli/session/share_groups.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/escapes.hpp"
@@ -34,6 +34,8 @@ struct groups_reset_options {
   std::vector<topic_choice> topics = {};
   /// All partitions for which the group has committed offsets.
   bool all_topics = false;
+  /// Only needed for a group that does not exist yet.
+  bool is_share = false;
   bool yes = false;
   /// Print what Kafka's own tool exports: topic,partition,offset.
   bool csv = false;
@@ -41,13 +43,12 @@ struct groups_reset_options {
 };
 
 /// Throws if the group has members. They would continue at their own positions and commit those, which would undo the
-/// change.
-void check_idle(admin_session& admin, const std::string& group) {
+/// change. Returns the kind of the group.
+group_type check_idle(admin_session& admin, const std::string& group) {
   const group_description groups = admin->describe_groups({group}).at(0);
-  if (groups.failure == broker_errc::group_id_not_found) return;  // it will be created
+  if (groups.failure == broker_errc::group_id_not_found) return group_type::unknown;  // it will be created
   if (groups.failure) throw error(groups.failure);
-  if (const error none = why_without_offsets(groups)) throw error(none);
-  if (groups.state == group_state::empty || groups.state == group_state::dead) return;
+  if (groups.state == group_state::empty || groups.state == group_state::dead) return groups.type;
   throw error(client_errc::invalid_state,
               "group " + group + " has members (it is " + std::string(to_string(groups.state)) + "): stop them first");
 }
@@ -95,13 +96,11 @@ resets from_file(const groups_reset_options& options, const interrupts& interrup
 }
 
 /// The partitions to reset, with what is stored for each.
-resets chosen(const groups_reset_options& options, admin_session& admin, const interrupts& interrupted) {
-  const group_offsets stored = admin->list_group_offsets({{options.group, std::nullopt}}).at(0);
-  if (stored.failure) throw error(stored.failure);
+resets chosen(const groups_reset_options& options, bool is_share, admin_session& admin, const interrupts& interrupted) {
   std::map<topic_partition, std::int64_t> before;
-  for (const group_offset_result& each : stored.offsets) {
+  for (const group_offset_result& each : stored_offsets(admin, options.group, is_share)) {
     if (each.failure) throw error(each.failure);
-    if (each.stored.offset >= 0) before[each.stored.partition] = each.stored.offset;
+    if (each.stored.offset >= 0 || is_share) before[each.stored.partition] = each.stored.offset;
   }
   resets out;
   if (options.target.what == kind::file) {
@@ -113,7 +112,7 @@ resets chosen(const groups_reset_options& options, admin_session& admin, const i
   }
   for (partition_reset& each : out) {
     const auto found = before.find(each.where);
-    if (found != before.end()) each.before = found->second;
+    if (found != before.end()) each.before = known(found->second);
   }
   return out;
 }
@@ -144,16 +143,20 @@ void look_up(admin_session& admin, resets& partitions, position from, std::int64
   }
 }
 
-void store(admin_session& admin, const std::string& group, resets& partitions) {
+void store(admin_session& admin, const std::string& group, bool is_share, resets& partitions) {
   std::vector<group_offset> offsets;
   for (const partition_reset& each : partitions) {
     if (!each.failure) offsets.push_back({each.where, each.after, -1, {}});
   }
   if (offsets.empty()) return;
-  for (const group_offset_result& each : admin->alter_group_offsets(group, offsets)) {
-    const auto found = std::find_if(partitions.begin(), partitions.end(),
-                                    [&](const auto& one) { return one.where == each.stored.partition; });
-    if (found != partitions.end()) found->failure = each.failure;
+  const auto keep = [&](const topic_partition& where, const error& failure) {
+    const auto found = std::ranges::find(partitions, where, &partition_reset::where);
+    if (found != partitions.end()) found->failure = failure;
+  };
+  if (is_share) {
+    for (const auto& each : admin->alter_share_group_offsets(group, offsets)) keep(each.partition, each.failure);
+  } else {
+    for (const auto& each : admin->alter_group_offsets(group, offsets)) keep(each.stored.partition, each.failure);
   }
 }
 
@@ -185,8 +188,8 @@ void append_reset(std::string& out, const groups_reset_options& options, bool st
 
 void reset_offsets(const groups_reset_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
-  check_idle(admin, options.group);
-  resets partitions = chosen(options, admin, work.interrupted);
+  const bool is_share = check_idle(admin, options.group) == group_type::share || options.is_share;
+  resets partitions = chosen(options, is_share, admin, work.interrupted);
   // Whoever continues at the new offsets wants all of them, and a leader will be back. What does not exist will not.
   const bool all_led = check_leaders(admin, partitions);
   look_up(admin, partitions, position::oldest(), &partition_reset::oldest);
@@ -195,7 +198,7 @@ void reset_offsets(const groups_reset_options& options, context& work) {
     look_up(admin, partitions, position::since(options.target.value), &partition_reset::sought);
   for (partition_reset& each : partitions) plan_reset(options.target, each);
   const bool stored = options.yes && all_led;
-  if (stored) store(admin, options.group, partitions);
+  if (stored) store(admin, options.group, is_share, partitions);
   failures wrong;
   std::string& out = work.out.text;
   if (!options.csv && !options.json) append_heading(out, {"group", "topic", "partition", "before", "after"});
@@ -309,6 +312,7 @@ void declare_groups_reset(command_set& program) {
   reset.add("GROUP,-g,--group", options->group, "The group; it is created if there is none").required();
   reset.repeatable("-t,--topic", given->topics, "TOPIC or TOPIC:0,2; may be repeated");
   reset.flag("--all-topics", options->all_topics, "All partitions that the group has stored offsets for");
+  reset.flag("--share", options->is_share, "A group that does not exist is created as a share group");
   declare_targets(reset, *given);
   reset.flag("--yes,--execute", options->yes, "Store it; without, what would be stored is only shown")
       .excludes(reset.flag("--dry-run", given->dry_run, "Only show it, as without --yes"));

@@ -130,4 +130,14 @@ consumer_config make_verifiable_config(const verifiable_consumer_options& option
   return config;
 }
 
+consumer_config make_verifiable_config(const verifiable_share_options& options,
+                                       const std::function<void(const std::string&)>& ignored) {
+  consumer_config config{.client_id = "verifiable-share-consumer"};
+  apply_file(options.properties_file, config, ignored);
+  if (!options.bootstrap_servers.empty()) config.bootstrap_servers = options.bootstrap_servers;
+  config.group_id = options.group_id;
+  apply_options(options.cluster, config);
+  return config;
+}
+
 }  // namespace kafka::cli

@@ -23,4 +23,8 @@ namespace kafka::cli {
 [[nodiscard]] consumer_config make_verifiable_config(const verifiable_consumer_options& options,
                                                      const std::function<void(const std::string&)>& ignored);
 
+/// The same for the verifiable share consumer.
+[[nodiscard]] consumer_config make_verifiable_config(const verifiable_share_options& options,
+                                                     const std::function<void(const std::string&)>& ignored);
+
 }  // namespace kafka::cli

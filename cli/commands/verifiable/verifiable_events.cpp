@@ -59,6 +59,23 @@ void append_list(std::string& out, std::string_view name, const Range& list, Par
   out += ']';
 }
 
+void append_offset_lists(std::string& out, const offset_lists& offsets) {
+  std::int64_t count = 0;
+  for (const auto& [where, list] : offsets) count += std::ssize(list);
+  append_member(out, "count", count);
+  append_list(
+      out, "partitions", offsets, [](const auto& each) -> const topic_partition& { return each.first; },
+      [&out](const auto& each) {
+        append_member(out, "count", std::int64_t{std::ssize(each.second)});
+        out += R"(,"offsets":[)";
+        for (const std::int64_t offset : each.second) {
+          if (out.back() != '[') out += ',';
+          append_json(out, offset);
+        }
+        out += ']';
+      });
+}
+
 struct named {
   int code;
   std::string_view name;
@@ -226,6 +243,33 @@ void append_offsets_committed(std::string& out, timestamp_ms now, std::span<cons
       [&out](const group_offset& each) { append_member(out, "offset", each.offset); });
   if (failure) append_member(out, "error", bytes_view(failure.message()));
   append_member(out, "success", !failure);
+  out += "}\n";
+}
+
+void append_reset_strategy(std::string& out, timestamp_ms now, std::string_view strategy) {
+  begin_event(out, now, "offset_reset_strategy_set");
+  append_member(out, "offsetResetStrategy", bytes_view(strategy));
+  out += "}\n";
+}
+
+void append_records_acquired(std::string& out, timestamp_ms now, const offset_lists& offsets) {
+  begin_event(out, now, "records_consumed");
+  append_offset_lists(out, offsets);
+  out += "}\n";
+}
+
+void append_offsets_acknowledged(std::string& out, timestamp_ms now, const offset_lists& offsets, const error& failure,
+                                 const std::map<decision, std::int64_t>& counts) {
+  constexpr std::string_view types[] = {"ACCEPT", "RELEASE", "REJECT", "RENEW"};
+  begin_event(out, now, "offsets_acknowledged");
+  append_offset_lists(out, offsets);
+  append_member(out, "success", !failure);
+  if (failure) append_member(out, "error", bytes_view(failure.message()));
+  if (!counts.empty()) {
+    out += R"(,"ackTypeCounts":{)";
+    for (const auto& [what, count] : counts) append_member(out, types[static_cast<std::size_t>(what) - 1], count);
+    out += '}';
+  }
   out += "}\n";
 }
 

@@ -2,16 +2,19 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include <kafka/acquired_records.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
-// The events of Kafka's VerifiableProducer and VerifiableConsumer, one JSON object per line, appended to a buffer.
+// The events of Kafka's verifiable producer and consumers, one JSON object per line, appended to a buffer.
 // `now` is wall-clock time.
 namespace kafka::cli {
 
@@ -59,6 +62,14 @@ void append_records_consumed(std::string& out, timestamp_ms now, std::uint64_t c
 /// `failure`: the error of the commit; no error if it succeeded.
 void append_offsets_committed(std::string& out, timestamp_ms now, std::span<const group_offset> offsets,
                               const error& failure);
+
+/// The events of the share consumer name each offset.
+using offset_lists = std::map<topic_partition, std::vector<std::int64_t>>;
+void append_reset_strategy(std::string& out, timestamp_ms now, std::string_view strategy);
+void append_records_acquired(std::string& out, timestamp_ms now, const offset_lists& offsets);
+/// `counts`: left out if empty.
+void append_offsets_acknowledged(std::string& out, timestamp_ms now, const offset_lists& offsets, const error& failure,
+                                 const std::map<decision, std::int64_t>& counts);
 
 /// The class of the exception that Java's client would have thrown, as Java prints it:
 /// `class org.apache.kafka.common.errors.NotLeaderOrFollowerException`, for example.

@@ -58,6 +58,22 @@ struct verifiable_consumer_options {
   std::string properties_file = {};
 };
 
+struct verifiable_share_options {
+  cluster_options cluster = {};
+  std::string bootstrap_servers = {};
+  std::string topic = {};
+  std::string group_id = {};
+  /// Of acknowledgements that succeeded. Negative: no limit.
+  std::int64_t messages_max = -1;
+  bool verbose = false;
+  std::string acknowledgement_mode = "auto";
+  /// Words of decisions. Empty: accept everything.
+  std::vector<std::string> pattern = {};
+  /// Empty: the group's setting stays.
+  std::string reset_strategy = {};
+  std::string properties_file = {};
+};
+
 /// The verifiable commands accept the name of a cluster like all commands, and like Kafka's own tools. They ignore
 /// KAFKA_PROFILE, as they ignore KAFKA_BROKERS: test harnesses say everything on the command line. Throws usage_error
 /// if there is no cluster.

@@ -96,7 +96,7 @@ void metadata::on_response(interest& asked, steady_time now) {
 }
 
 void metadata::ask_soon(steady_time now) {
-  stale_ = true;
+  stale_ = has_new_question_ = true;
   if (failures_ == 0) not_before_ = now;  // a first look-up does not wait for the pause after the last request
 }
 
@@ -175,6 +175,7 @@ std::optional<outgoing> metadata::next_request(request_id id, steady_time now) {
   in_flight_ = true;
   if (asked_ != question::ids) {
     ++questions_;
+    has_new_question_ = false;
     asked_at_ = now;
     insisted_due_ = never;
   }
@@ -357,8 +358,9 @@ std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
     stale_ = was_stale;
   } else if (complete) {
     failures_ = 0;
-    // The reason for this request is older than the response, so another request at once would bring nothing new.
-    not_before_ = now + config_.retry_backoff;
+    // The reason for this request is older than the response, so another request at once would bring nothing new,
+    // except about topics that were first wanted meanwhile.
+    not_before_ = has_new_question_ ? now : now + config_.retry_backoff;
   } else {
     const bool was_stale = stale_;
     schedule_retry(now);

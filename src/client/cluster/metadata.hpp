@@ -148,7 +148,8 @@ class metadata {
   std::uint64_t questions_ = 0;
   std::uint64_t answered_ = 0;
   bool stale_ = false;
-  bool only_new_ = false;  // stale_ only because of topics that no response has covered
+  bool only_new_ = false;          // stale_ only because of topics that no response has covered
+  bool has_new_question_ = false;  // since the last request
   unsigned failures_ = 0;
   unsigned timeouts_ = 0;  // in a row
   steady_time not_before_{};

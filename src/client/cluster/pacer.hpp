@@ -21,7 +21,7 @@ namespace kafka::client {
 /// further. These requests are not paced:
 /// - Produce, because its order must stay and its machine waits for each partition.
 /// - Admin calls, because each asks something else, and admin_requests waits between attempts.
-/// - Requests that leave a group or end a session.
+/// - Requests that leave a group or end a session, and those of an attached_machine.
 class pacer {
  public:
   /// What a request asks for, without the parts that change from attempt to attempt: generations, member ids, epochs. A

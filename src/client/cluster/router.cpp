@@ -166,6 +166,7 @@ void router::finish(request_id id, reply&& done) {
   done.id = id;
   done.broker = directory_.describe(sent.where.node_id);
   done.version = sent.version;
+  done.connection = sent.connection;
   if (sent.from == owner::transaction && link) {
     const auto& versions = link->versions;
     done.second_transactions = versions.feature_level("transaction.version") >= 2 &&

@@ -69,7 +69,7 @@ using any_request = compact_variant<request_types>;
 using any_response = compact_variant<response_types>;
 
 /// The machine that sent a request and gets its reply.
-enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin };
+enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin, attached };
 
 /// A request that a machine wants to send. The version is chosen once there is a connection.
 struct outgoing {
@@ -107,6 +107,8 @@ struct reply {
   error failure;
   /// For a failure: whether the broker may have acted on the request.
   write_outcome outcome = write_outcome::not_written;
+  /// 0 if the request was given to none.
+  connection_id connection = 0;
 };
 
 /// A Fetch or Produce request that was answered or failed; for metrics.

@@ -38,6 +38,7 @@ constexpr std::array<config_word, 4> reset_words{
      {"none", static_cast<int>(consumer_config::reset::none)},
      {"by_duration:PnDTnHnMn.nS", static_cast<int>(consumer_config::reset::by_duration)}}};
 constexpr std::array<config_word, 2> isolation_words{{{"read_uncommitted", 0}, {"read_committed", 1}}};
+constexpr std::array<config_word, 2> acquire_words{{{"batch_optimized", 0}, {"record_limit", 1}}};
 
 constexpr std::array<config_word, 3> protocol_words{{{"classic", static_cast<int>(group_protocol::classic)},
                                                      {"consumer", static_cast<int>(group_protocol::consumer)},
@@ -386,6 +387,10 @@ constexpr std::array consumer_rows{
     consumer_row{"isolation.level", "read_committed", &consumer_config::read_committed,
                  "`read_committed` hides records of open and aborted transactions.", 0, 0, isolation_words},
     consumer_row{"", "log", &consumer_config::log, log_doc},
+    consumer_row{"share.acquire.mode", "exact_records", &consumer_config::exact_records,
+                 "For share consumers: `record_limit` acquires no more than `max.poll.records`; otherwise brokers "
+                 "complete the last batch.",
+                 0, 0, acquire_words},
 };
 
 using admin_row = config_row<admin_config>;

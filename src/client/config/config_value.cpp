@@ -6,9 +6,9 @@
 #include <type_traits>
 
 #include "base/error_parts.hpp"
+#include "base/iso_duration.hpp"
 #include "base/pem.hpp"
 #include "client/config/config_table.hpp"
-#include "client/config/iso_duration.hpp"
 
 namespace kafka::client {
 namespace {

@@ -9,7 +9,7 @@
 #include <system_error>
 #include <utility>
 
-#include "client/config/iso_duration.hpp"
+#include "base/iso_duration.hpp"
 #include "client/config/name_lookup.hpp"
 
 namespace kafka::client {

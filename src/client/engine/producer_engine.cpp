@@ -282,7 +282,7 @@ producer_engine::taken producer_engine::try_append(std::span<const message> reco
       return {engine_status::failed, out.count};
     }
   }
-  return out;
+  return {engine_status::accepted, out.count};
 }
 
 std::size_t producer_engine::try_send(std::span<const message> records, delivery_callback* done) {

@@ -45,7 +45,8 @@ void handle_join_group(call& one) {
   };
   if (one.forced_error() != broker_errc::none) return one.answer(with_null_name(one, refuse(one.forced_error())));
   const auto begin = [&](const pending_join& pending) {
-    const broker_errc refused = refusal_of_group(one, request.group_id);
+    const broker_errc refused =
+        refusal_of_consumer_group(one, request.group_id, acl_operation::read, broker_errc::inconsistent_group_protocol);
     if (refused != broker_errc::none) return pending->complete(refuse(refused));
     one.state().groups().join(request, one.version(), one.header().client_id, pending, one.now());
   };

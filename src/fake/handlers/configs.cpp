@@ -327,7 +327,8 @@ refusal alter_kept(call& one, kept_resource type, const altered_resource& resour
     if (what == operation::set) value = change.value;
     if (what == operation::append || what == operation::subtract)
       value = changed_list(configs[change.name], *change.value, what);
-    if (auto problem = check_kept_config(type, change.name, value); problem.code != broker_errc::none)
+    if (auto problem = check_kept_config(type, change.name, value, one.state().options());
+        problem.code != broker_errc::none)
       return {problem.code, std::move(problem.message)};
     if (value) {
       configs.insert_or_assign(change.name, *std::move(value));

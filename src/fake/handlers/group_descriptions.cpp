@@ -4,7 +4,7 @@
 //
 // ConsumerGroupDescribe, 0 and 1 (KIP-848): groups of the new protocol. 1 adds the protocol of each member.
 //
-// ShareGroupDescribe, 1 (KIP-932), and StreamsGroupDescribe, 0 and 1 (KIP-1071). This cluster has no such groups.
+// ShareGroupDescribe, 1 (KIP-932). StreamsGroupDescribe, 0 and 1 (KIP-1071): this cluster has no such groups.
 #include "fake/handlers.hpp"
 
 #include "fake/handlers/access.hpp"
@@ -113,24 +113,6 @@ coordinated::group describe_coordinated(call& one, const std::string& name) {
   return out;
 }
 
-template <class Request>
-void describe_absent_groups(call& one) {
-  typename Request::response response;
-  for (const std::string& id : one.as<Request>()->group_ids) {
-    broker_errc code = one.forced_error();
-    if (code == broker_errc::none && !may(one, acl_operation::describe, resource_type::group, id))
-      code = broker_errc::group_authorization_failed;
-    auto& group = response.groups.emplace_back();
-    group.group_id = id;
-    if (code == broker_errc::none) {
-      code = broker_errc::group_id_not_found;
-      group.error_message = "Group " + id + " not found.";
-    }
-    group.error_code = static_cast<std::int16_t>(code);
-  }
-  one.answer(std::move(response));
-}
-
 }  // namespace
 
 void handle_describe_groups(call& one) {
@@ -158,11 +140,48 @@ void handle_consumer_group_describe(call& one) {
 }
 
 void handle_share_group_describe(call& one) {
-  describe_absent_groups<protocol::share_group_describe_request>(one);
+  const auto& request = *one.as<protocol::share_group_describe_request>();
+  protocol::share_group_describe_response response;
+  for (const std::string& name : request.group_ids) {
+    auto& out = response.groups.emplace_back();
+    out.group_id = name;
+    refusal refused{refusal_of_share_group(one, name, acl_operation::describe)};
+    if (!refused) refused = one.state().shares().require(name, false);
+    refused.write_to(out);
+    if (refused) continue;
+    const share_group& group = *one.state().shares().find(name);
+    out.group_state = group.phase_name();
+    out.group_epoch = out.assignment_epoch = group.epoch();
+    out.assignor_name = "simple";
+    if (request.include_authorized_operations) out.authorized_operations = group_operations(one);
+    for (const auto& [id, member] : group.members()) {
+      out.members.push_back({id,
+                             member.rack,
+                             member.epoch,
+                             member.client_id,
+                             std::string(client_host),
+                             {member.topics.begin(), member.topics.end()},
+                             with_names(one.state(), member.assigned)});
+    }
+  }
+  one.answer(std::move(response));
 }
 
 void handle_streams_group_describe(call& one) {
-  describe_absent_groups<protocol::streams_group_describe_request>(one);
+  protocol::streams_group_describe_response response;
+  for (const std::string& id : one.as<protocol::streams_group_describe_request>()->group_ids) {
+    broker_errc code = one.forced_error();
+    if (code == broker_errc::none && !may(one, acl_operation::describe, resource_type::group, id))
+      code = broker_errc::group_authorization_failed;
+    auto& group = response.groups.emplace_back();
+    group.group_id = id;
+    if (code == broker_errc::none) {
+      code = broker_errc::group_id_not_found;
+      group.error_message = "Group " + id + " not found.";
+    }
+    group.error_code = static_cast<std::int16_t>(code);
+  }
+  one.answer(std::move(response));
 }
 
 }  // namespace kafka::fake

@@ -34,7 +34,7 @@ std::optional<std::chrono::milliseconds> retention_of(const offset_commit_reques
 }
 
 broker_errc refusal_of(call& one, const offset_commit_request& request) {
-  const broker_errc refused = refusal_of_group(one, request.group_id);
+  const broker_errc refused = refusal_of_consumer_group(one, request.group_id);
   if (refused != broker_errc::none) return refused;
   return one.state().groups().commit(
       request.group_id, {request.generation_id_or_member_epoch, request.member_id, &request.group_instance_id},
@@ -95,7 +95,7 @@ offset_fetch_response::group answer_group(const question& asked, const offset_fe
   const bool by_id = asked.one.version() >= offsets_by_id_since;
   offset_fetch_response::group out;
   out.group_id = wanted.group_id;
-  broker_errc refused = refusal_of_group(asked.one, asked.group, acl_operation::describe);
+  broker_errc refused = refusal_of_consumer_group(asked.one, asked.group, acl_operation::describe);
   if (refused == broker_errc::none) refused = state.groups().fetch(asked.group, wanted.member_id, wanted.member_epoch);
   out.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return out;
@@ -123,7 +123,7 @@ offset_fetch_response::group answer_group(const question& asked, const offset_fe
 void answer_one_group(const question& asked, const offset_fetch_request& request, offset_fetch_response& response) {
   using topic = offset_fetch_response::topic;
   using partition = offset_fetch_response::partition;
-  const broker_errc refused = refusal_of_group(asked.one, asked.group, acl_operation::describe);
+  const broker_errc refused = refusal_of_consumer_group(asked.one, asked.group, acl_operation::describe);
   const bool whole = asked.one.version() >= group_error_since;
   if (whole) response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none && whole) return;
@@ -203,7 +203,7 @@ void handle_offset_delete(call& one) {
   const auto& request = *one.as<protocol::offset_delete_request>();
   cluster_state& state = one.state();
   protocol::offset_delete_response response;
-  broker_errc refused = refusal_of_group(one, request.group_id, acl_operation::remove);
+  broker_errc refused = refusal_of_consumer_group(one, request.group_id, acl_operation::remove);
   if (refused == broker_errc::none) refused = check(state.groups(), request.group_id);
   response.error_code = number_of(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));

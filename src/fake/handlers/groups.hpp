@@ -18,6 +18,21 @@ namespace kafka::fake {
   return one.state().groups().check_node(group, one.node(), one.now());
 }
 
+/// The same for requests about share groups.
+[[nodiscard]] inline broker_errc refusal_of_share_group(const call& one, std::string_view group,
+                                                        acl_operation operation) {
+  if (one.state().shares().version() < 1) return broker_errc::unsupported_version;
+  return group.empty() ? broker_errc::invalid_group_id : refusal_of_group(one, group, operation);
+}
+
+/// The same for requests that only groups of consumers can answer. `code`: what a share group of this name causes.
+[[nodiscard]] inline broker_errc refusal_of_consumer_group(const call& one, std::string_view group,
+                                                           acl_operation operation = acl_operation::read,
+                                                           broker_errc code = broker_errc::group_id_not_found) {
+  const broker_errc refused = refusal_of_group(one, group, operation);
+  return refused == broker_errc::none && one.state().shares().find(group) ? code : refused;
+}
+
 [[nodiscard]] constexpr std::int16_t number_of(broker_errc code) noexcept {
   return static_cast<std::int16_t>(code);
 }

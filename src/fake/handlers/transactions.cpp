@@ -187,7 +187,7 @@ broker_errc refusal_of_client(const call& one, const txn_offset_commit_request& 
   if (one.forced_error() != broker_errc::none) return one.forced_error();
   if (!may_use_transactions(one, acl_operation::write, request.transactional_id))
     return broker_errc::transactional_id_authorization_failed;
-  return refusal_of_group(one, request.group_id);
+  return refusal_of_consumer_group(one, request.group_id);
 }
 
 /// The coordinator's error for the whole request. The coordinator is asked only if one of the topics exists.

@@ -65,6 +65,7 @@ tls_channel::tls_channel(std::shared_ptr<const tls_context> context, const std::
 tls_channel::tls_channel(std::shared_ptr<const tls_context> context) : state_(new state{std::move(context)}) {}
 tls_channel::~tls_channel() = default;
 
+// NOLINTNEXTLINE(performance-unnecessary-value-param): with TLS it is kept
 void tls_channel::start(certificate_judge) {}
 std::size_t tls_channel::encrypt(std::span<const std::span<const std::byte>>) {
   return 0;

@@ -25,6 +25,7 @@
 #include "protocol/messages/produce.hpp"
 #include "protocol/messages/sasl.hpp"
 #include "protocol/messages/scram_credentials.hpp"
+#include "protocol/messages/share_offsets.hpp"
 #include "protocol/messages/share_records.hpp"
 #include "protocol/messages/streams_group_describe.hpp"
 #include "protocol/messages/telemetry.hpp"
@@ -59,7 +60,8 @@ using all_requests = message_list<
     describe_producers_request, describe_transactions_request, list_transactions_request,
     consumer_group_heartbeat_request, consumer_group_describe_request, get_telemetry_subscriptions_request,
     push_telemetry_request, share_group_heartbeat_request, share_group_describe_request, share_fetch_request,
-    share_acknowledge_request, streams_group_describe_request, describe_share_group_offsets_request>;
+    share_acknowledge_request, streams_group_describe_request, describe_share_group_offsets_request,
+    alter_share_group_offsets_request, delete_share_group_offsets_request>;
 
 /// What belongs to no API.
 using other_messages =

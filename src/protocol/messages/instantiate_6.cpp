@@ -4,7 +4,6 @@
 #include "protocol/messages/cluster_states.hpp"
 #include "protocol/messages/group_offsets.hpp"
 #include "protocol/messages/sasl.hpp"
-#include "protocol/messages/share_records.hpp"
 #include "protocol/messages/transaction_states.hpp"
 #include "protocol/messages/transactions.hpp"
 
@@ -20,7 +19,5 @@ KAFKA_INSTANTIATE_CODEC(offset_delete_request)
 KAFKA_INSTANTIATE_CODEC(offset_delete_response)
 KAFKA_INSTANTIATE_CODEC(list_transactions_request)
 KAFKA_INSTANTIATE_CODEC(list_transactions_response)
-KAFKA_INSTANTIATE_CODEC(share_fetch_request)
-KAFKA_INSTANTIATE_CODEC(share_fetch_response)
 
 }  // namespace kafka::protocol

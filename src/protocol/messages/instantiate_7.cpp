@@ -7,7 +7,6 @@
 #include "protocol/messages/find_coordinator.hpp"
 #include "protocol/messages/group_members.hpp"
 #include "protocol/messages/sasl.hpp"
-#include "protocol/messages/share_records.hpp"
 #include "protocol/messages/transactions.hpp"
 
 namespace kafka::protocol {
@@ -24,8 +23,6 @@ KAFKA_INSTANTIATE_CODEC(describe_client_quotas_request)
 KAFKA_INSTANTIATE_CODEC(describe_client_quotas_response)
 KAFKA_INSTANTIATE_CODEC(consumer_group_heartbeat_request)
 KAFKA_INSTANTIATE_CODEC(consumer_group_heartbeat_response)
-KAFKA_INSTANTIATE_CODEC(share_acknowledge_request)
-KAFKA_INSTANTIATE_CODEC(share_acknowledge_response)
 KAFKA_INSTANTIATE_CODEC(update_features_request)
 KAFKA_INSTANTIATE_CODEC(update_features_response)
 

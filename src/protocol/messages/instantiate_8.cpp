@@ -4,7 +4,6 @@
 #include "protocol/messages/classic_members.hpp"
 #include "protocol/messages/client_quotas.hpp"
 #include "protocol/messages/group_descriptions.hpp"
-#include "protocol/messages/share_records.hpp"
 #include "protocol/messages/topic_changes.hpp"
 #include "protocol/messages/transactions.hpp"
 
@@ -22,7 +21,5 @@ KAFKA_INSTANTIATE_CODEC(alter_client_quotas_request)
 KAFKA_INSTANTIATE_CODEC(alter_client_quotas_response)
 KAFKA_INSTANTIATE_CODEC(consumer_group_describe_request)
 KAFKA_INSTANTIATE_CODEC(consumer_group_describe_response)
-KAFKA_INSTANTIATE_CODEC(describe_share_group_offsets_request)
-KAFKA_INSTANTIATE_CODEC(describe_share_group_offsets_response)
 
 }  // namespace kafka::protocol

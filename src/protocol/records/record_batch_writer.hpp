@@ -88,7 +88,8 @@ class record_batch_writer {
   /// Appends a record at the next offset; copies all bytes before it returns. False, and nothing changed, if it does
   /// not fit into bytes_max, may_grow refused or the batch is sealed. Throws std::bad_alloc when the buffer cannot
   /// grow.
-  bool append(timestamp_ms timestamp, bytes_view key, bytes_view value, std::span<const record_header> headers = {}) {
+  [[gnu::always_inline]] bool append(timestamp_ms timestamp, bytes_view key, bytes_view value,
+                                     std::span<const record_header> headers = {}) {
     return append_at(next_delta_, timestamp, key, value, headers);
   }
   /// The same at base offset + `offset_delta`, which is greater than any before (gaps are what compaction leaves).
@@ -148,8 +149,10 @@ class record_batch_writer {
   timestamp_ms max_timestamp_ = -1;
 };
 
-inline bool record_batch_writer::append_at(std::int64_t offset_delta, timestamp_ms timestamp, bytes_view key,
-                                           bytes_view value, std::span<const record_header> headers) {
+// Otherwise the linker may take the copy of a source that was compiled for size.
+[[gnu::always_inline]] inline bool record_batch_writer::append_at(std::int64_t offset_delta, timestamp_ms timestamp,
+                                                                  bytes_view key, bytes_view value,
+                                                                  std::span<const record_header> headers) {
   if (!headers.empty()) [[unlikely]]
     return append_with_headers(offset_delta, timestamp, key, {&value, 1}, value.is_null(), headers);
   if (offset_delta < next_delta_ || offset_delta > std::numeric_limits<std::int32_t>::max()) [[unlikely]]

@@ -159,7 +159,7 @@ class admin_order {
   }
   /// The same; `convert` makes the items of the event.
   template <class Result, class Convert>
-  void start(client::admin_call<Result> call, Convert convert) const {
+  void start(client::admin_call<Result> call, const Convert& convert) const {
     run(std::move(call), [order = *this, convert](const Result& result) { order.finish(convert(result)); });
   }
 

@@ -200,6 +200,7 @@ rd_kafka_resp_err_t ask_for_metadata(rd_kafka_t& client, kafka::protocol::metada
 }
 
 broker_table::cluster_facts facts_of(rd_kafka_t& client, int timeout_ms) {
+  const std::shared_lock waiting(client.waiting_calls);
   kafka::cluster_description cluster;
   std::vector<kafka::topic_description> none;
   if (timeout_ms != 0 && client.brokers->cluster().id.empty())

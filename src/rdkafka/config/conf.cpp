@@ -81,7 +81,8 @@ std::string check(const property_row& row, const std::string& value, const std::
         problem = "Configuration property \"" + std::string(row.name) + "\" value " + value +
                   " is outside allowed range " + std::to_string(row.min) + ".." + std::to_string(row.max);
       }
-      return has_fraction && *end == '.' ? value : std::to_string(number);
+      const std::string_view fraction = has_fraction && *end == '.' ? end : "";
+      return std::to_string(number) + std::string(fraction.substr(0, fraction.find_last_not_of(".0") + 1));
     }
     case kind::word:
       for (const std::string& word : words_of(row.words, ", ")) {
@@ -249,7 +250,13 @@ rd_kafka_conf_t* rd_kafka_conf_dup_filter(const rd_kafka_conf_t* conf, size_t fi
                        [&name](const char* prefix) { return name.compare(0, std::strlen(prefix), prefix) == 0; });
   };
   for (const auto& [name, value] : conf->texts.all()) {
-    if (!is_left_out(name)) out->texts.set(name, value.c_str(), nullptr, 0);
+    if (is_left_out(name)) continue;
+    out->texts.set(name, value.c_str(), nullptr, 0);
+    if (name == "plugin.library.paths") continue;  // plugins have added themselves to the copy
+    const auto on_set = out->interceptors.on_set;
+    char ignored[512];
+    for (const auto& one : on_set)
+      (void)one.call(out, name.c_str(), value.c_str(), ignored, sizeof ignored, one.opaque);
   }
   for (const auto& [name, value] : conf->interceptors.taken) {
     if (!is_left_out(name)) (void)rd_kafka_conf_set(out, name.c_str(), value.c_str(), nullptr, 0);

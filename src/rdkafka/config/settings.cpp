@@ -131,7 +131,7 @@ void check_producer(const property_texts& texts) {
 
 }  // namespace
 
-void check_client(rd_kafka_t& client) {
+void check_client(rd_kafka_t& client, bool shares) {
   const property_texts& texts = client.conf->texts;
   demand(texts.number("reconnect.backoff.max.ms") >= texts.number("reconnect.backoff.ms"),
          "`reconnect.backoff.max.ms` must be >= `reconnect.backoff.ms`");
@@ -139,6 +139,7 @@ void check_client(rd_kafka_t& client) {
          "`ssl.keystore.password` is mandatory with `ssl.keystore.location`");
   demand(!texts.flag("enable.sasl.oauthbearer.unsecure.jwt") || !client.conf->on_token_needed,
          "`enable.sasl.oauthbearer.unsecure.jwt` excludes a callback for tokens");
+  if (shares) return;
   if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);
   check_producer(texts);
   check_topic(*client.conf, client.topics->defaults());

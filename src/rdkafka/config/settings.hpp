@@ -9,7 +9,7 @@
 namespace kafka::rdkafka {
 
 /// Refuse the combinations that librdkafka refuses.
-void check_client(rd_kafka_t& client);
+void check_client(rd_kafka_t& client, bool shares);
 void check_topic(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic);
 
 [[nodiscard]] producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_t& topic);

@@ -291,7 +291,9 @@ void reading::read_tail(read_partition& of, std::int64_t count) {
                                                                              const std::vector<offset_result>& ends) {
     const std::lock_guard lock(mutex_);
     if (is_closing_ || of.progress->course != course) return;
-    if (why) return report(of, code_of(why), why.message());
+    if (why)
+      return report(of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET,
+                    std::string(rd_kafka_err2str(code_of(why))) + ": " + why.message());
     const list_ptr one = list_of(std::vector{of.where});
     one->elems->offset = std::max(ends[0].offset, ends[1].offset - count);
     read_from(entries_of(one.get()));

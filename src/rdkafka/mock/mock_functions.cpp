@@ -56,6 +56,14 @@ rd_kafka_resp_err_t with_partition(rd_kafka_mock_cluster_t* in, const char* topi
   return out;
 }
 
+void set_for_shares(rd_kafka_mock_cluster_t* in, const char* key, const std::string& value) {
+  with_cluster(in, [&](fake::cluster& cluster) { cluster.state().shares().defaults()[key] = value; });
+}
+/// 0: no limit.
+void set_for_shares(rd_kafka_mock_cluster_t* in, const char* key, int limit) {
+  set_for_shares(in, key, std::to_string(limit > 0 ? limit : INT32_MAX / 2));
+}
+
 std::vector<int> numbers_in(std::va_list* from, size_t count) {
   std::vector<int> out(count);
   for (int& one : out) one = va_arg(*from, int);
@@ -321,4 +329,34 @@ int16_t rd_kafka_mock_request_api_key(rd_kafka_mock_request_t* request) {
 int64_t rd_kafka_mock_request_timestamp(rd_kafka_mock_request_t* request) {
   const auto since = request->request.arrived.time_since_epoch();
   return std::chrono::duration_cast<std::chrono::microseconds>(since).count();
+}
+
+// --- share groups
+
+void rd_kafka_mock_sharegroup_set_session_timeout(rd_kafka_mock_cluster_t* in, int time_ms) {
+  set_for_shares(in, "share.session.timeout.ms", time_ms);
+}
+void rd_kafka_mock_sharegroup_set_heartbeat_interval(rd_kafka_mock_cluster_t* in, int time_ms) {
+  set_for_shares(in, "share.heartbeat.interval.ms", time_ms);
+}
+void rd_kafka_mock_sharegroup_set_record_lock_duration(rd_kafka_mock_cluster_t* in, int time_ms) {
+  set_for_shares(in, "share.record.lock.duration.ms", time_ms);
+}
+void rd_kafka_mock_sharegroup_set_max_delivery_attempts(rd_kafka_mock_cluster_t* in, int count) {
+  set_for_shares(in, "share.delivery.count.limit", count);
+}
+void rd_kafka_mock_sharegroup_set_max_size(rd_kafka_mock_cluster_t* in, int count) {
+  set_for_shares(in, "share.max.size", count);
+}
+void rd_kafka_mock_sharegroup_set_max_fetch_sessions(rd_kafka_mock_cluster_t* in, int count) {
+  set_for_shares(in, "share.max.share.sessions", count);
+}
+void rd_kafka_mock_sharegroup_set_max_record_locks(rd_kafka_mock_cluster_t* in, int count) {
+  set_for_shares(in, "share.partition.max.record.locks", count);
+}
+void rd_kafka_mock_sharegroup_set_isolation_level(rd_kafka_mock_cluster_t* in, int level) {
+  set_for_shares(in, "share.isolation.level", level == 1 ? "read_committed" : "read_uncommitted");
+}
+void rd_kafka_mock_sharegroup_set_auto_offset_reset(rd_kafka_mock_cluster_t* in, int reset) {
+  set_for_shares(in, "share.auto.offset.reset", reset == 1 ? "earliest" : "latest");
 }

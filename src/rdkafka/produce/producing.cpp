@@ -168,14 +168,14 @@ rd_kafka_resp_err_t producing::send(outgoing& what) noexcept {
   return why;
 }
 
-std::optional<rd_kafka_resp_err_t> producing::append(topic_sender& to, sent_message& sent) {
+rd_kafka_resp_err_t producing::append(topic_sender& to, sent_message& sent) {
   message record{.topic = to.topic.name,
                  .key = view_of(sent.key(), sent.key_size),
                  .value = view_of(sent.payload, sent.size),
                  .timestamp = sent.timestamp,
                  .opaque = reinterpret_cast<std::uintptr_t>(&sent)};
   const client::topic_view* const known = to.engine.view_of(record.topic);
-  if (!known || known->partitions.empty()) return std::nullopt;
+  if (!known || known->partitions.empty()) return needs_topic;
   const auto count = static_cast<std::int32_t>(known->partitions.size());
   if (sent.partition != RD_KAFKA_PARTITION_UA || !to.chooser.is_sticky(sent)) {
     const std::int32_t chosen =
@@ -187,14 +187,14 @@ std::optional<rd_kafka_resp_err_t> producing::append(topic_sender& to, sent_mess
   if (sent.headers) record.headers = views_of(*sent.headers);
   error failure;
   const client::engine_status status = to.engine.try_append({&record, 1}, nullptr, false, failure).status;
-  if (status == client::engine_status::needs_topic) return std::nullopt;
+  if (status == client::engine_status::needs_topic) return needs_topic;
   if (status != client::engine_status::accepted) return failure ? code_of(failure) : RD_KAFKA_RESP_ERR__QUEUE_FULL;
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 rd_kafka_resp_err_t producing::accept(topic_sender& to, sent_message& message) {
   if (!to.has_waiting.load(std::memory_order_acquire)) {
-    if (const auto result = append(to, message)) return *result;
+    if (const auto result = append(to, message); result != needs_topic) return result;
   }
   const steady_time now = steady_clock::now();
   const steady_time end = now + to.engine.config().delivery_timeout;
@@ -256,8 +256,8 @@ void producing::advance(topic_sender& to, rd_kafka_resp_err_t otherwise) {
       const auto result = otherwise != RD_KAFKA_RESP_ERR_NO_ERROR ? otherwise
                           : end <= now                            ? RD_KAFKA_RESP_ERR__MSG_TIMED_OUT
                                                                   : append(to, *message);
-      if (!result) break;
-      if (*result != RD_KAFKA_RESP_ERR_NO_ERROR) failed[*result].push_back(message);
+      if (result == needs_topic) break;
+      if (result != RD_KAFKA_RESP_ERR_NO_ERROR) failed[result].push_back(message);
     }
     lock.lock();
   }

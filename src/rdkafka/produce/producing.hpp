@@ -88,8 +88,9 @@ class producing {
   [[nodiscard]] client::producer_engine& engine_for(const rd_kafka_topic_conf_t& settings);
   [[nodiscard]] std::vector<client::producer_engine*> engines();
   [[nodiscard]] rd_kafka_resp_err_t accept(topic_sender& to, sent_message& message);
-  /// Nothing: the topic is not known yet.
-  [[nodiscard]] std::optional<rd_kafka_resp_err_t> append(topic_sender& to, sent_message& message);
+  /// The result of append() while the topic is not known.
+  static constexpr rd_kafka_resp_err_t needs_topic = RD_KAFKA_RESP_ERR__WAIT_CACHE;
+  [[nodiscard]] rd_kafka_resp_err_t append(topic_sender& to, sent_message& message);
   /// With the lock: why brokers will not take messages for a topic without partitions; no error: they still may.
   [[nodiscard]] rd_kafka_resp_err_t refusal_of(topic_sender& to, steady_time now) const;
   /// On the engine's thread: sends the messages that wait, or fails them. With `otherwise`, all fail.

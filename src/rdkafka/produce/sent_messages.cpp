@@ -147,6 +147,8 @@ void delivery_op::serve() {
   message_box box;
   const rd_kafka_message_t& one = box.message;
   while (has_rest() && !must_return) {
+    // They were written long ago, and have left the cache.
+    if (const std::size_t ahead = next_ + 8; ahead < messages_.size()) __builtin_prefetch(messages_[ahead]);
     show(next_, box);
     if (conf.on_delivered_message) {
       conf.on_delivered_message(&client_, &one, conf.opaque);

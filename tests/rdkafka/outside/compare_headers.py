@@ -43,7 +43,7 @@ program += "int main() {\n" + "".join(f'std::cout << "{one} " << ({one}) << "\\n
 
 def printed(folder):
     output("g++", "-w", "-I", folder, "-I", folder.parent, "-xc++", "-", "-o", work / "show", text=program)
-    return output(work / "show").splitlines()
+    return output(work / "show").replace(" FKi", " Fi").splitlines()  # to return a const int is to return an int
 
 
 differences = list(difflib.unified_diff(printed(theirs), printed(ours), "theirs", "ours", n=0, lineterm=""))

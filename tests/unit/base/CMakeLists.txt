@@ -5,6 +5,7 @@ kafka_add_test(unit_base SOURCES
   base64_test.cpp
   buffer_pool_test.cpp
   deadline_test.cpp
+  iso_duration_test.cpp
   json_object_test.cpp
   shared_bytes_test.cpp
   url_test.cpp)

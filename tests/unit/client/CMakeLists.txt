@@ -25,7 +25,6 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
       consume/consume_metrics_test.cpp
       consume/fetch_budget_test.cpp
       consume/fetch_session_test.cpp
-      config/iso_duration_test.cpp
       engine/unpacking_test.cpp
     LIBS kafka_test_simulation TOGETHER)
   kafka_add_test(unit_admin

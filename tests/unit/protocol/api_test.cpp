@@ -19,8 +19,8 @@ constexpr api_spec example{.key = api_key::fetch, .versions = {4, 10}, .stable_m
 
 }  // namespace
 
-TEST_CASE("the table holds the 59 APIs by key, in 253 versions") {
-  CHECK(all_apis().size() == 59);
+TEST_CASE("the table holds the 61 APIs by key, in 255 versions") {
+  CHECK(all_apis().size() == 61);
   int versions = 0;
   std::int16_t last = -1;
   for (const api_spec& api : all_apis()) {
@@ -29,11 +29,11 @@ TEST_CASE("the table holds the 59 APIs by key, in 253 versions") {
     CHECK(find_api(api.key) == &api);
     versions += api.versions.max - api.versions.min + 1;
   }
-  CHECK(versions == 253);
+  CHECK(versions == 255);
 }
 
 TEST_CASE("an API that we do not speak is not found and has no name") {
-  for (const int key : {-1, 4, 38, 88, 91, 32767}) {
+  for (const int key : {-1, 4, 38, 88, 93, 32767}) {
     CHECK(find_api(static_cast<api_key>(key)) == nullptr);
     CHECK(to_string(static_cast<api_key>(key)) == "Unknown");
   }

@@ -68,7 +68,7 @@ TEST_CASE("of the client's own errors, those of time, connections and room are r
                                            client_errc::connection_lost, client_errc::resolve_failed,
                                            client_errc::connect_failed,  client_errc::no_brokers,
                                            client_errc::buffer_full};
-  for (int code = 1; code <= static_cast<int>(client_errc::value_not_encodable); ++code) {
+  for (int code = 1; code <= static_cast<int>(client_errc::handler_failed); ++code) {
     const error failure(static_cast<client_errc>(code));
     INFO(failure.message());
     CHECK(failure.retriable() == (retriable.count(static_cast<client_errc>(code)) == 1));
@@ -77,7 +77,7 @@ TEST_CASE("of the client's own errors, those of time, connections and room are r
 
 TEST_CASE("every error of the client has a name and a sentence of its own") {
   std::set<std::string> sentences;
-  for (int code = 1; code <= static_cast<int>(client_errc::value_not_encodable); ++code) {
+  for (int code = 1; code <= static_cast<int>(client_errc::handler_failed); ++code) {
     const std::string sentence = client_category().message(code);
     INFO(code << " " << sentence);
     CHECK(sentence.size() > 10);

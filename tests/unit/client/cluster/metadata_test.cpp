@@ -95,6 +95,16 @@ TEST_CASE_METHOD(fixture, "a new topic is requested alone, unless somebody needs
   REQUIRE(names() == std::vector<std::string>{"new", "newer", "t"});
 }
 
+TEST_CASE_METHOD(fixture, "a topic that is first wanted while a request is in flight is requested right after it") {
+  known.invalidate();
+  REQUIRE(known.next_request(1, now));
+  known.want("t", never, now);
+  known.invalidate();
+  reply reported = answer({});
+  (void)known.on_reply(reported, now);
+  REQUIRE(known.next_request(2, now));
+}
+
 TEST_CASE_METHOD(fixture, "an answer gives leaders, controller and brokers") {
   known.want("t", now + 1min, now);
   const auto brokers = round(answer({topic("t", first_id, {{1, 5}, {2, 6}})}));

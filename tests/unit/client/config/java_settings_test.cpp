@@ -136,7 +136,7 @@ constexpr setting settings[] = {
     {"sasl.oauthbearer.sub.claim.name", "pca", "x", outcome::nothing},
     {"security.providers", "pca", "x", outcome::nothing},
     {"share.acknowledgement.mode", "c", "x", outcome::nothing},
-    {"share.acquire.mode", "c", "x", outcome::nothing},
+    {"share.acquire.mode", "c", "record_limit", outcome::effect},
     {"ssl.keymanager.algorithm", "pca", "x", outcome::nothing},
     {"ssl.keystore.type", "pca", "x", outcome::nothing},
     {"ssl.protocol", "pca", "x", outcome::nothing},

@@ -35,7 +35,7 @@ TEST_CASE("ApiVersions names what is handled, in every version") {
     CHECK(range_of(response, api_key::txn_offset_commit) == protocol::version_range{0, 6});
     CHECK(range_of(response, api_key::offset_commit) == protocol::version_range{2, 10});
     CHECK(range_of(response, api_key::offset_fetch) == protocol::version_range{1, 10});
-    CHECK(response.finalized_features.size() == (version >= 3 ? 3 : 0));
+    CHECK(response.finalized_features.size() == (version >= 3 ? 4 : 0));
   }
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/config/iso_duration.hpp"
+#include "base/iso_duration.hpp"
 
 #include <cstdint>
 #include <limits>
 
-namespace kafka::client {
+namespace kafka {
 
 namespace {
 
@@ -105,4 +105,4 @@ std::string iso_duration_text(std::chrono::milliseconds duration) {
   return out + "S";
 }
 
-}  // namespace kafka::client
+}  // namespace kafka

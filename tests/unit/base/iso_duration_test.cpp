@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/config/iso_duration.hpp"
+#include "base/iso_duration.hpp"
 
 #include "support/catch.hpp"
 
-namespace kafka::client {
+namespace kafka {
 namespace {
 
 using namespace std::chrono_literals;
@@ -40,4 +40,4 @@ TEST_CASE("durations are written in hours, minutes and seconds and read back") {
 }
 
 }  // namespace
-}  // namespace kafka::client
+}  // namespace kafka

@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+// `consume --share-group`: a record gets its decision only after it was written to the output.
+#include <algorithm>
+
+#include <kafka/share_consumer.hpp>
+
+#include "cli/commands/record_writer.hpp"
+#include "cli/session/broker_watch.hpp"
+#include "cli/session/share_groups.hpp"
+#include "cli/session/topic_choice.hpp"
+#include "cli/text/moment.hpp"
+#include "cli/text/notice.hpp"
+#include "cli/text/output_reader.hpp"
+
+namespace kafka::cli {
+namespace {
+
+constexpr std::chrono::milliseconds share_poll_patience{500};
+
+consumer_config make_share_config(const consume_options& options) {
+  consumer_config config = make_consumer_config(options.cluster);
+  // What a file says of these is meant for other consumers.
+  config.offset_reset = offset_reset::latest;
+  config.read_committed = false;
+  config.exact_records = config.exact_records || options.count;
+  apply_last(options.cluster, config);
+  config.group_id = options.share_group.value_or("");
+  if (!config.log) config.log = [](log_level, std::string_view) {};  // polls report the same
+  return config;
+}
+
+/// Where the group begins in partitions that it has not read yet.
+position first_position(const std::string& reset) {
+  if (reset == "latest") return position::newest();
+  const auto ago = parse_duration(reset.substr(reset.find(':') + 1));
+  return ago ? position::since(std::max<timestamp_ms>(0, wall_clock_now() - ago->count())) : position::oldest();
+}
+
+bool has_finished_all(admin_session& admin, const std::string& group, const std::vector<topic_partition>& partitions,
+                      position first) {
+  const share_group_offsets stored = admin->list_share_group_offsets({group}).at(0);
+  if (stored.failure) throw error(stored.failure);
+  std::vector<assignment> unread;
+  for (const topic_partition& where : partitions) {
+    const auto found = std::ranges::find(stored.offsets, where, &share_offset::partition);
+    if (found == stored.offsets.end() || found->failure || found->lag > 0) return false;
+    if (found->lag == 0) continue;
+    unread.push_back({where.topic, where.partition, first});
+    unread.push_back({where.topic, where.partition, position::newest()});
+  }
+  const std::vector<offset_result> ends = admin->list_offsets(unread);
+  for (std::size_t at = 0; at + 1 < ends.size(); at += 2) {
+    if (ends[at].failure || ends[at + 1].failure) return false;
+    if (ends[at].offset >= 0 && ends[at].offset < ends[at + 1].offset) return false;
+  }
+  return true;
+}
+
+void get_over_problem(const error& problem, const consume_options& options, admin_session& admin) {
+  const bool concerns_records = problem == client_errc::lock_expired || problem == broker_errc::invalid_record_state ||
+                                problem == client_errc::topic_recreated || problem == broker_errc::unknown_server_error;
+  if (!problem.retriable() && !concerns_records) throw error(problem);
+  notice("kafka-cli: consume: warning: goes on: " + problem.message());
+  if (options.cluster.timeout_given && breaks_connections(problem))
+    (void)admin->describe_cluster();  // throws after --timeout
+}
+
+/// Returns how many records were printed.
+std::size_t print_and_decide(const acquired_records& found, decision what, record_writer& writer, output& out) {
+  std::size_t printed = 0;
+  for (auto next = found.begin(); next != found.end() && writer.write(*next); ++next) ++printed;
+  out.flush();
+  auto next = found.begin();
+  for (std::size_t left = printed; left > 0; --left, ++next) (*next).decide(what);
+  return printed;
+}
+
+}  // namespace
+
+void consume_for_share_group(const consume_options& options, context& work) {
+  const consumer_config config = make_share_config(options);
+  share_consumer from(config);
+  admin_session admin(options.cluster, work.interrupted);
+  const bool is_new = admin->describe_groups({config.group_id}).at(0).failure == broker_errc::group_id_not_found;
+  const std::string reset = setting_in(settings_of_group(admin, config.group_id), share_reset_key);
+  if (is_new && reset == "latest")
+    notice(
+        "kafka-cli: consume: this new share group gets only records that are written from now on; groups reset-offsets "
+        "moves it back");
+  std::vector<topic_partition> partitions;
+  if (options.stop_at_end) partitions = partitions_of(admin, parse_topic_choices(options.topics));
+
+  decision what = options.reject ? decision::reject : decision::accept;
+  if (options.release) what = decision::release;
+  record_writer writer(options, work);
+  const interrupts::guard ending(work.interrupted, [&] { from.wakeup(); });
+  from.subscribe(options.topics);
+  for (std::uint64_t left = options.count.value_or(UINT64_MAX); left > 0 && !work.interrupted;) {
+    from.set_poll_records_max(std::min<std::uint64_t>(left, config.poll_records_max));
+    error problem;
+    const acquired_records found = from.poll(share_poll_patience, problem);
+    if (problem) get_over_problem(problem, options, admin);
+    left -= print_and_decide(found, what, writer, work.out);
+    if (!found.empty() || work.interrupted) continue;
+    check_reader();
+    if (options.stop_at_end && has_finished_all(admin, config.group_id, partitions, first_position(reset))) break;
+  }
+  if (const error failure = from.close(work.interrupted ? work.interrupted.closing_time() : options.cluster.timeout))
+    throw error(failure);
+}
+
+}  // namespace kafka::cli

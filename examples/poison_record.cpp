@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// A record of a share group that fails at every attempt goes to another topic. The others are not held up.
+#include <iostream>
+#include <kafka/kafka.hpp>
+
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
+  kafka::admin admin({.bootstrap_servers = brokers});
+  admin.create_topics({{.name = "sums", .partitions = 1}, {.name = "dlq.sums", .partitions = 1}});
+  admin.alter_share_group_offsets("bookkeepers", {{{"sums", 0}, 0}});
+  kafka::producer producer({.bootstrap_servers = brokers});
+  for (const char* sum : {"20", "a sack of gold", "10"}) producer.send("sums", "alice", sum);
+
+  kafka::share_consumer sums(brokers, "sums", "bookkeepers");
+  const int attempts = kafka::delivery_count_limit(admin, "bookkeepers");
+  int total = 0;
+  int calls = 0;
+  const auto book = [&](const kafka::acquired_record& sum) {
+    if (++calls == 2 + attempts) sums.stop();
+    total += std::stoi(sum.value().str());
+  };
+  sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book));
+  std::cout << "booked " << total << '\n';
+
+  kafka::consumer letters({.bootstrap_servers = brokers});
+  letters.assign_topics({"dlq.sums"}, kafka::position::oldest());
+  for (const kafka::record_view& letter : letters.poll(std::chrono::seconds(30))) {
+    std::cout << "failed: " << letter.value().view() << '\n';
+    for (const kafka::header& one : letter.headers()) std::cout << one.key << '=' << one.value.view() << '\n';
+  }
+} catch (const kafka::error& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
+}

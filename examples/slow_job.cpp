@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// A job that takes longer than its lock lasts. The client renews the lock meanwhile, so no other member gets the job.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <iostream>
+#include <kafka/async.hpp>
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+asio::awaitable<void> convert(kafka::bytes_view) {
+  asio::steady_timer work(co_await asio::this_coro::executor, 5s);
+  co_await work.async_wait(asio::use_awaitable);
+}
+
+asio::awaitable<void> convert_one(kafka::async::share_consumer& films) {
+  const kafka::acquired_records found = co_await films.async_poll();
+  for (const kafka::acquired_record& film : found) {
+    co_await convert(film.value());
+    film.accept();
+  }
+  const std::vector<kafka::decided_range> failed = co_await films.async_flush();
+  std::cout << (failed.empty() ? "converted at attempt " : "lost at attempt ") << (*found.begin()).attempt() << '\n';
+  co_await films.async_close();
+}
+
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
+  kafka::admin admin({.bootstrap_servers = brokers});
+  admin.create_topics({{.name = "films"}});
+  const kafka::config_resource group{kafka::config_resource::kind::group, "converters"};
+  admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
+  // Brokers allow this only with a lower group.share.min.record.lock.duration.ms.
+  const bool is_short = !admin.alter_configs({{group, {{"share.record.lock.duration.ms", "2000"}}}}).at(0).failure;
+  std::cout << (is_short ? "locks last 2 s\n" : "locks last as long as the brokers say\n");
+  kafka::producer({.bootstrap_servers = brokers}).send("films", "7", "holidays");
+
+  asio::io_context context;
+  kafka::async::share_consumer films(context, {.bootstrap_servers = brokers,
+                                               .group_id = "converters",
+                                               .max_poll_interval = 1h,  // the longest that a job may take
+                                               .poll_records_max = 1,
+                                               .exact_records = true});
+  films.subscribe({"films"});
+  asio::co_spawn(context, convert_one(films), [](const std::exception_ptr& thrown) {
+    if (thrown) std::rethrow_exception(thrown);
+  });
+  context.run();
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+// A queue with a share group: eight threads take pictures from one partition. Further processes with the same group
+// would share the work, whatever the number of partitions.
+#include <atomic>
+#include <iostream>
+#include <kafka/admin.hpp>
+#include <kafka/producer.hpp>
+#include <kafka/share_consumer.hpp>
+
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
+  kafka::admin admin({.bootstrap_servers = brokers});
+  admin.create_topics({{.name = "uploads", .partitions = 1}});
+  const kafka::config_resource group{kafka::config_resource::kind::group, "resizers"};
+  admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
+
+  kafka::producer producer({.bootstrap_servers = brokers});
+  for (int number = 0; number < 1000; ++number)
+    producer.send({.topic = "uploads", .value = "picture " + std::to_string(number)}, kafka::detached);
+  producer.flush();
+
+  std::stop_source stop;
+  std::atomic<int> resized = 0;
+  const auto resize = [&](kafka::bytes_view) {
+    if (++resized == 1000) stop.request_stop();
+  };
+
+  kafka::share_consumer uploads(brokers, "uploads", "resizers");
+  uploads.run_parallel(8, [&](const kafka::acquired_record& picture) { resize(picture.value()); }, stop.get_token());
+
+  std::cout << uploads.metrics().accepted << " pictures resized\n";
+} catch (const kafka::error& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
+}

@@ -1,0 +1,157 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a share consumer hands out, and what it reports of decisions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+#include <kafka/error.hpp>
+#include <kafka/record.hpp>
+#include <kafka/types.hpp>
+
+namespace kafka::client {
+struct share_lease;
+class acquired_queue;
+}  // namespace kafka::client
+
+#pragma GCC visibility push(default)
+namespace kafka {
+
+/// What becomes of a record of a share group. The numbers are Kafka's.
+enum class decision : std::uint8_t {
+  accept = 1,   ///< It is done, and never delivered again.
+  release = 2,  ///< It is delivered again, to any member, unless this was its last attempt.
+  reject = 3,   ///< It cannot be done, and is never delivered again.
+  renew = 4,    ///< Only in reports: the result of acquired_record::renew().
+};
+
+/// "accept", "release", "reject", "renew".
+[[nodiscard]] std::string_view to_string(decision what) noexcept;
+
+/// A record that a broker has locked for this member. Borrows from its acquired_records, which may be moved meanwhile.
+/// Cheap to copy. Any thread may call anything; nothing blocks.
+class acquired_record : public record_view {
+ public:
+  /// 1 at the first delivery.
+  [[nodiscard]] int attempt() const noexcept;
+  /// Whether the lock is known to be gone: it expired, the leader changed, or the connection ended. Another member may
+  /// have the record by now, and a decision will fail.
+  [[nodiscard]] bool is_lost() const noexcept;
+
+  /// The first decision counts, and is sent soon. False for later ones, and once the consumer is closed.
+  bool decide(decision what) const noexcept;
+  bool accept() const noexcept { return decide(decision::accept); }
+  bool release() const noexcept { return decide(decision::release); }
+  bool reject() const noexcept { return decide(decision::reject); }
+  /// Locks are renewed without this call for max_poll_interval. It renews them at once and begins that time anew, also
+  /// for the records that were acquired together with this one.
+  void renew() const noexcept;
+
+ private:
+  friend class acquired_records;
+  friend class client::acquired_queue;
+  acquired_record() noexcept = default;
+
+  client::share_lease* lease_ = nullptr;
+};
+
+/// The result of one poll; owns the fetched buffers. Its end releases every record without a decision. It may move to
+/// another thread, and outlive further polls and the consumer.
+class acquired_records {
+  struct part {
+    std::shared_ptr<client::share_lease> lease;
+    std::int64_t first_offset = 0;
+    std::size_t count = 0;
+  };
+
+ public:
+  class iterator {
+   public:
+    using value_type = acquired_record;
+    using difference_type = std::ptrdiff_t;
+    using iterator_concept = std::input_iterator_tag;
+
+    acquired_record operator*() const noexcept {
+      acquired_record out;
+      static_cast<record_view&>(out) = *at_;
+      out.lease_ = part_->lease.get();
+      return out;
+    }
+    iterator& operator++() {
+      ++at_;
+      if (++passed_ == part_->count) {
+        ++part_;
+        passed_ = 0;
+      }
+      return *this;
+    }
+    void operator++(int) { ++*this; }
+    friend bool operator==(const iterator& at, std::default_sentinel_t end) noexcept { return at.at_ == end; }
+
+   private:
+    friend class acquired_records;
+    iterator(const records& all, const part* first) : at_(all.begin()), part_(first) {}
+
+    records::iterator at_;
+    const part* part_;
+    std::size_t passed_ = 0;
+  };
+
+  acquired_records() noexcept = default;
+  acquired_records(acquired_records&&) noexcept = default;
+  acquired_records& operator=(acquired_records&& other) noexcept;
+  ~acquired_records();
+
+  [[nodiscard]] iterator begin() const { return {records_, parts_.data()}; }
+  [[nodiscard]] std::default_sentinel_t end() const noexcept { return {}; }
+  [[nodiscard]] std::size_t size() const noexcept { return records_.size(); }
+  [[nodiscard]] bool empty() const noexcept { return records_.empty(); }
+
+  /// Accepts the records that have no decision yet.
+  void accept_all() const noexcept;
+
+ private:
+  friend class client::acquired_queue;
+
+  records records_;
+  std::vector<part> parts_;
+};
+
+/// How the same decision about consecutive records has ended.
+struct decided_range {
+  topic_partition partition = {};
+  std::int64_t first_offset = 0;
+  /// Included.
+  std::int64_t last_offset = 0;
+  kafka::decision decision = kafka::decision::accept;
+  /// No error: the broker has stored it. Otherwise the records count as released, unless the outcome is `unknown`: then
+  /// the decision may have been stored all the same.
+  error failure = {};
+
+  [[nodiscard]] std::uint64_t size() const noexcept {
+    return static_cast<std::uint64_t>(last_offset - first_offset) + 1;
+  }
+};
+
+/// Hears of each decision once, on the client's IO thread or strand. Must not block.
+using decision_handler = std::function<void(const decided_range& result)>;
+
+/// Numbers of records since a share consumer was created.
+struct share_metrics {
+  std::uint64_t acquired = 0;
+  /// Acquired, and not at their first attempt.
+  std::uint64_t redelivered = 0;
+  /// Decisions that brokers have stored.
+  std::uint64_t accepted = 0;
+  std::uint64_t released = 0;
+  std::uint64_t rejected = 0;
+  std::uint64_t failed_decisions = 0;
+};
+
+}  // namespace kafka
+#pragma GCC visibility pop

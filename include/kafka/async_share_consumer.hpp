@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+// The asynchronous share consumer; include async.hpp. async_producer.hpp describes what all operations have in common.
+#pragma once
+
+#include <chrono>
+#include <concepts>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <kafka/acquired_records.hpp>
+#include <kafka/async_producer.hpp>
+
+#pragma GCC visibility push(default)
+namespace kafka::async {
+
+/// The asynchronous version of kafka::share_consumer. The executor sends decisions and renews locks, so a handler that
+/// blocks its only thread for longer than a lock lasts loses its records.
+class share_consumer {
+ public:
+  using executor_type = boost::asio::any_io_executor;
+
+  /// Throws kafka::error (invalid_config).
+  KAFKA_SAME_ASIO share_consumer(const boost::asio::any_io_executor& executor, consumer_config config,
+                                 decision_handler on_decided = {});
+  template <class Context>
+    requires std::convertible_to<Context&, boost::asio::execution_context&>
+  share_consumer(Context& context, consumer_config config, decision_handler on_decided = {})
+      : share_consumer(boost::asio::any_io_executor(context.get_executor()), std::move(config), std::move(on_decided)) {
+  }
+  share_consumer(share_consumer&&) noexcept = default;
+  share_consumer& operator=(share_consumer&& other) noexcept;
+  /// Begins to close, unless async_close has: the executor has work for up to five more seconds. `on_decided` hears
+  /// nothing of that.
+  ~share_consumer();
+
+  [[nodiscard]] executor_type get_executor() const noexcept { return executor_of(*engine_); }
+
+  void subscribe(const std::vector<std::string>& topics);
+  void unsubscribe() { subscribe({}); }
+  void set_poll_records_max(std::size_t count) noexcept;
+  /// Makes the poll that waits, or the next one, complete without records. Any thread, but no signal handler.
+  void wakeup();
+  [[nodiscard]] share_metrics metrics() const;
+
+  /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
+  /// decisions and problems that may pass. A poll that is cancelled too late completes with its records.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_poll(std::chrono::milliseconds timeout = std::chrono::milliseconds::max(), Token&& token = {}) {
+    return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_poll(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_poll(Next&& next, Rest&&... rest) {
+    return async_poll(std::chrono::milliseconds::max(), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+
+  /// Completes with the decisions that failed since the last flush.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(1), Token&& token = {}) {
+    return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_flush(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_flush(Next&& next, Rest&&... rest) {
+    return async_flush(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+
+  /// A waiting poll ends with closed. Cannot be cancelled.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_close(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_close, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_close(Next&& next, Rest&&... rest) {
+    return async_close(std::chrono::seconds(30), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+
+ private:
+  using engine_ptr = std::shared_ptr<client::share_engine>;
+
+  static void start_poll(const engine_ptr& engine, result_handler<acquired_records> handler,
+                         std::chrono::milliseconds timeout, error* failure);
+  static void start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
+                          std::chrono::milliseconds timeout, error* failure);
+  static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
+                          error* failure);
+
+  engine_ptr engine_;
+};
+
+}  // namespace kafka::async
+#pragma GCC visibility pop

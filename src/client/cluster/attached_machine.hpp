@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <vector>
+
+#include "client/cluster/broker_directory.hpp"
+#include "client/cluster/metadata.hpp"
+#include "client/cluster/wire.hpp"
+
+namespace kafka::client {
+
+/// A machine that the core runs without knowing it, so that programs which do not use it do not link it. Its requests
+/// have owner::attached, and it paces them itself. Its engine calls it, and takes its results, between the steps of the
+/// core.
+class attached_machine {
+ public:
+  virtual ~attached_machine() = default;
+
+  struct turn {
+    metadata& topics;
+    const broker_directory& brokers;
+    steady_time now;
+    request_id& next_id;
+    std::vector<outgoing>& out;
+
+    request_id send(std::int32_t node, lane on, any_request request, std::chrono::milliseconds timeout) const {
+      out.push_back({.from = owner::attached,
+                     .id = next_id,
+                     .node = node,
+                     .lane = on,
+                     .request = std::move(request),
+                     .deadline = now + timeout});
+      return next_id++;
+    }
+  };
+
+  virtual void step(const turn& core) = 0;
+  /// Returns the brokers that the reply names. A step follows.
+  virtual std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) = 0;
+  /// When the next step is due.
+  [[nodiscard]] virtual steady_time deadline() const = 0;
+  /// The client ends. Nothing is called afterwards.
+  virtual void fail_all(const error& why) = 0;
+};
+
+}  // namespace kafka::client

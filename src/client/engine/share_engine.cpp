@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/engine/share_engine.hpp"
+
+#include <algorithm>
+
+#include "client/admin/operation.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// For users who never ask. The log and the decision_handler get all.
+constexpr std::size_t problems_max = 100;
+constexpr std::size_t failed_ranges_max = 10'000;
+
+void check_for_sharing(const consumer_config& config) {
+  if (config.group_id.empty()) throw error(client_errc::invalid_config, "a share consumer needs group.id");
+  const auto refuse = [&](const std::string& key) {
+    throw error(client_errc::invalid_config,
+                key + " cannot be set for a share consumer: set share." + key + " of the group " + config.group_id);
+  };
+  if (config.offset_reset != offset_reset::latest) refuse("auto.offset.reset");
+  if (config.read_committed) refuse("isolation.level");
+}
+
+error problem_of(const decided_range& failed) {
+  return failed.failure.with_context("could not " + std::string(to_string(failed.decision)) + " offsets " +
+                                     std::to_string(failed.first_offset) + " to " + std::to_string(failed.last_offset) +
+                                     " of " + to_string(failed.partition));
+}
+
+std::uint64_t& counter_of(share_metrics& all, const decided_range& one) noexcept {
+  if (one.failure) return all.failed_decisions;
+  if (one.decision == decision::accept) return all.accepted;
+  return one.decision == decision::release ? all.released : all.rejected;
+}
+
+}  // namespace
+
+share_engine::share_engine(consumer_config config, decision_handler on_decided, std::shared_ptr<runtime> running)
+    : poll_waiter(std::chrono::hours(24)),
+      config_(std::move(config)),
+      on_decided_(std::move(on_decided)),
+      machine_(
+          config_,
+          [weak = std::weak_ptr(running)] {
+            if (const auto alive = weak.lock()) alive->wake();
+          },
+          random_seed()),
+      runtime_(std::move(running)) {}
+
+std::shared_ptr<share_engine> share_engine::make(consumer_config config, decision_handler on_decided,
+                                                 std::shared_ptr<runtime> running) {
+  check_for_sharing(config);
+  auto whole = std::make_unique<core>(checked_core_config(config, config.allow_auto_create_topics));
+  auto made = std::make_shared<share_engine>(std::move(config), std::move(on_decided), std::move(running));
+  whole->attach(made->machine_);
+  made->runtime_->start(std::move(whole), sink_of(made->weak_from_this()));
+  return made;
+}
+
+void share_engine::command(std::function<void(share_machine&)> what) {
+  runtime_->call([weak = weak_from_this(), what = std::move(what)] {
+    if (const auto self = weak.lock()) what(self->machine_);
+  });
+  runtime_->post(event::tick{});
+}
+
+void share_engine::subscribe(const std::vector<std::string>& topics) {
+  for (const std::string& topic : topics) {
+    if (error bad = check_name("topic", topic)) throw bad;
+  }
+  const auto guard = lock();
+  if (is_closed()) throw error(client_errc::closed, "the consumer was closed");
+  topics_ = {topics.begin(), topics.end()};
+  refusal_ = {};
+  queue_.keep(topics_);
+  command([all = topics_](share_machine& machine) { machine.subscribe(all); });
+}
+
+// --- polls
+
+share_demand share_engine::usual_demand() const noexcept {
+  return {static_cast<std::int32_t>(std::clamp<std::size_t>(poll_records_max_, 1, INT32_MAX)), config_.exact_records};
+}
+
+bool share_engine::has_ready() {
+  return !queue_.empty() || refusal_ || shut_out_ || (hears_problems_ && !problems_.empty());
+}
+
+share_engine::poll_result share_engine::poll_now(const poll_request& request) {
+  auto guard = lock();
+  if (is_closed()) return {{}, {client_errc::closed, "the consumer was closed"}, true};
+  if (refusal_) return {{}, refusal_, true};
+  if (shut_out_) return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0};
+  if (topics_.empty()) return {{}, {client_errc::invalid_state, "the consumer is not subscribed to a topic"}, true};
+  poll_result out;
+  hears_problems_ = request.hears_problems;
+  if (hears_problems_ && !problems_.empty()) {
+    out.failure = std::move(problems_.front());
+    problems_.pop_front();
+    return out;
+  }
+  out.records = queue_.take(static_cast<std::size_t>(request.demand.records), request.hands_over);
+  if (out.records.empty() && machine_.want(request.demand)) {
+    guard.unlock();
+    runtime_->wake();
+  }
+  return out;
+}
+
+share_engine::poll_result share_engine::poll(const poll_request& request, steady_time until,
+                                             const std::function<bool()>& interrupted) {
+  if (runtime_->inside()) return {{}, {client_errc::would_deadlock, "poll inside a callback of the consumer"}, true};
+  while (!interrupted() && !take_wakeup()) {
+    poll_result out = poll_now(request);
+    if (!out.records.empty() || out.failure || !wait(until, interrupted)) return out;
+  }
+  return {};
+}
+
+// --- flushing and closing
+
+void share_engine::flush(steady_time until, std::function<void(error)> done) {
+  auto guard = lock();
+  if (!has_left_)
+    return command([id = flushes_.add(std::move(done)), until](share_machine& machine) { machine.flush(id, until); });
+  guard.unlock();
+  done({});
+}
+
+error share_engine::flush_and_wait(steady_time until, const std::stop_token& stop) {
+  if (runtime_->inside()) return {client_errc::would_deadlock, "flush inside a callback of the consumer"};
+  const auto over = std::make_shared<promised<error>>();
+  const std::stop_callback cancel(stop, [&] { over->set(client_errc::cancelled); });
+  flush(until, [over](error why) { over->set(std::move(why)); });
+  return over->get();
+}
+
+void share_engine::leave(steady_time until, std::function<void(error)> done) {
+  auto guard = lock();
+  if (has_left_) {
+    guard.unlock();
+    return done({});
+  }
+  close();
+  leaving_.push_back(std::move(done));
+  command([until](share_machine& machine) { machine.close(until); });
+  guard.unlock();
+  wake_waiter();
+}
+
+void share_engine::shut_down(error why, std::function<void()> done) {
+  runtime_->shut_down(std::move(why), [self = shared_from_this(), done = std::move(done)]() mutable {
+    for (auto& [id, late] : self->flushes_.take_all()) late({});
+    keeping_alive(std::move(self), std::move(done))();
+  });
+}
+
+// --- results
+
+void share_engine::keep(share_results& results) {
+  for (decided_range& one : results.decided) {
+    if (one.decision != decision::renew) counter_of(metrics_, one) += one.size();
+    if (!one.failure) continue;
+    results.problems.push_back(problem_of(one));
+    if (is_closed() && !failure_while_leaving_) failure_while_leaving_ = results.problems.back();
+    if (failed_.size() < failed_ranges_max) failed_.push_back(std::move(one));
+  }
+  for (error& one : results.problems) {
+    if (problems_.size() < problems_max) problems_.push_back(std::move(one));
+  }
+  if (results.refusal) refusal_ = results.refusal;
+  if (results.records.empty()) return;
+  for (leased_chunk& one : results.records) {
+    metrics_.acquired += one.chunk.count;
+    if (one.lease->attempt > 1) metrics_.redelivered += one.chunk.count;
+    queue_.add(std::move(one));
+  }
+  queue_.keep(topics_);
+  if (!queue_.empty()) end_demand();
+}
+
+void share_engine::take(actions& step) {
+  share_results results = machine_.take_results();
+  for (const auto& [level, line] : results.log) config_.log(level, line);
+  for (const decided_range& one : results.decided) {
+    const bool is_heard = on_decided_ && !is_abandoned();
+    if (is_heard) guarded(config_.log, "the decision handler", [&] { on_decided_(one); });
+    if (one.failure) config_.log(is_heard ? log_level::warning : log_level::error, problem_of(one).message());
+  }
+  std::vector<std::function<void(error)>> left;
+  error outcome;
+  {
+    const auto guard = lock();
+    keep(results);
+    for (const auto& [why, is_refusal] : step.reachability) shut_out_ = is_refusal ? why : error();
+    if (results.end) {
+      has_left_ = true;
+      queue_ = {};
+      left.swap(leaving_);
+      outcome = failure_while_leaving_ ? failure_while_leaving_ : *results.end;
+    }
+  }
+  wake_waiter();
+  for (auto& [id, why] : results.flushes) {
+    if (const auto done = flushes_.take(id)) done(std::move(why));
+  }
+  for (const auto& done : left) done(outcome);
+}
+
+}  // namespace kafka::client

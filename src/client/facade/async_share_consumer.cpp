@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+// The asynchronous interface of share_engine. It only turns callbacks into completions.
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <kafka/async.hpp>
+
+#include "client/async/async_completion.hpp"
+#include "client/engine/share_engine.hpp"
+#include "client/runtime/runtime_on_executor.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+using client::share_engine;
+
+/// One async_poll, on the client's strand. Its timer keeps it alive.
+class share_poll : public std::enable_shared_from_this<share_poll> {
+ public:
+  share_poll(std::shared_ptr<share_engine> engine, result_handler<acquired_records> handler, error* failure)
+      : engine_(std::move(engine)),
+        done_(std::move(handler), failure, executor_of(*engine_)),
+        hears_problems_(failure != nullptr),
+        timer_(client::strand_of(engine_->running())) {}
+
+  void start(steady_time until) {
+    if (!engine_->begin_poll()) return done_.refuse({client_errc::invalid_state, "another poll waits"});
+    done_.cancellable(on_strand(&share_poll::cancel));
+    boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {
+      self->attempt();
+      if (self->done_.over()) return;
+      self->timer_.expires_at(until);
+      self->timer_.async_wait([self](const boost::system::error_code&) { self->finish({}); });
+    });
+  }
+
+ private:
+  std::function<void()> on_strand(void (share_poll::*what)()) {
+    return [weak = weak_from_this(), what] {
+      if (const auto self = weak.lock())
+        boost::asio::post(self->timer_.get_executor(), [self, what] { std::invoke(what, *self); });
+    };
+  }
+  void attempt() {
+    if (done_.over()) return;
+    if (engine_->take_wakeup()) return finish({});
+    auto polled = engine_->poll_now({engine_->usual_demand(), hears_problems_});
+    if (!polled.records.empty() || polled.failure) return finish(std::move(polled));
+    engine_->on_ready(on_strand(&share_poll::attempt));
+  }
+  void cancel() { finish({.failure = client::cancelled_by_user()}); }
+  void finish(share_engine::poll_result polled) {
+    if (done_.over()) return;
+    timer_.cancel();
+    engine_->end_poll();
+    done_.complete(std::move(polled.failure), std::move(polled.records));
+  }
+
+  std::shared_ptr<share_engine> engine_;
+  client::async_completion<acquired_records> done_;
+  bool hears_problems_;
+  boost::asio::steady_timer timer_;
+};
+
+/// A wait on the executor owns the engine meanwhile, so that both end if nobody runs the executor any more.
+void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::milliseconds timeout,
+                     std::shared_ptr<client::async_completion<>> done) {
+  const auto strand = client::strand_of(engine->running());
+  const auto timer = std::make_shared<boost::asio::steady_timer>(strand, never);
+  const auto outcome = std::make_shared<error>();
+  timer->async_wait([engine, timer, outcome, done = std::move(done)](const boost::system::error_code&) {
+    engine->shut_down(client_errc::closed, [done, outcome] {
+      if (done) done->complete(*outcome);
+    });
+  });
+  engine->leave(client::after(timeout), [weak = std::weak_ptr(timer), outcome](error why) {
+    *outcome = std::move(why);
+    if (const auto waiting = weak.lock()) waiting->cancel();
+  });
+}
+
+}  // namespace
+
+boost::asio::any_io_executor executor_of(const share_engine& of) noexcept {
+  return client::executor_of(of.running());
+}
+
+share_consumer::share_consumer(const boost::asio::any_io_executor& executor, consumer_config config,
+                               decision_handler on_decided) {
+  client::runtime_options options = client::runtime_options_of(config);
+  engine_ = share_engine::make(std::move(config), std::move(on_decided),
+                               client::make_runtime_on(executor, std::move(options)));
+}
+share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
+  share_consumer ending(std::move(other));
+  engine_.swap(ending.engine_);
+  return *this;
+}
+share_consumer::~share_consumer() {
+  if (!engine_) return;
+  engine_->abandon();
+  if (!engine_->is_closed()) close_on_strand(engine_, share_engine::ending_patience, nullptr);
+}
+
+void share_consumer::subscribe(const std::vector<std::string>& topics) {
+  engine_->subscribe(topics);
+}
+void share_consumer::set_poll_records_max(std::size_t count) noexcept {
+  engine_->set_poll_records_max(count);
+}
+void share_consumer::wakeup() {
+  engine_->wakeup_ready();
+}
+share_metrics share_consumer::metrics() const {
+  return engine_->metrics();
+}
+
+void share_consumer::start_poll(const engine_ptr& engine, result_handler<acquired_records> handler,
+                                std::chrono::milliseconds timeout, error* failure) {
+  std::make_shared<share_poll>(engine, std::move(handler), failure)->start(client::after(timeout));
+}
+
+void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
+                                 std::chrono::milliseconds timeout, error* failure) {
+  const auto done = std::make_shared<client::async_completion<std::vector<decided_range>>>(std::move(handler), failure,
+                                                                                           executor_of(*engine));
+  // On the strand, so that failed decisions are taken only for a handler that gets them.
+  done->cancellable([weak = std::weak_ptr(done), strand = client::strand_of(engine->running())] {
+    if (const auto alive = weak.lock())
+      boost::asio::post(strand, [alive] { alive->refuse(client::cancelled_by_user()); });
+  });
+  engine->flush(client::after(timeout), [done, caller = engine.get()](error why) {
+    if (why || done->over()) return done->refuse(std::move(why));
+    done->complete({}, caller->take_failed());
+  });
+}
+
+void share_consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
+                                 error* failure) {
+  close_on_strand(engine, timeout,
+                  std::make_shared<client::async_completion<>>(std::move(handler), failure, executor_of(*engine)));
+}
+
+}  // namespace kafka::async

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+// The blocking interface of share_engine. It only waits.
+#include <kafka/share_consumer.hpp>
+
+#include "client/engine/share_engine.hpp"
+#include "client/loops/share_workers.hpp"
+
+namespace kafka {
+
+namespace {
+
+client::share_engine::poll_result poll_once(client::share_engine& engine, std::chrono::milliseconds timeout,
+                                            const std::stop_token& stop, bool hears_problems) {
+  const std::stop_callback wake(stop, [&] { engine.nudge(); });
+  const steady_time until = timeout.count() <= 0 ? steady_time::min() : client::after(timeout);
+  return engine.poll({engine.usual_demand(), hears_problems}, until, [&] { return stop.stop_requested(); });
+}
+
+}  // namespace
+
+share_consumer::share_consumer(consumer_config config, decision_handler on_decided) {
+  client::runtime_options options = client::runtime_options_of(config);
+  engine_ = client::share_engine::make(std::move(config), std::move(on_decided),
+                                       client::make_threaded_runtime(std::move(options)));
+}
+share_consumer::share_consumer(std::string bootstrap_servers, std::string topic, std::string group)
+    : share_consumer(consumer_config{.bootstrap_servers = std::move(bootstrap_servers), .group_id = std::move(group)}) {
+  subscribe({std::move(topic)});
+}
+share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
+  share_consumer ending(std::move(other));
+  engine_.swap(ending.engine_);
+  return *this;
+}
+share_consumer::~share_consumer() {
+  if (!engine_) return;
+  close(client::share_engine::ending_patience);
+  engine_->abandon();
+}
+
+void share_consumer::subscribe(const std::vector<std::string>& topics) {
+  engine_->subscribe(topics);
+}
+
+acquired_records share_consumer::poll(std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  auto polled = poll_once(*engine_, timeout, stop, false);
+  if (polled.failure) throw polled.failure;
+  return std::move(polled.records);
+}
+acquired_records share_consumer::poll(std::chrono::milliseconds timeout, error& failure, const std::stop_token& stop) {
+  auto polled = poll_once(*engine_, timeout, stop, true);
+  failure = std::move(polled.failure);
+  return std::move(polled.records);
+}
+
+std::vector<decided_range> share_consumer::flush(std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  if (error failure = engine_->flush_and_wait(client::after(timeout), stop)) throw failure;
+  return engine_->take_failed();
+}
+
+void share_consumer::run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop,
+                                  const error_handler& on_error) {
+  const auto engine = engine_;  // a handler may destroy the consumer
+  client::share_workers(*engine, handler, stop, on_error).run(threads);
+}
+
+void share_consumer::set_poll_records_max(std::size_t count) noexcept {
+  engine_->set_poll_records_max(count);
+}
+void share_consumer::wakeup() noexcept {
+  engine_->wakeup();
+}
+void share_consumer::stop() noexcept {
+  engine_->stop_loops();
+}
+share_metrics share_consumer::metrics() const {
+  return engine_->metrics();
+}
+
+error share_consumer::close(std::chrono::milliseconds timeout) {
+  if (engine_->running().inside()) {
+    engine_->leave(client::after(timeout),
+                   [engine = engine_](const error&) { engine->shut_down(client_errc::closed, nullptr); });
+    return {client_errc::would_deadlock, "the consumer closes after its callback has returned"};
+  }
+  const auto over = std::make_shared<client::promised<error>>();
+  engine_->leave(client::after(timeout), [over](error why) { over->set(std::move(why)); });
+  error outcome = over->get();
+  client::shut_down_and_wait(*engine_, client_errc::closed);
+  return outcome;
+}
+
+}  // namespace kafka

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/acquisition.hpp"
+
+#include <algorithm>
+#include <span>
+
+namespace kafka::client {
+
+namespace {
+
+using acquired_range = protocol::share_fetch_response::acquired_range;
+
+bool are_possible(const std::vector<acquired_range>& sorted) {
+  std::int64_t last = -1;
+  for (const acquired_range& one : sorted) {
+    if (one.first_offset <= last || one.last_offset < one.first_offset) return false;
+    if (one.last_offset - one.first_offset > INT32_MAX || one.last_offset == INT64_MAX) return false;
+    last = one.last_offset;
+  }
+  return true;
+}
+
+/// Uses up the acquired ranges from the front, batch by batch.
+class acquisition_reader {
+ public:
+  acquisition_reader(std::span<acquired_range> ranges, acquisition& out) : ranges_(ranges), out_(out) {}
+
+  void read(protocol::record_batch_reader batches, buffer_pool& pool) {
+    error corrupt;
+    for (auto step = batches.next(); step != protocol::batch_step::end; step = batches.next()) {
+      if (step == protocol::batch_step::failed) {
+        corrupt = batches.failure().reason;
+        corrupt_end_ = batches.failure().next_offset;
+        continue;
+      }
+      const protocol::record_batch& batch = batches.batch();
+      // What a corrupt batch says of its own end may be wrong.
+      if (corrupt) give_up(batch.base_offset(), std::exchange(corrupt, {}));
+      if (has_below(batch.next_offset()) && !batch.header().is_control()) {
+        if (const error bad = lease_records(batch, pool)) give_up(batch.next_offset(), bad);
+      }
+      answer_below(batch.next_offset(), acknowledged::gap);
+      if (ranges_.empty()) return;
+    }
+    if (corrupt) give_up(corrupt_end_, corrupt);
+    // As gaps they would never come again.
+    give_up(INT64_MAX, {client_errc::malformed_response, "they are acquired, but not in the response"});
+  }
+
+ private:
+  [[nodiscard]] bool has_below(std::int64_t end) const {
+    return !ranges_.empty() && ranges_.front().first_offset < end;
+  }
+
+  void use_up(std::int64_t last) {
+    ranges_.front().first_offset = last + 1;
+    if (last == ranges_.front().last_offset) ranges_ = ranges_.subspan(1);
+  }
+
+  void answer_below(std::int64_t end, acknowledged what) {
+    while (has_below(end)) {
+      out_.answered.push_back({ranges_.front().first_offset, std::min(ranges_.front().last_offset, end - 1), what});
+      use_up(out_.answered.back().last);
+    }
+  }
+
+  /// Another member may have the codec or the memory. Nobody can read a corrupt batch.
+  void give_up(std::int64_t end, const error& why) {
+    if (!has_below(end)) return;
+    const std::int64_t first = ranges_.front().first_offset;
+    const bool is_final = why == client_errc::corrupt_batch;
+    answer_below(end, is_final ? acknowledged::unreadable : acknowledged::unused);
+    out_.problems.push_back(why.with_context("offsets " + std::to_string(first) + " to " +
+                                             std::to_string(out_.answered.back().last) +
+                                             (is_final ? " are rejected" : " are released")));
+  }
+
+  error lease_records(const protocol::record_batch& batch, buffer_pool& pool) {
+    record_chunk chunk;
+    if (error bad = batch.open(pool, chunk.data)) return bad;
+    chunk.topic = out_.from->topic;
+    chunk.partition = out_.from->key.second;
+    chunk.leader_epoch = batch.header().partition_leader_epoch;
+    chunk.timestamp_type = batch.header().timestamp_kind();
+    protocol::record_cursor walk = chunk.cursor = chunk.data.cursor();
+    protocol::record_ref record;
+    for (; has_below(batch.next_offset()) && walk.next(record); chunk.cursor = walk) {
+      const std::int64_t first = record.offset;
+      if (first > batch.last_offset()) return {client_errc::corrupt_batch, "a record lies behind its batch"};
+      answer_below(first, acknowledged::gap);
+      if (ranges_.empty() || first < ranges_.front().first_offset) continue;
+      const std::int64_t limit = std::min(ranges_.front().last_offset, batch.last_offset());
+      std::int64_t last = first;
+      protocol::record_cursor ahead = walk;
+      while (last < limit && ahead.next(record) && record.offset == last + 1) ++last;
+      if (last == limit) {
+        walk = ahead;
+      } else {  // it has read beyond a hole
+        for (std::int64_t at = first; at < last; ++at) (void)walk.next(record);
+      }
+      chunk.count = static_cast<std::size_t>(last - first) + 1;
+      out_.records.push_back(
+          {std::make_shared<share_lease>(out_.from, first, chunk.count, ranges_.front().delivery_count), chunk});
+      use_up(last);
+    }
+    return walk.failure();
+  }
+
+  std::span<acquired_range> ranges_;
+  acquisition& out_;
+  std::int64_t corrupt_end_ = -1;
+};
+
+}  // namespace
+
+acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
+                             std::shared_ptr<const share_lease::origin> from, protocol::read_limits limits,
+                             buffer_pool& pool) {
+  acquisition out;
+  out.from = std::move(from);
+  std::ranges::sort(fetched.acquired_records, {}, &acquired_range::first_offset);
+  if (are_possible(fetched.acquired_records)) {
+    acquisition_reader(fetched.acquired_records, out)
+        .read(protocol::record_batch_reader(fetched.records, limits), pool);
+  } else {
+    out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are impossible");
+  }
+  return out;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_ledger.hpp"
+
+#include <algorithm>
+#include <set>
+#include <tuple>
+
+namespace kafka::client {
+
+namespace {
+
+std::int8_t type_on_wire(acknowledged what) noexcept {
+  if (what == acknowledged::gap) return 0;
+  if (what == acknowledged::unused) what = acknowledged::release;
+  if (what == acknowledged::unreadable) what = acknowledged::reject;
+  return static_cast<std::int8_t>(what);
+}
+
+void mark_lost(share_lease& lease, const error& why) {
+  if (why && !lease.is_lost.exchange(true)) lease.why_lost = why.with_outcome(write_outcome::not_written);
+}
+
+/// A former leader also answers as if the topic did not exist.
+bool ends_locks(const error& why) noexcept {
+  return why == broker_errc::not_leader_or_follower || why == broker_errc::fenced_leader_epoch ||
+         why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_topic_id;
+}
+
+}  // namespace
+
+void share_ledger::start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const {
+  // Locks end with their connection, so it must not become idle.
+  const auto idle = context_.config.connection.connections_max_idle;
+  lease.expires = since + duration;
+  lease.renew_at = since + (idle.count() > 0 ? std::min(duration, idle) : duration) / 3;
+}
+
+void share_ledger::supersede(const share_key& key, std::int64_t first, std::int64_t last) {
+  const auto end = [](share_lease& lease) {
+    mark_lost(lease, {client_errc::lock_expired, "the broker has delivered records again"});
+  };
+  for (const auto& lease : leases_) {
+    if (lease->from->key != key) continue;
+    for (std::int64_t at = std::max(first, lease->first_offset);
+         at <= std::min(last, lease->last_offset()) && !lease->is_lost; ++at) {
+      if (lease->states[static_cast<std::size_t>(at - lease->first_offset)] != acknowledged::collected) end(*lease);
+    }
+  }
+  for (const entry& one : queued_) {
+    if (one.first <= last && first <= one.last && one.lease->from->key == key) end(*one.lease);
+  }
+}
+
+void share_ledger::add(const acquisition& acquired, steady_time since, std::chrono::milliseconds duration) {
+  for (const leased_chunk& one : acquired.records)
+    supersede(acquired.from->key, one.lease->first_offset, one.lease->last_offset());
+  for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
+  for (const leased_chunk& one : acquired.records) start_lock(*leases_.emplace_back(one.lease), since, duration);
+  if (acquired.answered.empty()) return;
+  const auto without_records = std::make_shared<share_lease>(acquired.from, 0, 0, 0);
+  start_lock(*without_records, since, duration);
+  for (const acknowledged_span& one : acquired.answered) queue(without_records, one);
+}
+
+void share_ledger::queue(const std::shared_ptr<share_lease>& lease, acknowledged_span span) {
+  queued_.push_back({span, lease, lease->expires, context_.flushes});
+}
+
+void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) {
+  const auto begin = lease->states.begin();
+  const auto end = lease->states.end();
+  for (auto at = begin; at != end;) {
+    const acknowledged what = *at;
+    if (what == acknowledged::not_yet || what == acknowledged::collected) {
+      ++at;
+      continue;
+    }
+    const auto first = at;
+    for (; at != end && *at == what; ++at) at->store(acknowledged::collected, std::memory_order_relaxed);
+    lease->open -= static_cast<std::size_t>(at - first);
+    queue(lease, {lease->first_offset + (first - begin), lease->first_offset + (at - begin) - 1, what});
+  }
+}
+
+void share_ledger::renew(const std::shared_ptr<share_lease>& lease) {
+  if (lease->is_in_hand && !context_.renews_in_hand) return;
+  if (lease->is_in_hand) lease->in_hand_since = std::min(lease->in_hand_since, context_.now);
+  if (lease->renew_at != never) lease->reports_renewal = false;
+  if (lease->wants_renewal.exchange(false)) {
+    lease->reports_renewal = true;
+    lease->in_hand_since = never;
+    if (lease->renew_at != never) lease->renew_at = context_.now;
+  }
+  // Records that wait for their turn keep their locks as long as the user works on others.
+  const steady_time since = lease->in_hand_since != never ? lease->in_hand_since : context_.active_at;
+  if (!context_.has_reached(lease->renew_at) || context_.now >= since + context_.config.max_poll_interval) return;
+  lease->renew_at = never;
+  const auto is_open = [](const auto& state) { return state != acknowledged::collected; };
+  const auto begin = lease->states.begin();
+  const auto end = lease->states.end();
+  for (auto first = std::find_if(begin, end, is_open); first != end;) {
+    const auto behind = std::find_if_not(first, end, is_open);
+    queue(lease,
+          {lease->first_offset + (first - begin), lease->first_offset + (behind - begin) - 1, acknowledged::renew});
+    first = std::find_if(behind, end, is_open);
+  }
+}
+
+bool share_ledger::collect(bool listens) {
+  using attention = share_lease::attention;
+  bool has_news = false;
+  std::erase_if(leases_, [&](const std::shared_ptr<share_lease>& lease) {
+    if (lease->news.exchange(listens ? attention::listening : attention::quiet) == attention::changed) {
+      has_news = true;
+      context_.active_at = context_.now;
+      collect_decisions(lease);
+    }
+    if (lease->open == 0) return true;
+    if (!lease->is_lost && context_.has_reached(lease->expires)) mark_lost(*lease, client_errc::lock_expired);
+    if (!lease->is_lost) renew(lease);
+    return false;
+  });
+  std::erase_if(queued_, [&](const entry& one) {
+    if (!one.lease->is_lost && !context_.has_reached(one.expires)) return false;
+    if (one.what != acknowledged::renew)
+      finish(one, one.lease->is_lost ? one.lease->why_lost : error(client_errc::lock_expired));
+    return true;
+  });
+  return has_news;
+}
+
+void share_ledger::release_all() {
+  for (const auto& lease : std::exchange(leases_, {})) {
+    lease->news = share_lease::attention::changed;
+    lease->decide(lease->first_offset, lease->states.size(), acknowledged::unused);
+    collect_decisions(lease);
+  }
+}
+
+void share_ledger::lose(const std::function<error(const share_lease::origin&)>& why) {
+  const auto judge = [&](share_lease& lease) {
+    if (!lease.is_lost) mark_lost(lease, why(*lease.from));
+  };
+  for (const auto& lease : leases_) judge(*lease);
+  for (const entry& one : queued_) judge(*one.lease);
+  for (const entry& one : sent_) judge(*one.lease);
+}
+
+share_ledger::ranges share_ledger::send() {
+  // Renewals go first, because a broker refuses them for records that are decided.
+  const bool renews = renews_next();
+  std::ranges::sort(queued_, {}, [](const entry& one) { return std::tie(one.lease->from->key, one.first); });
+  ranges out;
+  std::erase_if(queued_, [&](const entry& one) {
+    if ((one.what == acknowledged::renew) != renews) return false;
+    auto& spans = out[one.lease->from->key];
+    if (!spans.empty() && (one.goes_alone || sent_.back().goes_alone) && one.lease->from != sent_.back().lease->from)
+      return false;
+    const std::int8_t type = type_on_wire(one.what);
+    if (!spans.empty() && spans.back().last_offset + 1 == one.first && spans.back().acknowledge_types.front() == type) {
+      spans.back().last_offset = one.last;
+    } else {
+      spans.push_back({one.first, one.last, {type}});
+    }
+    sent_.push_back(one);
+    return true;
+  });
+  return out;
+}
+
+bool share_ledger::on_answer(const std::map<share_key, error>& results, steady_time sent_at,
+                             std::chrono::milliseconds duration) {
+  std::set<share_key> mixed;
+  for (std::size_t at = 1; at < sent_.size(); ++at) {
+    const auto& one = sent_[at].lease->from;
+    const auto& before = sent_[at - 1].lease->from;
+    if (one != before && one->key == before->key) mixed.insert(one->key);
+  }
+  bool pauses = false;
+  for (entry& one : sent_) {
+    const share_key& key = one.lease->from->key;
+    const auto found = results.find(key);
+    const error why = found != results.end()
+                          ? found->second
+                          : error(client_errc::malformed_response, "the broker did not answer for the partition");
+    const bool is_refused = why == broker_errc::invalid_record_state || why == broker_errc::invalid_request;
+    if (is_refused && mixed.contains(key)) {
+      one.goes_alone = true;
+      queued_.push_back(one);
+    } else if (why.retriable() && !ends_locks(why)) {
+      pauses = true;
+      one.doubt = std::make_shared<error>(why);
+      queued_.push_back(one);
+    } else {
+      const bool renews = one.what == acknowledged::renew;
+      if (renews && !why) start_lock(*one.lease, sent_at, duration);
+      // A group that forbids renewals answers as if the lock was gone.
+      if (!renews || ends_locks(why)) mark_lost(*one.lease, why);
+      finish(one, why && !is_refused ? why.with_outcome(write_outcome::unknown) : why);
+    }
+  }
+  sent_.clear();
+  return pauses;
+}
+
+void share_ledger::put_back(const error& why) {
+  const auto doubt = std::make_shared<error>(why);
+  for (entry& one : std::exchange(sent_, {})) queued_.emplace_back(std::move(one)).doubt = doubt;
+}
+
+void share_ledger::fail_sent(const error& why) {
+  for (const entry& one : std::exchange(sent_, {})) finish(one, why);
+}
+
+void share_ledger::finish(const entry& one, const error& why) {
+  if (one.what == acknowledged::renew && !one.lease->is_lost) {
+    const bool was_reported = std::exchange(context_.has_reported_renewal, static_cast<bool>(why));
+    if (why && !was_reported)
+      context_.report(why.with_context("locks in " + to_string(one.lease->from->partition()) + " are not renewed"));
+  }
+  if (one.what > (one.lease->reports_renewal ? acknowledged::renew : acknowledged::reject)) return;
+  decided_range result{one.lease->from->partition(), one.first, one.last, static_cast<decision>(one.what), why};
+  if (why && one.doubt)
+    result.failure = why.with_context("after " + one.doubt->message()).with_outcome(write_outcome::unknown);
+  auto& all = context_.out.decided;
+  const auto kind = [](const decided_range& of) { return std::tie(of.decision, of.partition, of.failure); };
+  if (!all.empty() && all.back().last_offset + 1 == one.first && kind(all.back()) == kind(result)) {
+    all.back().last_offset = one.last;
+  } else {
+    all.push_back(std::move(result));
+  }
+}
+
+bool share_ledger::renews_next() const noexcept {
+  return std::ranges::any_of(queued_, [](const entry& one) { return one.what == acknowledged::renew; });
+}
+
+bool share_ledger::repeats() const noexcept {
+  return std::ranges::any_of(queued_, [](const entry& one) { return one.goes_alone || one.doubt; });
+}
+
+bool share_ledger::holds_locks() const noexcept {
+  return std::ranges::any_of(leases_, [](const auto& lease) { return !lease->is_lost; });
+}
+
+std::int64_t share_ledger::first_undecided(const share_key& key) const {
+  std::int64_t out = INT64_MAX;
+  for (const auto& lease : leases_) {
+    if (lease->is_lost || lease->from->key != key) continue;
+    const auto open =
+        std::ranges::find_if(lease->states, [](const auto& state) { return state != acknowledged::collected; });
+    out = std::min(out, lease->first_offset + (open - lease->states.begin()));
+  }
+  return out;
+}
+
+bool share_ledger::delays_flush(std::uint64_t number) const noexcept {
+  const auto is_earlier = [number](const entry& one) { return one.flushes_before < number; };
+  return std::ranges::any_of(queued_, is_earlier) || std::ranges::any_of(sent_, is_earlier);
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,193 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_machine.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+
+#include "client/cluster/stall_clock.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// After this time beyond its wait, a broker no longer keeps the others from being asked.
+constexpr std::chrono::milliseconds answer_patience{250};
+
+}  // namespace
+
+share_machine::share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed)
+    : context_{std::move(config), std::move(wake), random_source(seed)} {
+  uuid id;
+  for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
+  context_.member_id = id.str();
+}
+
+void share_machine::follow_user(const turn& core) {
+  if (context_.out.refusal) topics_.clear();
+  if (close_by_) subscription_.emplace();
+  const bool is_new = subscription_.has_value();
+  if (subscription_) {
+    topics_ = std::move(*subscription_);
+    subscription_.reset();
+    context_.active_at = core.now;
+    for (const std::string& topic : topics_) core.topics.want(topic, never, core.now);
+  }
+  // Its partitions may have no other member.
+  const bool rests = !topics_.empty() && context_.has_reached(context_.active_at + context_.config.max_poll_interval);
+  if (std::exchange(is_resting_, rests) == rests && !is_new) return;
+  if (rests)
+    context_.out.log.push_back(
+        {log_level::warning, "no poll and no decision for max.poll.interval.ms: leaving share group " +
+                                 context_.config.group_id + " until the next one"});
+  member_.subscribe(rests ? std::set<std::string>() : topics_);
+}
+
+void share_machine::place_partitions(const turn& core) {
+  const cluster_view& view = core.topics.view();
+  const bool is_new = member_.take_change();
+  if (std::exchange(view_version_, view.version) == view.version && !is_new) return;
+  std::map<uuid, const topic_view*> by_id;
+  for (const auto& [name, topic] : view.topics) by_id[topic.id] = &topic;
+  std::map<std::int32_t, std::set<share_key>> led;
+  unplaced_.clear();
+  for (const share_key& key : member_.assignment()) {
+    const topic_view* const topic = by_id[key.first];
+    if (topic && !topics_.contains(topic->name)) continue;
+    const partition_view* const known = topic ? view.find(topic->name, key.second) : nullptr;
+    if (!known || known->leader < 0) {
+      unplaced_.emplace(to_string(topic_partition{topic ? topic->name : key.first.str(), key.second}),
+                        error(broker_errc::leader_not_available, "metadata name no leader"));
+      continue;
+    }
+    if (auto& name = context_.names[key.first]; !name) name = std::make_shared<std::string>(topic->name);
+    led[known->leader].insert(key);
+    sessions_.try_emplace(known->leader, context_, pool_, known->leader);
+  }
+  for (auto& [id, session] : sessions_) session.read(led[id], view);
+  if (is_new && !unplaced_.empty()) core.topics.invalidate();
+}
+
+void share_machine::fetch(const turn& core, share_demand demand) {
+  const auto wait_max = context_.config.fetch_wait_max;
+  if (!demand.is_exact || sessions_.size() < 2) {
+    for (auto& [id, session] : sessions_) (void)session.fetch(core, demand, wait_max);
+    return;
+  }
+  // One broker at a time, or each would return as many as are wanted in all.
+  if (!context_.has_reached(asked_until_)) return;
+  const auto wait = std::min<std::chrono::milliseconds>(wait_max / std::ssize(sessions_),
+                                                        share_session::short_wait(core.now - acquired_at_));
+  auto next = sessions_.upper_bound(asked_node_);
+  for (std::size_t left = sessions_.size(); left > 0; --left, ++next) {
+    if (next == sessions_.end()) next = sessions_.begin();
+    if (!next->second.fetch(core, demand, wait)) continue;
+    asked_node_ = next->first;
+    asked_until_ = core.now + wait + answer_patience;
+    context_.deadline = std::min(context_.deadline, asked_until_);
+    return;
+  }
+}
+
+void share_machine::end_flushes() {
+  for (waiting_flush& one : flushes_) {
+    if (one.number == 0) one.number = ++context_.flushes;
+  }
+  std::erase_if(flushes_, [&](const waiting_flush& one) {
+    const auto open =
+        std::ranges::find_if(sessions_, [&](auto& each) { return each.second.ledger().delays_flush(one.number); });
+    if (open != sessions_.end() && !context_.has_reached(one.until)) return false;
+    context_.out.flushes.emplace_back(
+        one.operation, open == sessions_.end()
+                           ? error()
+                           : error(client_errc::timed_out,
+                                   "broker " + std::to_string(open->first) + " has not stored all decisions yet"));
+    return true;
+  });
+}
+
+void share_machine::look_for_outages(const turn& core, bool is_wanted) {
+  using subject = outage::subject;
+  const error& refusal = member_.last_failure();
+  const bool is_silent = core.topics.asked() != core.topics.answered() && !core.brokers.awaits_login();
+  const error silence = is_silent ? core.brokers.last_failure() : error();
+  outages_.observe(subject::brokers, breaks_connection(refusal) ? refusal : silence, core.now);
+  outages_.observe(subject::group, breaks_connection(refusal) ? error() : refusal, core.now);
+  outage_reporter::findings missing;
+  for (const std::string& topic : topics_) {
+    const topic_view* const known = core.topics.view().find(topic);
+    if (known && known->failure) missing.emplace(topic, known->failure);
+  }
+  outages_.observe(subject::topics, std::move(missing), core.now);
+
+  if (!unplaced_.empty()) core.topics.invalidate();
+  if (!is_wanted || outages_.has_reported(subject::brokers)) return;
+  outage_reporter::findings stalled = unplaced_;
+  for (auto& [id, session] : sessions_) session.find_stalls(stalled);
+  std::erase_if(stalled_since_, [&](const auto& one) { return !stalled.contains(one.first); });
+  std::erase_if(stalled, [&](const auto& one) {
+    const steady_time since = stalled_since_.try_emplace(one.first, core.now).first->second;
+    return core.now - since < stall_patience || one.second.code() == refusal.code();
+  });
+  outages_.observe(subject::stalled, std::move(stalled), core.now);
+}
+
+void share_machine::step(const turn& core) {
+  context_.now = core.now;
+  context_.deadline = never;
+  if (has_ended_) return;
+  const std::int32_t demand = demand_;
+  if (demand != 0) context_.active_at = core.now;
+  follow_user(core);
+  member_.step(core);
+  place_partitions(core);
+  for (auto& [id, session] : sessions_) {
+    if (close_by_) session.ledger().release_all();
+    session.look(core);
+  }
+  if (close_by_) context_.out.records.clear();
+  end_flushes();
+  if (!context_.out.records.empty()) {
+    acquired_at_ = core.now;
+  } else if (demand != 0) {
+    fetch(core, {std::abs(demand), demand < 0});
+  }
+  for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
+  std::erase_if(sessions_, [](const auto& one) { return one.second.is_over(); });
+
+  while (!topics_.empty() && context_.has_reached(check_at_)) {
+    check_at_ = core.now + stall_check;
+    look_for_outages(core, demand != 0);
+    for (outage& one : outages_.take(core.now)) {
+      context_.out.log.push_back(line_of(one));
+      if (one.why) context_.out.problems.push_back(std::move(one.why));
+    }
+  }
+  if (!close_by_) return;
+  const bool is_over = sessions_.empty() && member_.is_gone();
+  has_ended_ = is_over || context_.has_reached(*close_by_);
+  if (has_ended_)
+    context_.out.end = is_over ? error() : error(client_errc::timed_out, "the share group could not be left in time");
+}
+
+std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, steady_time now) {
+  context_.now = now;
+  if (member_.awaits(answer.id)) return member_.on_reply(answer);
+  for (auto& [id, session] : sessions_) {
+    if (!session.awaits(answer.id)) continue;
+    if (id == asked_node_) asked_until_ = {};
+    return session.on_reply(answer, topics);
+  }
+  return {};
+}
+
+void share_machine::fail_all(const error& why) {
+  for (auto& [id, session] : sessions_) {
+    session.lose(why.with_outcome(write_outcome::unknown));
+    session.ledger().release_all();
+    session.ledger().collect(false);
+  }
+  sessions_.clear();
+  end_flushes();
+}
+
+}  // namespace kafka::client

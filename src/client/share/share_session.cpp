@@ -1,0 +1,310 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_session.hpp"
+
+#include <algorithm>
+#include <type_traits>
+
+#include "client/cluster/stall_clock.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+using namespace std::chrono_literals;
+using protocol::share_acknowledge_request;
+using protocol::share_fetch_request;
+using protocol::share_fetch_response;
+using std::chrono::milliseconds;
+
+constexpr milliseconds gathering = 10ms;
+constexpr milliseconds short_wait_min = 5ms;
+constexpr milliseconds short_wait_max = 100ms;
+/// The least values that brokers allow for share.record.lock.duration.ms and share.partition.max.record.locks.
+constexpr milliseconds lock_duration_min = 1s;
+constexpr std::int64_t record_locks_min = 100;
+
+template <class Topic>
+auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
+  if (topics.empty() || topics.back().topic_id != id) topics.emplace_back().topic_id = id;
+  return topics.back().partitions;
+}
+
+/// Only these come with the current leader; with other codes the field says 0, which may be a node.
+bool names_leader(std::int16_t code) noexcept {
+  const auto why = static_cast<broker_errc>(code);
+  return why == broker_errc::not_leader_or_follower || why == broker_errc::fenced_leader_epoch;
+}
+
+}  // namespace
+
+milliseconds share_session::short_wait(steady_time::duration since_records) noexcept {
+  return std::clamp(std::chrono::floor<milliseconds>(since_records), short_wait_min, short_wait_max);
+}
+
+void share_session::read(const std::set<share_key>& partitions, const cluster_view& view) {
+  std::erase_if(partitions_, [&](const auto& one) { return !partitions.contains(one.first); });
+  for (const share_key& key : partitions) partitions_.try_emplace(key);
+  ledger_.lose([&](const share_lease::origin& from) -> error {
+    const partition_view* const known = view.find(*from.topic, from.key.second);
+    if (!known) return {};
+    if (view.find(*from.topic)->id != from.key.first) return client_errc::topic_recreated;
+    if (known->leader < 0 || known->leader == node_) return {};
+    return {broker_errc::not_leader_or_follower,
+            "the locks ended when broker " + std::to_string(known->leader) + " became the leader"};
+  });
+}
+
+void share_session::lose(const error& why) {
+  ledger_.lose([&](const share_lease::origin&) { return why; });
+  ledger_.fail_sent(why);
+  is_left_open_ = is_left_open_ || epoch_ != 0;
+  epoch_ = 0;
+  connection_ = 0;
+}
+
+// --- requests
+
+void share_session::look(const turn& core) {
+  if (request_ == 0 && connection_ != 0 && !core.brokers.find(connection_)) {
+    lose({client_errc::connection_lost, "the locks ended with the connection to " + core.brokers.describe(node_)});
+    send_at_ = context_.after_failure(failures_);
+  }
+  if (ledger_.empty()) return;
+  const bool listens = request_ == 0 && !ledger_.has_queued() && context_.has_reached(gather_until_);
+  if (ledger_.collect(listens) && listens && !ledger_.has_queued()) gather_until_ = context_.now + gathering;
+  while (request_ == 0 && version_ < 2 && ledger_.renews_next()) {
+    (void)ledger_.send();
+    ledger_.fail_sent({client_errc::unsupported_version, core.brokers.describe(node_) + " is older than Kafka 4.2"});
+  }
+}
+
+template <class Request>
+void share_session::send(const turn& core, asking what, Request request, share_ledger::ranges named) {
+  request.group_id = context_.config.group_id;
+  request.member_id = context_.member_id;
+  request.share_session_epoch = what == asking::ending ? -1 : epoch_;
+  for (auto& [key, ranges] : named)
+    partitions_under(request.topics, key.first).push_back({key.second, std::move(ranges)});
+  if (what != asking::records) wait_ = {};
+  asked_ = what;
+  sent_at_ = context_.now;
+  request_ =
+      core.send(node_, lane::fetch, remote(std::move(request)), wait_ + context_.config.connection.request_timeout);
+}
+
+void share_session::update_partitions(share_fetch_request& request, share_ledger::ranges& named) {
+  // Every partition that is named joins, even if it only has decisions. Brokers add first, and then remove.
+  for (const auto& [key, ranges] : named) known_.insert(key);
+  for (const auto& [key, one] : partitions_) {
+    if (one.retry_at <= context_.now && known_.insert(key).second) named.try_emplace(key);
+  }
+  std::erase_if(known_, [&](const share_key& key) {
+    const auto found = partitions_.find(key);
+    if (found != partitions_.end() && found->second.retry_at <= context_.now) return false;
+    partitions_under(request.forgotten_topics_data, key.first).push_back(key.second);
+    return true;
+  });
+}
+
+bool share_session::fetch(const turn& core, share_demand demand, milliseconds wait) {
+  if (request_ != 0 || epoch_ == 0 || ledger_.renews_next() || ledger_.repeats()) return false;
+  if (!context_.has_reached(std::max(send_at_, fetch_at_))) return false;
+  if (std::ranges::none_of(partitions_, [&](const auto& one) { return context_.has_reached(one.second.retry_at); }))
+    return false;
+  if (context_.config.exact_records && version_ < 2) {
+    failure_ = {client_errc::unsupported_version,
+                "share.acquire.mode=record_limit needs Kafka 4.2 at " + core.brokers.describe(node_)};
+    return false;
+  }
+  share_ledger::ranges named = ledger_.send();
+  sent_decisions_ = !named.empty();
+  // The results of these decisions, and later decisions, wait as long as the fetch.
+  if (sent_decisions_) wait = std::min(wait, short_wait_max);
+  if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));
+  // Locks count from now, because nobody can tell a broker that waited from a response that was held up.
+  wait_ = std::clamp(wait, short_wait_min, lock_duration_ / 6);
+  share_fetch_request request;
+  request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
+  request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
+  request.max_bytes = context_.config.fetch_bytes_max;
+  request.max_records = request.batch_size = demand.records;
+  request.share_acquire_mode = demand.is_exact ? 1 : 0;
+  update_partitions(request, named);
+  send(core, asking::records, std::move(request), std::move(named));
+  return true;
+}
+
+void share_session::maintain(const turn& core, bool hurries) {
+  const bool is_needed = !partitions_.empty() || ledger_.has_queued() || ledger_.holds_locks();
+  if (request_ != 0 || (!is_needed && epoch_ == 0) || !context_.has_reached(send_at_)) return;
+  if (!is_needed || is_left_open_) return send(core, asking::ending, share_acknowledge_request(), {});
+  if (epoch_ == 0) {
+    // It can carry no decisions. Since it acquires nothing, those that wait are still about the same deliveries
+    // afterwards.
+    share_fetch_request request;
+    request.max_bytes = 0;
+    share_ledger::ranges named;
+    known_.clear();
+    update_partitions(request, named);
+    return send(core, asking::opening, std::move(request), std::move(named));
+  }
+  if (!ledger_.has_queued() || !(hurries || ledger_.repeats() || context_.has_reached(gather_until_))) return;
+  share_acknowledge_request request;
+  request.is_renew_ack = ledger_.renews_next();
+  send(core, asking::decisions, std::move(request), ledger_.send());
+}
+
+// --- responses
+
+std::vector<node> share_session::on_reply(reply& answer, metadata& topics) {
+  request_ = 0;
+  gather_until_ = context_.now + gathering;
+  if (answer.failure) {
+    lose(answer.failure.with_outcome(answer.outcome));
+    failure_ = answer.failure;
+    send_at_ = context_.after_failure(failures_);
+    topics.invalidate();
+    return {};
+  }
+  if (asked_ == asking::ending) {
+    is_left_open_ = false;
+    epoch_ = 0;
+    connection_ = 0;
+    return {};
+  }
+  if (auto* const fetched = response_to<share_fetch_request>(answer.response))
+    return on_response(*fetched, answer, topics);
+  return on_response(*response_to<share_acknowledge_request>(answer.response), answer, topics);
+}
+
+void share_session::on_refusal(const error& why) {
+  ledger_.put_back(why);
+  epoch_ = 0;
+  failure_ = why;
+  send_at_ = std::max(send_at_, context_.after_failure(failures_));
+}
+
+template <class Response>
+std::vector<node> share_session::on_response(Response& response, const reply& answer, metadata& topics) {
+  constexpr bool is_fetch = std::is_same_v<Response, share_fetch_response>;
+  const auto error_of = [&](std::int16_t code, const auto& message) {
+    return context_.error_of(code, message, Response::api.key, answer);
+  };
+  // The router would wait, too, but then the locks would seem older than they are.
+  send_at_ = context_.now + milliseconds(response.throttle_time_ms);
+  if (response.error_code != 0) {
+    on_refusal(error_of(response.error_code, response.error_message));
+    return {};
+  }
+  if (epoch_ == 0) {
+    connection_ = answer.connection;
+    version_ = answer.version;
+  }
+  epoch_ = epoch_ == INT32_MAX ? 1 : epoch_ + 1;
+  if (response.acquisition_lock_timeout_ms > 0)
+    lock_duration_ = std::max(lock_duration_min, milliseconds(response.acquisition_lock_timeout_ms));
+
+  std::map<share_key, error> results;
+  for (const auto& topic : response.responses) {
+    for (const auto& one : topic.partitions) {
+      const share_key key{topic.topic_id, one.partition_index};
+      error& result = results[key];
+      if constexpr (is_fetch) {
+        result = error_of(one.acknowledge_error_code, one.acknowledge_error_message);
+      } else {
+        result = error_of(one.error_code, one.error_message);
+      }
+      if (one.error_code != 0 || result.retriable()) topics.invalidate();
+      if (!names_leader(one.error_code) || !context_.names.contains(key.first)) continue;
+      ledger_.lose([&](const share_lease::origin& from) {
+        return from.key == key ? error_of(one.error_code, one.error_message) : error();
+      });
+      if (const topic_view* const known = topics.view().find(key.first))
+        topics.learn_leader(known->name, key.second, one.current_leader.leader_id, one.current_leader.leader_epoch);
+    }
+  }
+  if (ledger_.on_answer(results, sent_at_, lock_duration_)) {
+    send_at_ = std::max(send_at_, context_.after_failure(failures_));
+  } else if (asked_ != asking::opening) {
+    failures_ = 0;
+    failure_ = {};
+  }
+  if constexpr (is_fetch) on_records(response, answer);
+  std::vector<node> leaders;
+  leaders.reserve(response.node_endpoints.size());
+  for (const auto& one : response.node_endpoints) leaders.push_back({one.node_id, one.host, one.port, one.rack});
+  return leaders;
+}
+
+void share_session::on_records(share_fetch_response& response, const reply& answer) {
+  bool has_acquired = false;
+  const std::size_t problems = context_.out.problems.size();
+  for (auto& topic : response.responses) {
+    for (auto& one : topic.partitions) {
+      const share_key key{topic.topic_id, one.partition_index};
+      if (one.error_code == 0 && !one.acquired_records.empty()) {
+        has_acquired = true;
+        acquire(key, one, answer);
+      } else if (const auto found = partitions_.find(key); one.error_code != 0 && found != partitions_.end()) {
+        found->second.failure = context_.error_of(one.error_code, one.error_message, api_key::share_fetch, answer);
+        found->second.retry_at = context_.after_failure(found->second.failures);
+      }
+    }
+  }
+  if (asked_ != asking::records) return;
+  for (auto& [key, one] : partitions_) {
+    if (one.failures == 0 || one.retry_at > sent_at_) continue;
+    one.failures = 0;
+    one.failure = {};
+  }
+  // A broker may answer at once without records, as it does while it initializes partitions.
+  if (!has_acquired && !sent_decisions_) fetch_at_ = sent_at_ + std::min(wait_, short_wait_max);
+  // Others get the first chance at what this member could not read.
+  if (context_.out.problems.size() != problems) fetch_at_ = context_.now + context_.config.connection.retry_backoff_max;
+}
+
+void share_session::acquire(const share_key& key, share_fetch_response::partition& fetched, const reply& answer) {
+  const auto name = context_.names.find(key.first);
+  if (name == context_.names.end() || key.second < 0) {
+    return context_.report({client_errc::malformed_response,
+                            "ShareFetch to " + answer.broker + " has records of a partition that nobody asked for"});
+  }
+  acquisition read = read_acquisition(
+      fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.wake}),
+      {context_.config.decompressed_batch_bytes_max}, pool_);
+  for (const error& problem : read.problems)
+    context_.report(problem.with_context("ShareFetch of " + to_string(read.from->partition()) + " to " + answer.broker),
+                    log_level::error);
+  ledger_.add(read, sent_at_, lock_duration_);
+  acquired_at_ = context_.now;
+  if (const auto found = partitions_.find(key); found != partitions_.end() && !read.records.empty()) {
+    found->second.last_offset = std::max(found->second.last_offset, read.records.back().lease->last_offset());
+    found->second.acquired_at = context_.now;
+  }
+  std::ranges::move(read.records, std::back_inserter(context_.out.records));
+}
+
+void share_session::find_stalls(outage_reporter::findings& out) {
+  for (auto& [key, one] : partitions_) {
+    const auto name = [this, where = key] {
+      return to_string(topic_partition{*context_.names.at(where.first), where.second});
+    };
+    if (failure_ || one.failure) {
+      out.emplace(name(), failure_ ? failure_ : one.failure);
+    } else if (request_ != 0 && context_.now - sent_at_ > wait_ + stall_check) {
+      out.emplace(name(),
+                  error(client_errc::request_timed_out, "broker " + std::to_string(node_) + " has not answered yet"));
+    } else if (one.acquired_at < context_.now - stall_patience && fetch_at_ > one.acquired_at) {
+      one.acquired_at = never;
+      const std::int64_t oldest = ledger_.first_undecided(key);
+      if (oldest > one.last_offset - record_locks_min + 1) continue;
+      context_.out.log.push_back(
+          {log_level::warning,
+           "offset " + std::to_string(oldest) + " of " + name() + " has no decision, and nothing comes after offset " +
+               std::to_string(one.last_offset) +
+               ": a partition delivers only share.partition.max.record.locks offsets from its oldest open one"});
+    }
+  }
+}
+
+}  // namespace kafka::client

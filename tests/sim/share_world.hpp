@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+// Members of the share group `g` on the topic `t`, in virtual time.
+#pragma once
+
+#include <deque>
+#include <numeric>
+
+#include "client/share/acquired_queue.hpp"
+#include "client/share/share_machine.hpp"
+#include "fake/kept_configs.hpp"
+#include "protocol/records/record_batch_writer.hpp"
+#include "support/client_fixtures.hpp"
+
+namespace kafka::test {
+
+using namespace std::chrono_literals;
+
+class share_world : public cluster_fixture {
+ public:
+  explicit share_world(std::int32_t node_count = 1, std::int32_t partitions = 1) : cluster_fixture(node_count, "4.4") {
+    if (partitions > 0) create_topic("t", partitions, static_cast<std::int16_t>(node_count));
+    set("share.auto.offset.reset", "earliest");
+  }
+
+  void set(const std::string& key, const std::string& value) {
+    cluster.state().kept_configs(static_cast<std::int8_t>(fake::kept_resource::group), "g")[key] = value;
+  }
+  /// One batch, in which each value is its offset. `key`: of all; empty: each has its own.
+  void fill(int count, std::int32_t index = 0, const protocol::producer_stamp& by = {}, const std::string& key = {}) {
+    protocol::record_batch_writer writer(pool, {.bytes_max = 1U << 20U, .base_timestamp = {}});
+    fake::partition_state& into = partition("t", index);
+    for (int number = 0; number < count; ++number) {
+      const std::string value = std::to_string(into.log.end_offset() + number);
+      if (!writer.append(network.now().wall.time_since_epoch().count(), key.empty() ? value : key, value, {}))
+        FAIL("the batch is full");
+    }
+    protocol::sealed_batch batch;
+    REQUIRE_FALSE(writer.seal({}, batch));
+    batch.stamp(by);
+    cluster.state().append(topic(), into, batch.bytes(), network.now());
+  }
+  void answer(api_key key, fake::verdict with, std::size_t times = SIZE_MAX) {
+    cluster.control(key, [with = std::move(with)](fake::call&) { return with; }, times);
+  }
+  void fail(api_key key, broker_errc code, std::size_t times = SIZE_MAX) {
+    answer(key, fake_verdict{fake_verdict::kind::fail, code}, times);
+  }
+  fake::topic_state& topic() { return *cluster.state().find_topic("t"); }
+  fake_share_state state(std::int32_t index = 0) { return cluster.state().shares().state_of("g", {topic().id, index}); }
+  [[nodiscard]] steady_time now() const { return network.now().steady; }
+
+  simulated_network network{cluster};
+  std::uint64_t next_seed = 1;
+};
+
+/// Stands for the engine. Its end is that of a killed process.
+class share_user {
+ public:
+  explicit share_user(share_world& world, consumer_config config = {})
+      : world_(world),
+        demand{static_cast<std::int32_t>(config.poll_records_max), config.exact_records},
+        machine(
+            in_group(std::move(config)), [woken = is_woken_] { *woken = true; }, world.next_seed++),
+        client(world.network, core) {
+    core.attach(machine);
+    machine.subscribe({"t"});
+    tick();
+  }
+
+  /// Does what the engine does after steps. Takes a step only if the machine has asked for one.
+  void take() {
+    if (std::exchange(*is_woken_, false)) client.post(client::event::tick{});
+    client::share_results results = machine.take_results();
+    for (auto& one : results.records) queue_.add(std::move(one));
+    if (!results.records.empty()) machine.want({});
+    for (const auto& one : results.log) log += one.line + '\n';
+    decided.insert(decided.end(), results.decided.begin(), results.decided.end());
+    problems.insert(problems.end(), results.problems.begin(), results.problems.end());
+    if (results.refusal) refusal = results.refusal;
+    if (!results.flushes.empty()) flushed_ = results.flushes.back().second;
+    if (results.end) end = results.end;
+  }
+  void tick() {
+    *is_woken_ = true;
+    take();
+  }
+  bool until(const std::function<bool()>& done, std::chrono::milliseconds limit = 60s) {
+    return world_.network.run_until([&] { return take(), done(); }, limit);
+  }
+  void wait(std::chrono::milliseconds time) {
+    until([] { return false; }, time);
+  }
+
+  acquired_records poll_now() {
+    for (take();; tick()) {
+      acquired_records out = queue_.take(static_cast<std::size_t>(demand.records));
+      if (!out.empty() || !machine.want(demand)) return out;
+    }
+  }
+  acquired_records poll(std::chrono::milliseconds limit = 10s) {
+    acquired_records out;
+    until([&] { return !(out = poll_now()).empty(); }, limit);
+    return out;
+  }
+  /// Accepts records until none comes for this long, and returns their offsets.
+  std::vector<std::int64_t> drain(std::chrono::milliseconds quiet = 10s) {
+    std::vector<std::int64_t> out;
+    for (acquired_records found; !(found = poll(quiet)).empty(); found.accept_all()) {
+      for (const acquired_record& one : found) out.push_back(one.offset());
+    }
+    return out;
+  }
+  /// The failed decisions since the last call.
+  std::vector<decided_range> flush() {
+    flushed_.reset();
+    machine.flush(1, never);
+    tick();
+    REQUIRE(until([&] { return flushed_.has_value(); }, 90s));
+    std::erase_if(decided, [](const decided_range& one) { return !one.failure; });
+    return std::exchange(decided, {});
+  }
+  error close(std::chrono::milliseconds limit = 30s) {
+    machine.close(world_.now() + limit);
+    tick();
+    REQUIRE(until([&] { return end.has_value(); }, limit));
+    client.post(client::event::closed{client_errc::closed});
+    take();
+    return *end;
+  }
+
+ private:
+  static consumer_config in_group(consumer_config config) {
+    config.group_id = "g";
+    return config;
+  }
+  [[nodiscard]] client::core_config settings() const {
+    client::core_config out = cluster_fixture::core_settings(false);
+    out.bootstrap.clear();
+    for (const auto& one : world_.cluster.state().nodes()) out.bootstrap.push_back({-one.id, one.host, one.port, {}});
+    return out;
+  }
+
+  share_world& world_;
+  std::shared_ptr<bool> is_woken_ = std::make_shared<bool>(false);
+  client::acquired_queue queue_;
+  std::optional<error> flushed_;
+
+ public:
+  client::share_demand demand;
+  client::share_machine machine;
+  client::core core{settings()};
+  simulated_client client;
+  std::vector<decided_range> decided;
+  std::vector<error> problems;
+  error refusal;
+  std::optional<error> end;
+  std::string log;
+};
+
+inline std::vector<std::int64_t> offsets_from(std::int64_t first, std::size_t count) {
+  std::vector<std::int64_t> out(count);
+  std::iota(out.begin(), out.end(), first);
+  return out;
+}
+
+inline acquired_record first_of(const acquired_records& all) {
+  REQUIRE(!all.empty());
+  return *all.begin();
+}
+
+}  // namespace kafka::test
