@@ -250,6 +250,7 @@ void rd_kafka_s::emit_statistics() {
 
 int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
   const std::size_t messages_max = client.consumer && client.conf->on_message ? 1 : 0;
+  const bool has_listener = messages_max > 0 || client.conf->on_error;
   int count = 0;
   yields = false;
   // What callbacks cause belongs to the next call, or this one might never end.
@@ -257,7 +258,7 @@ int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
     patience wait(count == 0 ? timeout_ms : 0);
     rd_kafka_message_t* message = nullptr;
     op_ptr next;
-    if (from.take(&message, messages_max, wait, next) == 0 && !next) break;
+    if (from.take(has_listener ? &message : nullptr, messages_max, wait, next) == 0 && !next) break;
     if (count == 0) left += from.size();
     if (next) {
       next->serve();

@@ -11,6 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "rdkafka/config/conf.hpp"
+
 namespace kafka::rdkafka {
 
 namespace {
@@ -18,7 +20,7 @@ namespace {
 struct error_row {
   rd_kafka_resp_err_t code;
   const char* name;
-  /// Null: the sentence of the broker's error.
+  /// Null: the name in words.
   const char* text;
 };
 
@@ -243,7 +245,17 @@ struct error_table {
     if (row.code == RD_KAFKA_RESP_ERR_NO_ERROR) return "Success";
     if (row.code == RD_KAFKA_RESP_ERR__PARTITION_EOF) return std::string("Broker: ") + row.text;
     if (row.text) return std::string("Local: ") + row.text;
-    return "Broker: " + make_error_code(static_cast<broker_errc>(row.code)).message();
+    if (row.code == RD_KAFKA_RESP_ERR_UNKNOWN) return "Unknown broker error";
+    // Programs and their alerts search for these words: "Broker: Unknown topic or partition".
+    std::string out = "Broker:";
+    for (std::string word : words_of(row.name, "_")) {
+      if (word == "MSG") word = "MESSAGE";
+      if (word == "PART") word = "PARTITION";
+      const std::size_t capitals = word == "SASL" ? word.size() : out.ends_with(':') ? 1 : 0;
+      for (std::size_t at = capitals; at < word.size(); ++at) word[at] = static_cast<char>(word[at] - 'A' + 'a');
+      out += ' ' + word;
+    }
+    return out;
   }
 
   std::array<rd_kafka_err_desc, size> slots{};
@@ -262,10 +274,9 @@ const rd_kafka_err_desc* slot_of(rd_kafka_resp_err_t code) {
   return slot.name ? &slot : nullptr;
 }
 
-/// Of an unknown number. Valid until the next one on this thread.
-const char* unknown_name(rd_kafka_resp_err_t code) {
-  thread_local char text[32];
-  (void)std::snprintf(text, sizeof text, "Err-%d?", static_cast<int>(code));
+/// Of an unknown number.
+const char* unknown_name(char (&text)[32], const char* prefix, rd_kafka_resp_err_t code) {
+  (void)std::snprintf(text, sizeof text, "%s%d?", prefix, static_cast<int>(code));
   return text;
 }
 
@@ -289,9 +300,9 @@ rd_kafka_resp_err_t code_of(client_errc code) noexcept {
       return RD_KAFKA_RESP_ERR__INVALID_ARG;
     case client_errc::closed:
       return RD_KAFKA_RESP_ERR__DESTROY;
-    case client_errc::would_deadlock:
     case client_errc::lock_expired:
       return RD_KAFKA_RESP_ERR_INVALID_RECORD_STATE;
+    case client_errc::would_deadlock:
     case client_errc::invalid_state:
     case client_errc::handler_failed:
       return RD_KAFKA_RESP_ERR__STATE;
@@ -388,11 +399,13 @@ void rd_kafka_get_err_descs(const rd_kafka_err_desc** to, size_t* count) {
 }
 const char* rd_kafka_err2str(rd_kafka_resp_err_t code) {
   const rd_kafka_err_desc* const slot = slot_of(code);
-  return slot ? slot->desc : unknown_name(code);
+  thread_local char text[32];
+  return slot ? slot->desc : unknown_name(text, "Err-", code);
 }
 const char* rd_kafka_err2name(rd_kafka_resp_err_t code) {
   const rd_kafka_err_desc* const slot = slot_of(code);
-  return slot ? slot->name : unknown_name(code);
+  thread_local char text[32];
+  return slot ? slot->name : unknown_name(text, "ERR_", code);
 }
 rd_kafka_resp_err_t rd_kafka_last_error(void) {
   return last_error;

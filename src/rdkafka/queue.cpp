@@ -77,6 +77,9 @@ std::size_t queue::take_now(rd_kafka_message_t** to, std::size_t max, op_ptr& ot
     } else if (!first.has_messages()) {
       if (count > 0) break;
       other = remove(ops_.begin());
+    } else if (max == 0 && to && first.error_code() != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      *to = remove(ops_.begin())->next_message();
+      return 1;
     } else if (max == 0) {
       const auto behind = std::ranges::find_if(ops_, [](const op_ptr& one) { return !one->has_messages(); });
       if (behind == ops_.end()) break;

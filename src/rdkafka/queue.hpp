@@ -81,6 +81,7 @@ class queue {
   /// Takes up to `max` messages, of which only the first is waited for. Stops at an element that is none: if it is the
   /// first one, `other` gets it. With a `max` of 0, messages stay where they are. Takes nothing if interrupt() ends the
   /// wait.
+  /// With `max` 0 and a `to`, an error about no partition is taken, too.
   [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other);
   /// The oldest element that is no message; null: none came.
   [[nodiscard]] op_ptr pop_event(patience wait);

@@ -161,7 +161,7 @@ class SharingOnNodes(ShareTest):
                                                           "default.replication.factor=3"))
         super().setUpClass()
 
-    def test_workers_go_on_while_brokers_are_killed_paused_and_restarted(self):
+    def test_workers_go_on_while_brokers_are_killed_and_paused_and_partitions_move(self):
         self.queue("nodes", 0, "share.record.lock.duration.ms=5000", "share.delivery.count.limit=10", partitions=3)
         load = self.start_verifiable(self.name, 500, repeating_keys=50)
         workers = [self.worker("--acknowledgement-mode", mode) for mode in ("auto", "sync")]
@@ -172,6 +172,9 @@ class SharingOnNodes(ShareTest):
             self.wait_until(lambda gone=node: self.all_partitions(lambda one: gone not in one["in_sync_replicas"]), "new leaders")
             self.progress(workers[1])
             self.cluster.act(mend, node)
+        self.reassign(self.name, [(2,)] * 3)
+        self.wait_until(lambda: self.all_partitions(lambda one: one["replicas"] == [2]), "the move")
+        self.progress(workers[0])
         self.judge(load, workers)
 
     def all_partitions(self, condition):

@@ -181,6 +181,19 @@ TEST_CASE("a share consumer sends the last acknowledgement of each record with t
   rd_kafka_messages_destroy(second);
 }
 
+TEST_CASE("a program that polls only for callbacks hears that its topic is missing") {
+  const cluster brokers;
+  int heard = 0;
+  rd_kafka_conf_t* const conf = brokers.conf({{"group.id", "g"}});
+  rd_kafka_conf_set_opaque(conf, &heard);
+  rd_kafka_conf_set_error_cb(conf, [](rd_kafka_t*, int code, const char*, void* to) { *static_cast<int*>(to) = code; });
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  REQUIRE(rd_kafka_poll_set_consumer(client.get()) == 0);
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{0, 0}}, "^missing").get()) == 0);
+  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100) > 0 && heard != 0; }));
+  REQUIRE(heard == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+}
+
 TEST_CASE("a paused partition continues behind the last message that was handed over") {
   const cluster brokers;
   brokers.fill(10);

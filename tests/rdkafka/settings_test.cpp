@@ -18,6 +18,8 @@ std::string value_of(const rd_kafka_conf_t* conf, const char* name) {
 
 TEST_CASE("what programs rely on without setting it is as in librdkafka") {
   const std::unique_ptr<rd_kafka_conf_t, conf_ending> conf(rd_kafka_conf_new());
+  REQUIRE(value_of(conf.get(), "partitioner") == "(unknown)");
+  rd_kafka_conf_set_default_topic_conf(conf.get(), rd_kafka_topic_conf_new());
   for (const auto& [name, value] : properties{{"client.id", "rdkafka"},
                                               {"enable.idempotence", "false"},
                                               {"isolation.level", "read_committed"},
@@ -68,6 +70,13 @@ TEST_CASE("serialized group metadata has librdkafka's format") {
   REQUIRE(rd_kafka_consumer_group_metadata_group_instance_id(again.get()) == std::string("i"));
   const owned<rd_kafka_error_t> why(rd_kafka_consumer_group_metadata_read(&read, written.data(), written.size() - 1));
   REQUIRE(rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR__BAD_MSG);
+}
+
+TEST_CASE("the text of a broker's error is its name in words") {
+  const auto text = [](rd_kafka_resp_err_t code) { return std::string(rd_kafka_err2str(code)); };
+  REQUIRE(text(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART) == "Broker: Unknown topic or partition");
+  REQUIRE(text(RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE) == "Broker: Message size too large");
+  REQUIRE(text(RD_KAFKA_RESP_ERR_UNSUPPORTED_SASL_MECHANISM) == "Broker: Unsupported SASL mechanism");
 }
 
 TEST_CASE("a client whose certificates cannot be read is not made") {

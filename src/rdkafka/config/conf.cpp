@@ -88,7 +88,10 @@ std::string check(const property_row& row, const std::string& value, const std::
       for (const std::string& word : words_of(row.words, ", ")) {
         if (has_word(word, value)) return word;
       }
-      if (*row.words) problem = "Invalid value \"" + value + "\" for configuration property \"" + row.name + "\"";
+      if (std::string_view(row.name) == "partitioner")
+        problem = "Invalid value for configuration property \"partitioner\": " + value;
+      else if (*row.words)
+        problem = "Invalid value \"" + value + "\" for configuration property \"" + row.name + "\"";
       return value;
     case kind::words: {
       const std::string_view known = std::string_view(row.name) == "builtin.features" ? features : row.words;
@@ -287,9 +290,8 @@ rd_kafka_conf_res_t rd_kafka_conf_set(rd_kafka_conf_t* conf, const char* name, c
 rd_kafka_conf_res_t rd_kafka_conf_get(const rd_kafka_conf_t* conf, const char* name, char* to, size_t* to_size) {
   const property_row* const row = find_property(property_row::scope::client, name);
   if (row) return row->what == kind::object ? RD_KAFKA_CONF_INVALID : copy_value(conf->texts.get(name), to, to_size);
-  if (!find_property(property_row::scope::topic, name)) return RD_KAFKA_CONF_UNKNOWN;
-  const rd_kafka_topic_conf_t standard;
-  return rd_kafka_topic_conf_get(conf->topic_defaults ? conf->topic_defaults.get() : &standard, name, to, to_size);
+  if (!conf->topic_defaults) return RD_KAFKA_CONF_UNKNOWN;
+  return rd_kafka_topic_conf_get(conf->topic_defaults.get(), name, to, to_size);
 }
 const char** rd_kafka_conf_dump(rd_kafka_conf_t* conf, size_t* count) {
   return dump(conf->texts, count);

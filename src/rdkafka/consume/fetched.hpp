@@ -112,6 +112,9 @@ class single_op final : public partition_op {
   }
   [[nodiscard]] rd_kafka_message_t* next_message() override;
   [[nodiscard]] std::size_t message_count() const noexcept override { return message_ ? 1 : 0; }
+  [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override {
+    return message_ && !of_ ? message_->message.err : RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
 
  private:
   message_box* message_;

@@ -350,9 +350,12 @@ void reading::leave() {
   is_leaving_ = true;
   subscribed_.clear();
   // Offsets are worth waiting for as long as the group does. A mere farewell is not.
-  closed_by_ = client::after(open_commits_ > 0 ? engine_->config().session_timeout + 1s
-                             : !group().member_id.empty() && client_.brokers->has_connection() ? 5s
-                                                                                               : 500ms);
+  const bool is_member = !group().member_id.empty();
+  const bool is_connected = client_.brokers->has_connection();
+  closed_by_ = client::after(open_commits_ > 0           ? engine_->config().session_timeout + 1s
+                             : is_member && is_connected ? 5s
+                             : is_member || is_connected ? 500ms
+                                                         : 0ms);
   client_.tick_soon();
   engine_->leave(closed_by_, [this] { finish_close(); });
 }
