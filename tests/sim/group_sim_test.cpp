@@ -36,6 +36,12 @@ TEST_CASE("a commit may arrive after its member has joined anew, and stores noth
   REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
 }
 
+TEST_CASE("the judge counts what a member has processed since its last poll") {
+  group_world world(771006870, group_kind::consumer);
+  world.run(60);
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("a seed decides everything that happens to a group") {
   for (const group_kind kind : {group_kind::cooperative, group_kind::consumer}) {
     std::vector<std::string> traces[2];

@@ -154,7 +154,7 @@ class group_world : public cluster_fixture {
     for (int step = 0; step < steps && judge.verdict().empty(); ++step) {
       if (chance(30)) write_some();
       if (chance(plan.joins)) add_member();
-      if (chance(plan.kills) && !members.empty()) members.erase(members.begin() + pick());
+      if (chance(plan.kills) && !members.empty()) kill_somebody();
       if (chance(plan.closes) && !members.empty()) members[static_cast<std::size_t>(pick())]->close();
       if (chance(plan.stops)) stop_somebody();
       if (chance(plan.stalls) && !members.empty()) {
@@ -271,6 +271,7 @@ class group_world : public cluster_fixture {
   void observe() {
     for (const auto& one : members) {
       one->service();
+      for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       if (one->is_closing()) continue;  // its user is done with everything: others may have it before it has left
       // A static member's place is taken over within the generation.
       const std::string& instance = names_.at(one->name());
@@ -386,6 +387,12 @@ class group_world : public cluster_fixture {
     to.log.set_high_watermark(to.log.end_offset());
     cluster.state().signal(to.changed);
     network.pump();
+  }
+  /// Its last commit may still be on its way.
+  void kill_somebody() {
+    const auto victim = members.begin() + pick();
+    for (const auto& [where, offset] : (*victim)->take_processed()) judge.processed(where, offset);
+    members.erase(victim);
   }
   void stop_somebody() {
     for (int count = 0; count < 8; ++count) write_some();
