@@ -39,7 +39,7 @@ class ShareTest(ChaosTest):
         return self.out("consume", self.name, "--share-group", self.name, *arguments, **more).split()
 
     def lag(self):
-        said = self.out("groups", "lag", self.name, "--json", code=None)
+        said = self.run_cli("groups", "lag", self.name, "--json", code=None)[0]
         return json.loads(said)["lag"] if said else None
 
     def doctor(self, code=0):
@@ -98,7 +98,7 @@ class Sharing(ShareTest):
         self.assertEqual(self.lag(), 2)
         self.run_cli("groups", "delete-offsets", self.name, "-t", f"{self.name}:0", "--yes", code=1)
         self.run_cli("groups", "delete-offsets", self.name, "-t", self.name, "--yes")
-        self.assertIsNone(self.lag())
+        self.assertIn("its lag is not known", self.run_cli("groups", "lag", self.name)[1])
         self.run_cli("configs", "set", f"group:{self.name}", "share.auto.offset.reset=latest")
         self.assertIn("starts at latest", self.doctor())
         self.run_cli("groups", "delete", self.name, "--yes")

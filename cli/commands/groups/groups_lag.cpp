@@ -11,6 +11,7 @@
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/lag_filter.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 
 namespace kafka::cli {
@@ -102,6 +103,8 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
       wrong.add(member.failure);
       for (const topic_partition& where : member.assignment) one.partitions[where].owner = &member;
     }
+    if (group.type == group_type::share && one.partitions.empty())
+      notice("share group " + group.group_id + " has no offsets: its lag is not known");
   }
   return out;
 }
