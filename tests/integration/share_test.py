@@ -118,15 +118,14 @@ class Sharing(ShareTest):
         holder.kill()
         self.wait_until(lambda: len(deliveries(worker)) == 201, "the rest")
 
-    def test_a_member_that_stands_still_loses_its_record(self):
+    def test_a_member_that_stands_still_loses_its_record_and_hears_of_it(self):
         self.queue("stopped", 0, "share.record.lock.duration.ms=2000")
         holder = self.holder()
         holder.send_signal(signal.SIGSTOP)
         self.assertEqual(self.take("-n", "1", "-f", "%o"), [b"0"])
         holder.send_signal(signal.SIGCONT)
-        said = holder.communicate(timeout=support.PATIENCE)[1]
-        # Known fault: close does not return the failure of a decision that failed just before it.
-        self.assertEqual(holder.returncode, 1 if b"lock_expired" in said else 0)
+        self.assertIn(b"lock_expired", holder.communicate(timeout=support.PATIENCE)[1])
+        self.assertEqual(holder.returncode, 1)
 
     def test_transactions_codecs_new_partitions_and_a_recreated_topic_are_read(self):
         self.queue("changes", 0, "share.isolation.level=read_committed")

@@ -200,6 +200,13 @@ void share_engine::take(actions& step) {
       queue_ = {};
       left.swap(leaving_);
       outcome = failure_while_leaving_ ? failure_while_leaving_ : *results.end;
+      if (!outcome && !on_decided_ && !failed_.empty()) {
+        // A decision may have failed after the last poll, and no other call is left to report it.
+        const error last = problem_of(failed_.back());
+        for (const error& unreported : problems_) {
+          if (unreported.code() == last.code()) outcome = last;
+        }
+      }
     }
   }
   wake_waiter();
