@@ -88,13 +88,14 @@ endforeach()
 # Share groups stand apart, so that other programs do not link them.
 kafka_compile_together(asio_kafka_client bytes "base|protocol" share "client/.*share[_/]" client "net|client")
 # The error categories must exist once. With internal functions in their object, the shared library of the embedded cluster would
-# link a second copy.
+# link a second copy. Sources that include codec_definitions.hpp stay apart from those that call codecs, which would compile these again.
 kafka_compile_together(asio_kafka_compact
   client_errors base/error
   broker_errors protocol/broker_errors
   share "client/.*share[_/]"
-  share_messages "protocol/(registry|.*_share)"
-  messages protocol
+  registry protocol/registry
+  share_messages protocol/.*_share
+  messages "protocol|group/assignors/user_data"
   settings "base|client/config|net/(tls|sasl/([^h]|http_[^f]))"
   machines "group|client/(admin|cluster|consume|produce)"
   drivers "net|client")

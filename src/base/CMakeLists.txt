@@ -10,6 +10,7 @@ target_sources(asio_kafka_compact PRIVATE
   json_object.cpp
   log.cpp
   log_to_stderr.cpp
+  name_matcher.cpp
   redact.cpp
   secret.cpp
   types.cpp

@@ -48,7 +48,6 @@ target_sources(asio_kafka_fake PRIVATE
   kept_configs.cpp
   log/log_cleaner.cpp
   login.cpp
-  name_matcher.cpp
   log/partition_log.cpp
   log/partition_transactions.cpp
   log/producer_state.cpp

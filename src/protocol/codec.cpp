@@ -3,7 +3,8 @@
 
 #include <cstring>
 
-#include "protocol/codec_definitions.hpp"
+#include "protocol/decoder.hpp"
+#include "protocol/encoder.hpp"
 #include "protocol/reader.hpp"
 
 namespace kafka::protocol {
@@ -82,25 +83,51 @@ shared_bytes encoded_message::flatten() const {
 
 namespace codec_detail {
 
-std::string describe(const char* message, std::int16_t version) {
+namespace {
+
+std::string describe(std::string_view message, std::int16_t version) {
   return std::string(message) + " version " + std::to_string(version);
 }
 
-error check_version(const char* message, const api_spec& api, std::int16_t version) {
+error check_version(std::string_view message, const api_spec& api, std::int16_t version) {
   if (api.versions.contains(version)) return {};
   return {client_errc::unsupported_version, describe(message, version) + " is outside " +
                                                 std::to_string(api.versions.min) + " to " +
                                                 std::to_string(api.versions.max)};
 }
 
-error encoding_error(const char* message, std::int16_t version, const encoder& counter) {
-  return {client_errc::value_not_encodable,
-          describe(message, version) + ": " + counter.bad_field() + " " + counter.problem()};
+}  // namespace
+
+error encode(std::string_view name, const api_spec& api, message_writer write, const void* message,
+             std::int16_t version, encoded_message& out) {
+  if (error failure = check_version(name, api, version)) return failure;
+  wire_sink counted;
+  encoder counter(counted, version, api.flexible(version));
+  write(counter, message);
+  if (counter.bad_field()) {
+    return {client_errc::value_not_encodable,
+            describe(name, version) + ": " + counter.bad_field() + " " + counter.problem()};
+  }
+  wire_sink sink(counted, std::in_place);
+  encoder writer(sink, version, api.flexible(version));
+  write(writer, message);
+  out.size = sink.size();
+  out.pieces = std::move(sink).finish();
+  return {};
 }
 
-error trailing_error(const char* message, std::int16_t version, std::size_t count) {
-  return {client_errc::malformed_response,
-          describe(message, version) + ": " + std::to_string(count) + " bytes after the last field"};
+error decode(std::string_view name, const api_spec& api, message_reader read, const shared_bytes& body,
+             std::int16_t version, void* out, trailing_bytes trailing, std::size_t* consumed) {
+  if (error failure = check_version(name, api, version)) return failure;
+  reader input(body);
+  decoder from(input, version, api.flexible(version));
+  read(from, out);
+  if (consumed) *consumed = input.position();
+  if (!input.ok()) return input.to_error(describe(name, version));
+  if (trailing == trailing_bytes::ignored || input.position() == body.size()) return {};
+  return {
+      client_errc::malformed_response,
+      describe(name, version) + ": " + std::to_string(body.size() - input.position()) + " bytes after the last field"};
 }
 
 }  // namespace codec_detail

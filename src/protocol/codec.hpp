@@ -32,23 +32,37 @@ enum class trailing_bytes : std::uint8_t { ignored, refused };
 template <class M>
 [[nodiscard]] error encode(const M& message, std::int16_t version, encoded_message& out);
 
-/// The size of what encode() returns. `version` must be one that encode() accepts.
-template <class M>
-[[nodiscard]] std::size_t encoded_size(const M& message, std::int16_t version);
-
 /// Decodes a body into `out` (any former content is dropped). Byte fields are slices of `body`. Errors:
 /// unsupported_version; malformed_response or limit_exceeded, naming the field; `out` then holds what was read before.
 template <class M>
 [[nodiscard]] error decode(const shared_bytes& body, std::int16_t version, M& out,
-                           trailing_bytes trailing = trailing_bytes::ignored);
+                           trailing_bytes trailing = trailing_bytes::ignored, std::size_t* consumed = nullptr);
 
 /// As decode(), from the front of `body`; `consumed` says how many bytes it took.
 template <class M>
-[[nodiscard]] error decode_prefix(const shared_bytes& body, std::int16_t version, M& out, std::size_t& consumed);
+[[nodiscard]] error decode_prefix(const shared_bytes& body, std::int16_t version, M& out, std::size_t& consumed) {
+  return decode(body, version, out, trailing_bytes::ignored, &consumed);
+}
 
 /// One line of JSON in the form of Kafka's own converters: byte fields in base64, uuids as Kafka spells them, tagged
 /// fields at their default left out, unknown tagged fields under "_unknownTaggedFields".
 template <class M>
 [[nodiscard]] std::string to_json(const M& message, std::int16_t version);
+
+class encoder;
+class decoder;
+
+namespace codec_detail {
+
+using message_writer = void (*)(encoder& to, const void* message);
+using message_reader = void (*)(decoder& from, void* message);
+
+// What all messages share is compiled once.
+[[nodiscard]] error encode(std::string_view name, const api_spec& api, message_writer write, const void* message,
+                           std::int16_t version, encoded_message& out);
+[[nodiscard]] error decode(std::string_view name, const api_spec& api, message_reader read, const shared_bytes& body,
+                           std::int16_t version, void* out, trailing_bytes trailing, std::size_t* consumed);
+
+}  // namespace codec_detail
 
 }  // namespace kafka::protocol

@@ -22,8 +22,8 @@ struct message_type {
   api_spec api;
   void* (*create)();
   void (*destroy)(void* message) noexcept;
-  error (*decode)(const shared_bytes& body, std::int16_t version, void* out, trailing_bytes trailing);
-  error (*encode)(const void* message, std::int16_t version, encoded_message& out);
+  codec_detail::message_reader read;
+  codec_detail::message_writer write;
 };
 
 /// The only object that represents the type M.
@@ -55,10 +55,10 @@ class any_message {
   /// Like the templates in codec.hpp.
   [[nodiscard]] error decode(const shared_bytes& body, std::int16_t version,
                              trailing_bytes trailing = trailing_bytes::ignored) {
-    return type_->decode(body, version, message_.get(), trailing);
+    return codec_detail::decode(type_->name, type_->api, type_->read, body, version, message_.get(), trailing, nullptr);
   }
   [[nodiscard]] error encode(std::int16_t version, encoded_message& out) const {
-    return type_->encode(message_.get(), version, out);
+    return codec_detail::encode(type_->name, type_->api, type_->write, message_.get(), version, out);
   }
   /// In registry_json.cpp: a program that never calls this does not contain the printing of messages.
   [[nodiscard]] std::string to_json(std::int16_t version) const;

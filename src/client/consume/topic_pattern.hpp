@@ -2,14 +2,24 @@
 #pragma once
 
 #include <functional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
+
+#include "base/name_matcher.hpp"
 
 namespace kafka::client {
 
 using topic_matcher = std::function<bool(std::string_view topic)>;
 
 /// Tells whether the whole name of a topic matches `pattern`, a std::regex. Null if it is none; `problem` says why.
-[[nodiscard]] std::function<bool(std::string_view topic)> matcher_of(const std::string& pattern, std::string& problem);
+[[nodiscard]] inline topic_matcher matcher_of(const std::string& pattern, std::string& problem) {
+  try {
+    return name_matcher(pattern);
+  } catch (const std::runtime_error& thrown) {
+    problem = thrown.what();
+    return nullptr;
+  }
+}
 
 }  // namespace kafka::client

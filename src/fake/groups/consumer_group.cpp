@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/name_matcher.hpp"
 #include "fake/cluster_state.hpp"
-#include "fake/name_matcher.hpp"
 
 namespace kafka::fake {
 

@@ -11,10 +11,10 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/name_matcher.hpp"
 #include "fake/cluster_state.hpp"
 #include "fake/handlers/access.hpp"
 #include "fake/handlers/transactions.hpp"
-#include "fake/name_matcher.hpp"
 #include "protocol/messages/transaction_states.hpp"
 
 namespace kafka::fake {

@@ -44,7 +44,6 @@ std::string encoded(const probe& message, std::int16_t version) {
   encoded_message out;
   const error failure = encode(message, version, out);
   if (failure) return failure.cause();
-  CHECK(out.size == encoded_size(message, version));
   CHECK(out.size == out.flatten().size());
   return hex(out);
 }
