@@ -88,8 +88,8 @@ class share_consumer {
 
   [[nodiscard]] share_metrics metrics() const;
 
-  /// Sends the decisions, releases all other records, and leaves the group. Returns the first of these decisions that
-  /// failed, or timed_out; the consumer is closed anyway.
+  /// Sends the decisions, releases all other records, and leaves the group. Returns the first failed decision that
+  /// no call has reported yet, or timed_out; the consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

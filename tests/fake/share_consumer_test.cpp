@@ -125,6 +125,19 @@ TEST_CASE("run starts no record whose lock is lost, and reports the decision tha
   REQUIRE(worker.flush().at(0).first_offset == 1);
 }
 
+TEST_CASE("close returns a decision that failed before it, unless another call has") {
+  const bool flushes = GENERATE(false, true);
+  job_queue jobs(1);
+  share_consumer worker = jobs.member();
+  const acquired_records found = worker.poll(30s);
+  jobs.cluster.drop_connections(1);
+  while (!(*found.begin()).is_lost()) std::this_thread::yield();
+  (*found.begin()).accept();
+  while (worker.metrics().failed_decisions == 0) std::this_thread::yield();
+  if (flushes) REQUIRE(worker.flush().size() == 1);
+  REQUIRE(worker.close().code() == (flushes ? error() : error(client_errc::connection_lost)).code());
+}
+
 TEST_CASE("the end of a share consumer sends its decisions, and its records stay readable") {
   const job_queue jobs(2);
   acquired_records found;

@@ -2,10 +2,14 @@
 """Share groups on a real Kafka, through kafka-cli: nothing is lost, and nothing that was accepted comes again."""
 
 import collections
+import contextlib
+import ctypes
 import json
 import os
 import signal
+import socket
 import subprocess
+import unittest
 
 import support
 from chaos import ChaosTest
@@ -19,6 +23,28 @@ def named(lines, name):
 
 def deliveries(*workers):
     return collections.Counter(where for worker in workers for _, where in named(worker.lines, "records_consumed"))
+
+
+def cut_connections(child):
+    """Ends the TCP connections of a child process as a network would, and returns how many."""
+    pidfd_getfd, count = 438, 0
+    with open(os.pidfd_open(child.pid), "rb", buffering=0) as process:
+        for number in os.listdir(f"/proc/{child.pid}/fd"):
+            copy = ctypes.CDLL(None).syscall(pidfd_getfd, process.fileno(), int(number), 0)
+            if copy < 0 and number == "1":
+                raise unittest.SkipTest("this system does not let a parent use the descriptors of its child")
+            if copy < 0:
+                continue
+            with contextlib.suppress(OSError):
+                connection = socket.socket(fileno=copy)
+                try:
+                    if connection.family == socket.AF_INET:
+                        connection.shutdown(socket.SHUT_RDWR)
+                        count += 1
+                finally:
+                    connection.detach()
+            os.close(copy)
+    return count
 
 
 class ShareTest(ChaosTest):
@@ -148,6 +174,15 @@ class Sharing(ShareTest):
             self.progress(workers[number])
             workers[number].finish(signal.SIGKILL if number % 2 else signal.SIGTERM)
             workers.append(self.worker("-X", "share.acquire.mode=record_limit", "-X", "max.poll.records=100"))
+        self.judge(load, workers)
+
+    def test_workers_go_on_while_their_connections_are_cut(self):
+        self.queue("cut", 0, "share.record.lock.duration.ms=3000", "share.delivery.count.limit=10", partitions=3)
+        load = self.start_verifiable(self.name, 500, repeating_keys=50)
+        workers = [self.worker("--acknowledgement-mode", mode) for mode in ("auto", "sync", "async")]
+        for worker in workers * 3:
+            self.progress(worker)
+            self.assertGreater(cut_connections(worker.process), 0)
         self.judge(load, workers)
 
 

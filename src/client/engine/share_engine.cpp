@@ -99,6 +99,7 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   if (hears_problems_ && !problems_.empty()) {
     out.failure = std::move(problems_.front());
     problems_.pop_front();
+    if (problems_.empty()) unreported_ = {};
     return out;
   }
   out.records = queue_.take(static_cast<std::size_t>(request.demand.records), request.hands_over);
@@ -164,7 +165,7 @@ void share_engine::keep(share_results& results) {
     if (one.decision != decision::renew) counter_of(metrics_, one) += one.size();
     if (!one.failure) continue;
     results.problems.push_back(problem_of(one));
-    if (is_closed() && !failure_while_leaving_) failure_while_leaving_ = results.problems.back();
+    if (!unreported_ && (is_closed() || !on_decided_)) unreported_ = results.problems.back();
     if (failed_.size() < failed_ranges_max) failed_.push_back(std::move(one));
   }
   for (error& one : results.problems) {
@@ -199,14 +200,7 @@ void share_engine::take(actions& step) {
       has_left_ = true;
       queue_ = {};
       left.swap(leaving_);
-      outcome = failure_while_leaving_ ? failure_while_leaving_ : *results.end;
-      if (!outcome && !on_decided_ && !failed_.empty()) {
-        // A decision may have failed after the last poll, and no other call is left to report it.
-        const error last = problem_of(failed_.back());
-        for (const error& unreported : problems_) {
-          if (unreported.code() == last.code()) outcome = last;
-        }
-      }
+      outcome = unreported_ ? unreported_ : *results.end;
     }
   }
   wake_waiter();

@@ -59,12 +59,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// `done` is called once, on any thread.
   void flush(steady_time until, std::function<void(error)> done);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
-  [[nodiscard]] std::vector<decided_range> take_failed() {
-    return locked([&] { return std::exchange(failed_, {}); });
-  }
-  [[nodiscard]] std::deque<error> take_problems() {
-    return locked([&] { return std::exchange(problems_, {}); });
-  }
+  [[nodiscard]] std::vector<decided_range> take_failed() { return report_all(failed_); }
+  [[nodiscard]] std::deque<error> take_problems() { return report_all(problems_); }
   [[nodiscard]] share_metrics metrics() const {
     return locked([&] { return metrics_; });
   }
@@ -81,6 +77,12 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
  private:
   bool has_ready() override;
+  template <class List>
+  List report_all(List& from) {
+    const auto guard = lock();
+    if (!is_closed()) unreported_ = {};
+    return std::exchange(from, {});
+  }
   /// Calls the machine on the strand, and lets a step follow.
   void command(std::function<void(share_machine&)> what);
   /// With the lock held.
@@ -105,7 +107,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   std::vector<decided_range> failed_;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
-  error failure_while_leaving_;
+  /// The first failed decision that no call has returned. Closing returns it.
+  error unreported_;
   bool has_left_ = false;
 };
 
