@@ -20,9 +20,12 @@ add_library(asio_kafka_rdkafka SHARED
   consume/consumer_functions.cpp
   consume/fetched.cpp
   consume/group_metadata.cpp
+  consume/offset_file.cpp
   consume/reading.cpp
   consume/reading_group.cpp
   consume/reading_offsets.cpp
+  consume/reading_simple.cpp
+  consume/reading_subscription.cpp
   errors.cpp
   events.cpp
   logging.cpp

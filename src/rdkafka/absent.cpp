@@ -49,7 +49,6 @@ Result absent(const char* name) {
     return kafka::rdkafka::absent<result>(#name); \
   }
 
-KAFKA_ABSENT(void, rd_kafka_conf_set_open_cb, (rd_kafka_conf_t*, int (*)(const char*, int, mode_t, void*)))
 KAFKA_ABSENT(void, rd_kafka_conf_set_engine_callback_data, (rd_kafka_conf_t*, void*))
 KAFKA_ABSENT(void, rd_kafka_topic_conf_set_msg_order_cmp,
              (rd_kafka_topic_conf_t*, int (*)(const rd_kafka_message_t*, const rd_kafka_message_t*)))

@@ -239,6 +239,16 @@ std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_opti
 }
 
 void broker_table::end() {
+  notices last;
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto& [address, one] : brokers_) {
+      if (one.ready + one.connecting == 0) continue;
+      one.ready = one.connecting = 0;
+      update_state(one, last);
+    }
+  }
+  for (const auto& call : last) call();
   const std::lock_guard lock(lookups_->mutex);
   lookups_->is_closed = true;
 }

@@ -7,6 +7,7 @@ enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
     consuming_test.cpp
     lifetime_test.cpp
+    offset_file_test.cpp
     producing_test.cpp
     settings_test.cpp
   LIBS asio_kafka_rdkafka)

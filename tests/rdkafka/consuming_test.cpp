@@ -53,6 +53,59 @@ TEST_CASE("the application may take its partitions later than it hears of them")
   REQUIRE(next_message(client.get())->offset == 0);
 }
 
+TEST_CASE("the same subscription again is answered with the same assignment") {
+  const cluster brokers(2);
+  rd_kafka_conf_t* const conf = brokers.conf({{"group.id", "g"}});
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  const auto answer = [&](bool takes) {
+    const owned<rd_kafka_event_t> event(rd_kafka_queue_poll(queue.get(), 30'000));
+    REQUIRE(event);
+    REQUIRE(rd_kafka_event_error(event.get()) ==
+            (takes ? RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS : RD_KAFKA_RESP_ERR__REVOKE_PARTITIONS));
+    const auto* const partitions = rd_kafka_event_topic_partition_list(event.get());
+    REQUIRE(partitions->cnt == 2);
+    REQUIRE(rd_kafka_assign(client.get(), takes ? partitions : nullptr) == 0);
+  };
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  answer(true);
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  answer(false);
+  answer(true);
+}
+
+TEST_CASE("a pattern gets a new topic as soon as the application has seen it") {
+  const cluster brokers;
+  const auto client = brokers.consumer();
+  const auto comes_to_read = [&](int count) {
+    return eventually([&] {
+      const owned<rd_kafka_message_t> ignored(rd_kafka_consumer_poll(client.get(), 10));
+      rd_kafka_topic_partition_list_t* all = nullptr;
+      return rd_kafka_assignment(client.get(), &all) == 0 && owned<rd_kafka_topic_partition_list_t>(all)->cnt == count;
+    });
+  };
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "^t").get()) == 0);
+  REQUIRE(comes_to_read(1));
+  brokers.fill(1);
+  REQUIRE(next_message(client.get())->offset == 0);
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "two", 2, 1) == 0);
+  const struct rd_kafka_metadata* found = nullptr;
+  REQUIRE(rd_kafka_metadata(client.get(), 1, nullptr, &found, 30'000) == 0);
+  rd_kafka_metadata_destroy(found);
+  REQUIRE(comes_to_read(3));
+}
+
+TEST_CASE("an offset that is found by time does not keep the leader epoch of its entry") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto wanted = list_of({{0, 1}});
+  rd_kafka_topic_partition_set_leader_epoch(wanted->elems, 7);
+  REQUIRE(rd_kafka_offsets_for_times(brokers.consumer().get(), wanted.get(), 30'000) == 0);
+  REQUIRE(wanted->elems->offset == 0);
+  REQUIRE(rd_kafka_topic_partition_get_leader_epoch(wanted->elems) == -1);
+}
+
 TEST_CASE("an offset that is stored by hand is committed with its metadata") {
   const cluster brokers;
   brokers.fill(10);

@@ -43,6 +43,25 @@ TEST_CASE("messages, topics and queues may end after their client") {
   REQUIRE(std::string_view(rd_kafka_topic_name(message->rkt)) == "t");
 }
 
+TEST_CASE("the last that an interceptor hears of a broker is that it is down") {
+  const cluster brokers;
+  std::string last;
+  rd_kafka_conf_t* const conf = brokers.conf();
+  const auto on_new = [](rd_kafka_t* client, const rd_kafka_conf_t*, void* opaque, char*, std::size_t) {
+    const auto hear = [](rd_kafka_t*, std::int32_t, const char*, const char*, int, const char* state, void* to) {
+      *static_cast<std::string*>(to) = state;
+      return RD_KAFKA_RESP_ERR_NO_ERROR;
+    };
+    return rd_kafka_interceptor_add_on_broker_state_change(client, "test", hear, opaque);
+  };
+  rd_kafka_conf_interceptor_add_on_new(conf, "test", on_new, &last);
+  auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  REQUIRE(cluster::send(client.get(), "x") == 0);
+  REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+  client.reset();
+  REQUIRE(last == "DOWN");
+}
+
 TEST_CASE("threads that share a producer and a consumer send and read each message once") {
   constexpr int threads = 3;
   constexpr int each = 3000;

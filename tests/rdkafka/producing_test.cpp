@@ -2,6 +2,7 @@
 #include <atomic>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "c_program.h"
 #include "session.hpp"
@@ -56,6 +57,73 @@ TEST_CASE("messages without a key go to all partitions if none is to be kept for
   for (int number = 0; number < 200; ++number) REQUIRE(cluster::send(client.get(), "x") == 0);
   REQUIRE(rd_kafka_flush(client.get(), 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
   REQUIRE(reports.partitions.size() == 4);
+}
+
+TEST_CASE("a few small messages without a key do not stay with one partition for longer than they should") {
+  const cluster brokers(4);
+  rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), -1, 2);
+  reported reports;
+  rd_kafka_conf_t* const conf = brokers.conf({{"sticky.partitioning.linger.ms", "1"}});
+  reports.listen(conf);
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  for (int number = 0; number < 100; ++number) {
+    REQUIRE(cluster::send(client.get(), "x") == 0);
+    REQUIRE(rd_kafka_flush(client.get(), 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
+  }
+  REQUIRE(reports.partitions.size() == 4);
+}
+
+/// A message as it was sent. It is the opaque value of itself.
+struct sample_message {
+  std::string text;
+  bool has_key, has_value, is_copied;
+  int right_reports = 0;
+
+  static void hear(rd_kafka_t*, const rd_kafka_message_t* message, void*) {
+    auto& self = *static_cast<sample_message*>(message->_private);
+    const auto is_right = [&](bool is_there, const void* bytes, std::size_t size) {
+      return is_there ? bytes && std::string_view(static_cast<const char*>(bytes), size) == self.text
+                      : !bytes && size == 0;
+    };
+    if (is_right(self.has_key, message->key, message->key_len) &&
+        is_right(self.has_value, message->payload, message->len) &&
+        (!self.has_value || self.is_copied == (message->payload != self.text.data())) &&
+        rd_kafka_message_timestamp(message, nullptr) == std::ssize(self.text) + 1)
+      ++self.right_reports;
+  }
+  [[nodiscard]] rd_kafka_resp_err_t send(rd_kafka_t* client) {
+    std::string passing = text;
+    char* const value = is_copied ? passing.data() : text.data();
+    rd_kafka_headers_t* const headers = rd_kafka_headers_new(1);
+    if (text.size() % 2 == 1) rd_kafka_header_add(headers, "odd", -1, "yes", -1);
+    return rd_kafka_producev(
+        client, RD_KAFKA_V_TOPIC("t"), RD_KAFKA_V_KEY(has_key ? passing.data() : nullptr, text.size()),
+        RD_KAFKA_V_VALUE(has_value ? value : nullptr, text.size()),
+        RD_KAFKA_V_MSGFLAGS(is_copied ? RD_KAFKA_MSG_F_COPY : 0), RD_KAFKA_V_TIMESTAMP(std::ssize(text) + 1),
+        RD_KAFKA_V_HEADERS(headers), RD_KAFKA_V_OPAQUE(this), RD_KAFKA_V_END);
+  }
+};
+
+TEST_CASE("a report has what was sent, whether its batch is delivered, split, refused or purged") {
+  const auto fate = GENERATE(RD_KAFKA_RESP_ERR_NO_ERROR, RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
+                             RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED, RD_KAFKA_RESP_ERR__PURGE_QUEUE);
+  const char* const codec = GENERATE("none", "gzip");
+  const cluster brokers;
+  rd_kafka_conf_t* const conf =
+      brokers.conf({{"compression.codec", codec}, {"linger.ms", "100000"}, {"log_level", "0"}});
+  rd_kafka_conf_set_dr_msg_cb(conf, sample_message::hear);
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  std::vector<sample_message> all(210);
+  for (std::size_t at = 0; at < all.size(); ++at)
+    all[at] = {std::string(at % 11 * at * 11, static_cast<char>(at)), at % 2 == 0, at % 3 != 0, at % 5 != 0};
+  // The first ones wait for their topic.
+  for (int round = 1; round <= 2; ++round) {
+    if (round == 2 && fate > 0) rd_kafka_mock_push_request_errors(brokers.brokers.get(), 0, 1, fate);
+    for (sample_message& one : all) REQUIRE(one.send(client.get()) == 0);
+    if (round == 2 && fate < 0) rd_kafka_purge(client.get(), RD_KAFKA_PURGE_F_QUEUE);
+    REQUIRE(rd_kafka_flush(client.get(), 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
+    for (const sample_message& one : all) REQUIRE(one.right_reports == round);
+  }
 }
 
 TEST_CASE("as many messages as a batch may have do not wait for more") {

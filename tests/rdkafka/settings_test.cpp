@@ -49,6 +49,32 @@ TEST_CASE("another name of a property sets the same, and wrong values say what i
   REQUIRE(value_of(conf.get(), "linger.ms") == "5");
 }
 
+TEST_CASE("the configuration of a running producer shows what transactions imply") {
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"transactional.id", "x"}, {"log_level", "0"}}));
+  for (const auto& [name, value] : properties{{"enable.idempotence", "true"}, {"max.in.flight", "5"}}) {
+    char text[16] = "";
+    std::size_t size = sizeof text;
+    REQUIRE(rd_kafka_conf_get(rd_kafka_conf(client.get()), name.c_str(), text, &size) == RD_KAFKA_CONF_OK);
+    REQUIRE(text == value);
+  }
+}
+
+TEST_CASE("a Java client's trust store is refused with what to set instead") {
+  rd_kafka_conf_t* const conf = rd_kafka_conf_new();
+  char why[128] = "";
+  CHECK(rd_kafka_conf_set(conf, "ssl.truststore.location", "x", why, sizeof why) == RD_KAFKA_CONF_INVALID);
+  CHECK(std::string(why).ends_with("ssl.ca.location"));
+  rd_kafka_conf_destroy(conf);
+}
+
+TEST_CASE("a share consumer that expects rebalances is not made, and leaves an error code") {
+  rd_kafka_conf_t* const conf = conf_of({{"group.id", "g"}});
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
+  REQUIRE(rd_kafka_share_consumer_new(conf, nullptr, 0) == nullptr);
+  CHECK(rd_kafka_last_error() == RD_KAFKA_RESP_ERR__INVALID_ARG);
+  rd_kafka_conf_destroy(conf);
+}
+
 TEST_CASE("serialized group metadata has librdkafka's format") {
   struct ending_group {
     void operator()(rd_kafka_consumer_group_metadata_t* group) const noexcept {

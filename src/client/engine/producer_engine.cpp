@@ -17,6 +17,8 @@ namespace {
 constexpr std::size_t topic_name_max = 249;
 /// A topic that is being created is missing at first. After this long, try_send reports that it is missing.
 constexpr auto missing_max = std::chrono::seconds(3);
+/// Buffers beyond this go back to the system after a burst.
+constexpr std::size_t idle_bytes_max = std::size_t{64} << 20U;
 
 std::atomic<std::uint64_t> next_identity{1};
 
@@ -26,7 +28,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
     : config_(std::move(config)),
       identity_(next_identity.fetch_add(1, std::memory_order_relaxed)),
       runtime_(std::move(running)),
-      pool_(config_.buffer_memory, config_.buffer_memory),
+      pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
       records_(
           config_, pool_,
           {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { run_waiting(); }}),

@@ -72,8 +72,24 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] topic_partition lacking() const;
   /// The error for whoever waited for that in vain.
   [[nodiscard]] error wait_timed_out(const topic_partition& lacking) const;
+  /// Where the records of one topic go.
+  struct topic_route {
+    std::vector<accumulator::queue*> queues;
+    error failure;
+    steady_time failure_as_of{};
+    /// Null if there are no partitions.
+    std::unique_ptr<partition_chooser> chooser;
+    /// What it was made from. A later view that says the same takes the route over.
+    topic_view reported;
+    std::shared_ptr<const std::map<std::int32_t, std::string>> racks;
+  };
   /// What the client knows of the topic; null: nothing. Valid until this thread uses a producer again.
   [[nodiscard]] const topic_view* view_of(std::string_view topic) const;
+  [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
+  /// The short way, with on_delivery: see accumulator::append_if_open. False: the record needs try_append().
+  [[nodiscard, gnu::always_inline]] bool append_to(accumulator::queue& to, const message& record) {
+    return may_append_.load(std::memory_order_relaxed) && records_.append_if_open(to, record);
+  }
   /// Why brokers refuse this client, if that was found out at `since` or later.
   [[nodiscard]] error refusal_since(steady_time since) const;
   /// Makes the next flush report the failure of a record for which nobody else waits.
@@ -113,17 +129,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   producer_engine(producer_config config, std::shared_ptr<runtime> running);
 
  private:
-  /// Where the records of one topic go.
-  struct topic_route {
-    std::vector<accumulator::queue*> queues;
-    error failure;
-    steady_time failure_as_of{};
-    /// Null if there are no partitions.
-    std::unique_ptr<partition_chooser> chooser;
-    /// What it was made from. A later view that says the same takes the route over.
-    topic_view reported;
-    std::shared_ptr<const std::map<std::int32_t, std::string>> racks;
-  };
   /// The routes of all topics. Never changed once the sending threads can see it: the next table shares what stayed the
   /// same, which is why the topics are spread over many small maps.
   class route_table {
@@ -181,7 +186,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// outdated table.
   [[nodiscard]] static last_send& last_sent();
   [[nodiscard]] last_send& remembered() const;
-  [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
   struct destination {
     /// Null: the status and the failure say why not.
     accumulator::queue* queue = nullptr;

@@ -144,6 +144,21 @@ class accumulator {
   /// waits for the records, so the batch does not linger.
   append_result append(queue& to, std::span<const message> run, timestamp_ms now, delivery_callback* done, bool urgent);
 
+  /// The same for one record with a timestamp and an opaque value, if the open batch takes it and stays open.
+  [[gnu::always_inline]] bool append_if_open(queue& to, const message& record) {
+    const std::lock_guard lock(to.mutex_);
+    producer_batch* const batch = to.open_.get();
+    if (!batch || is_closed() || batch->writer.size() >= to.bytes_limit_ ||
+        batch->writer.record_count() + 1 >= records_max_ ||
+        !batch->writer.append(record.timestamp, record.key, record.value, record.headers))
+      return false;
+    batch->writer.prefetch();
+    batch->has_detached = true;
+    batch->opaques.push_back(record.opaque);
+    ++to.appended_;
+    return true;
+  }
+
   /// Whether a record is larger than any batch may be, regardless of free memory.
   [[nodiscard]] bool exceeds_limit(const message& record) const noexcept;
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }

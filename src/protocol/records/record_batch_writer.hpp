@@ -101,6 +101,16 @@ class record_batch_writer {
   /// The marker that ends a transaction; seal it with `control` and `transactional` set.
   bool append_control(timestamp_ms timestamp, control_record control);
 
+  /// For callers that unlock after each record: that waits until the record is in the cache, unless it was fetched
+  /// ahead.
+  [[gnu::always_inline]] void prefetch() const noexcept {
+    constexpr std::ptrdiff_t ahead = 512;
+    constexpr std::ptrdiff_t line = 64;
+    if (limit_ - at_ < ahead) return;
+    __builtin_prefetch(at_ + ahead - line, 1);
+    __builtin_prefetch(at_ + ahead, 1);
+  }
+
   /// An upper limit for the size of the record in any batch. A batch with only this record has at most record_bytes_max
   /// + batch_overhead bytes.
   [[nodiscard]] static std::size_t record_bytes_max(bytes_view key, std::size_t value_bytes,

@@ -248,6 +248,7 @@ rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t* client, int all, rd_kafka_topi
     if (one->sender && found != topics.end() && found->name == one->name)
       client->producer->look_up(*one, found->partitions.size(), std::min(end, until(5000)));
   }
+  if (client->consumer) client->consumer->on_topics_seen(topics);
   *metadata = metadata_of(cluster, topics);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
@@ -307,7 +308,9 @@ rd_kafka_resp_err_t rd_kafka_offsets_for_times(rd_kafka_t* client, rd_kafka_topi
     if (!to) continue;
     const bool is_unknown = one.failure == kafka::broker_errc::unknown_topic_or_partition;
     to->err = is_unknown ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : code_of(one.failure);
-    if (!one.failure) to->offset = one.offset < 0 ? RD_KAFKA_OFFSET_END : one.offset;
+    if (one.failure) continue;
+    to->offset = one.offset < 0 ? RD_KAFKA_OFFSET_END : one.offset;
+    rd_kafka_topic_partition_set_leader_epoch(to, -1);  // that of another offset would look like a truncation
   }
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }

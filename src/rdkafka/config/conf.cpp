@@ -172,6 +172,13 @@ std::vector<std::string> words_of(std::string_view text, std::string_view separa
 
 rd_kafka_conf_res_t property_texts::set(std::string_view name, const char* value, char* text, std::size_t text_size) {
   const property_row* const row = find_property(scope_, name);
+  if (scope_ == property_row::scope::client && (name == "ssl.truststore.location" || name == "sasl.jaas.config")) {
+    // Invalid, since programs print no text for unknown ones.
+    write_text(std::string(name) + " is a setting of the Java client: set " +
+                   (name.starts_with("ssl") ? "ssl.ca.location" : "sasl.username and sasl.password"),
+               text, text_size);
+    return RD_KAFKA_CONF_INVALID;
+  }
   if (!row) {
     write_text("No such configuration property: \"" + std::string(name) + "\"", text, text_size);
     return RD_KAFKA_CONF_UNKNOWN;
@@ -358,6 +365,9 @@ void rd_kafka_conf_set_stats_cb(rd_kafka_conf_t* conf, int (*call)(rd_kafka_t*, 
 void rd_kafka_conf_set_oauthbearer_token_refresh_cb(rd_kafka_conf_t* conf,
                                                     void (*call)(rd_kafka_t*, const char*, void*)) {
   conf->on_token_needed = call;
+}
+void rd_kafka_conf_set_open_cb(rd_kafka_conf_t* conf, decltype(conf->open_file) call) {
+  conf->open_file = call;
 }
 void rd_kafka_conf_set_socket_cb(rd_kafka_conf_t* conf, decltype(conf->open_socket) call) {
   conf->open_socket = call;

@@ -58,6 +58,7 @@ struct conf_objects {
   void (*on_log)(const rd_kafka_t*, int, const char*, const char*) = rd_kafka_log_print;
   int (*on_statistics)(rd_kafka_t*, char*, size_t, void*) = nullptr;
   void (*on_token_needed)(rd_kafka_t*, const char*, void*) = nullptr;
+  int (*open_file)(const char*, int, mode_t, void*) = nullptr;
   int (*open_socket)(int, int, int, void*) = nullptr;
   int (*connect)(int, const sockaddr*, int, const char*, void*) = nullptr;
   int (*close_socket)(int, void*) = nullptr;

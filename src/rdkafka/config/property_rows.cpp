@@ -172,7 +172,7 @@ constexpr property_row rows[] = {
     {"fetch.max.bytes", scope::client, kind::number, "52428800", 0, 2147483135, "", ""},
     {"fetch.min.bytes", scope::client, kind::number, "1", 0, 2147483647, "", ""},
     {"fetch.error.backoff.ms", scope::client, kind::number, "500", 0, 300000, "", ""},
-    {"offset.store.method", scope::client, kind::word, "broker", 0, 0, "none, broker", ""},
+    {"offset.store.method", scope::client, kind::word, "broker", 0, 0, "none, file, broker", ""},
     {"isolation.level", scope::client, kind::word, "read_committed", 0, 0, "read_uncommitted, read_committed", ""},
     {"consume_cb", scope::client, kind::object, "", 0, 0, "", ""},
     {"rebalance_cb", scope::client, kind::object, "", 0, 0, "", ""},
@@ -228,7 +228,7 @@ constexpr property_row rows[] = {
      "smallest, earliest, beginning, largest, latest, end, error", ""},
     {"offset.store.path", scope::topic, kind::text, ".", 0, 0, "", ""},
     {"offset.store.sync.interval.ms", scope::topic, kind::number, "-1", -1, 86400000, "", ""},
-    {"offset.store.method", scope::topic, kind::word, "broker", 0, 0, "broker", ""},
+    {"offset.store.method", scope::topic, kind::word, "broker", 0, 0, "file, broker", ""},
     {"consume.callback.max.messages", scope::topic, kind::number, "0", 0, 1000000, "", ""}};
 
 }  // namespace

@@ -97,6 +97,16 @@ void set_common(rd_kafka_t& client, Config& config) {
   if (!client.mock) set_security(client, config);
 }
 
+void check_assignors(const property_texts& texts) {
+  const std::vector<std::string> assignors = words_of(texts.get("partition.assignment.strategy"), ", ");
+  for (const std::string& one : assignors) {
+    demand(one == "range" || one == "roundrobin" || one == "cooperative-sticky",
+           "Unsupported partition.assignment.strategy: " + one);
+    demand((one == "cooperative-sticky") == (assignors.front() == "cooperative-sticky"),
+           "partition.assignment.strategy: all assignors must have the same protocol type");
+  }
+}
+
 void check_consumer(const property_texts& texts) {
   if (texts.get("group.protocol") == "classic") {
     demand(texts.number("max.poll.interval.ms") >= texts.number("session.timeout.ms"),
@@ -106,13 +116,6 @@ void check_consumer(const property_texts& texts) {
          {"session.timeout.ms", "partition.assignment.strategy", "group.protocol.type", "heartbeat.interval.ms"}) {
       demand(!texts.is_set(name), "`" + name + "` is not supported for `group.protocol=consumer`: the broker decides");
     }
-  }
-  const std::vector<std::string> assignors = words_of(texts.get("partition.assignment.strategy"), ", ");
-  for (const std::string& one : assignors) {
-    demand(one == "range" || one == "roundrobin" || one == "cooperative-sticky",
-           "Unsupported partition.assignment.strategy: " + one);
-    demand((one == "cooperative-sticky") == (assignors.front() == "cooperative-sticky"),
-           "partition.assignment.strategy: all assignors must have the same protocol type");
   }
   demand(!texts.is_set("fetch.max.bytes") || texts.number("fetch.max.bytes") >= texts.number("message.max.bytes"),
          "`fetch.max.bytes` must be >= `message.max.bytes`");
@@ -140,9 +143,14 @@ void check_client(rd_kafka_t& client, bool shares) {
   demand(!texts.flag("enable.sasl.oauthbearer.unsecure.jwt") || !client.conf->on_token_needed,
          "`enable.sasl.oauthbearer.unsecure.jwt` excludes a callback for tokens");
   if (shares) return;
+  check_assignors(texts);
   if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);
   check_producer(texts);
   check_topic(*client.conf, client.topics->defaults());
+  if (!is_idempotent(texts)) return;
+  // rd_kafka_conf() shows what is in effect.
+  (void)client.conf->texts.set("enable.idempotence", "true", nullptr, 0);
+  if (!texts.is_set("max.in.flight")) (void)client.conf->texts.set("max.in.flight", "5", nullptr, 0);
 }
 
 void check_topic(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic) {
@@ -168,7 +176,6 @@ producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_
   config.transactional_id = texts.get("transactional.id");
   config.transaction_timeout = time_of(texts, "transaction.timeout.ms");
   config.allow_auto_create_topics = !texts.is_set("allow.auto.create.topics") || texts.flag("allow.auto.create.topics");
-  config.partitioner = partitioning::uniform;  // for the messages that no partitioner of the topic places
   // Messages are refused by their own sizes. These limits only leave room for what the format adds.
   constexpr std::int32_t framing = 1024;
   config.request_bytes_max = count_of(texts, "message.max.bytes") + framing;
@@ -212,6 +219,8 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   config.auto_commit = config.commit_first_position = config.new_partitions_from_start = false;
   config.fetch_bytes_min = count_of(texts, "fetch.min.bytes");
   config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), config.connection.request_timeout / 2);
+  if (config.fetch_wait_max < time_of(texts, "fetch.wait.max.ms"))
+    client.log(LOG_WARNING, "CONFWARN", "`fetch.wait.max.ms` is lowered to half of `socket.timeout.ms`");
   config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
   const std::int64_t queued =
       std::max(texts.number("queued.max.messages.kbytes") * 1024, texts.number("message.max.bytes"));

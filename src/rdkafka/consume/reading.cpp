@@ -309,7 +309,7 @@ void reading::add(std::span<const rd_kafka_topic_partition_t> entries) {
     read_partition& of = partition(partition_of(entry));
     of.topic = &client_.topics->named(entry.topic);
     of.is_assigned = true;
-    of.is_simple = false;
+    of.is_simple = of.stores_in_file = false;
     of.commits_by_itself = commits;
     of.begin = entry.offset;
     of.committed = RD_KAFKA_OFFSET_INVALID;
@@ -329,6 +329,7 @@ void reading::remove(const some_partitions& which) {
   for (read_partition* const one : which) {
     one->is_assigned = one->is_going = one->is_held = false;
     one->progress->reset();
+    one->file.reset();
     missing_.erase(one->where);
   }
 }
@@ -393,44 +394,6 @@ reading::snapshot reading::state() {
   snapshot out{{}, join_state, rebalances_, rebalanced_at_, rebalance_reason_};
   for (const auto& [where, one] : partitions_) out.partitions.push_back(one);
   return out;
-}
-
-// --- single partitions
-
-rd_kafka_resp_err_t reading::start(rd_kafka_topic_t& topic, std::int32_t index, std::int64_t offset,
-                                   const queue_ptr& to) {
-  if (index < 0) return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-  const bool is_stored = offset == RD_KAFKA_OFFSET_STORED;
-  if (is_stored ? !has_group_ : offset < RD_KAFKA_OFFSET_BEGINNING && offset > RD_KAFKA_OFFSET_TAIL_BASE)
-    return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  const topic_partition where{topic.name, index};
-  const std::lock_guard lock(mutex_);
-  queue_of(where)->forward(to);
-  const list_ptr one = list_of(std::vector{where});
-  one->elems->offset = offset;
-  add(entries_of(one.get()));
-  partition(where).is_simple = true;
-  partition(where).commits_by_itself = is_stored && topic.conf.texts.flag("auto.commit.enable");
-  simple_commit_at_ = {};
-  client_.tick_soon();
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
-}
-
-rd_kafka_resp_err_t reading::stop(const topic_partition& where) {
-  const auto result = std::make_shared<queue>(&client_);
-  {
-    const std::lock_guard lock(mutex_);
-    if (where.partition < 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-    read_partition* const of = find_assigned(where);
-    if (!of) return partitions_.contains(where) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-    list_ptr last = stored_offsets({of});
-    of->commits_by_itself = false;
-    remove({of});
-    if (of->begin != RD_KAFKA_OFFSET_STORED || last->elems->offset < 0) return RD_KAFKA_RESP_ERR_NO_ERROR;
-    send_commit(std::move(last), {result, nullptr, nullptr}, RD_KAFKA_RESP_ERR_NO_ERROR);
-  }
-  (void)result->pop_event(patience(-1));
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 }  // namespace kafka::rdkafka

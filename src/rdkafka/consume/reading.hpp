@@ -16,8 +16,11 @@
 #include <string>
 #include <vector>
 
+#include <kafka/admin.hpp>
+
 #include "client/engine/consumer_engine.hpp"
 #include "rdkafka/consume/fetched.hpp"
+#include "rdkafka/consume/offset_file.hpp"
 #include "rdkafka/partitions.hpp"
 
 namespace kafka::rdkafka {
@@ -32,6 +35,7 @@ struct read_partition {
   bool is_assigned = false;
   bool is_simple = false;  // read by rd_kafka_consume_start()
   bool commits_by_itself = false;
+  bool stores_in_file = false;
   bool is_paused = false;
   bool is_going = false;  // halted until the application has answered the group
   bool is_held = false;   // its queue is full
@@ -42,6 +46,7 @@ struct read_partition {
   std::string stored_metadata = {};
   std::int64_t committed = RD_KAFKA_OFFSET_INVALID;
   std::int32_t committed_epoch = -1;
+  std::shared_ptr<offset_file> file = {};
 
   // What brokers said last.
   client::partition_view leader = {};
@@ -86,7 +91,7 @@ class reading {
   void set_paused(rd_kafka_topic_partition_list_t& partitions, bool paused);
   void positions(rd_kafka_topic_partition_list_t& partitions);
   [[nodiscard]] std::pair<std::int64_t, std::int64_t> watermarks(const topic_partition& where);
-  /// Single partitions, each with a queue of its own, or `to`.
+  /// Single partitions, each with a queue of its own, or `to` (reading_simple.cpp).
   rd_kafka_resp_err_t start(rd_kafka_topic_t& topic, std::int32_t partition, std::int64_t offset, const queue_ptr& to);
   rd_kafka_resp_err_t stop(const topic_partition& where);
 
@@ -99,11 +104,13 @@ class reading {
   };
   [[nodiscard]] snapshot state();
 
-  // --- the group (reading_group.cpp)
+  // --- the group (reading_subscription.cpp, reading_group.cpp)
 
   /// Null: no topics any more.
   rd_kafka_resp_err_t subscribe(const rd_kafka_topic_partition_list_t* topics);
   [[nodiscard]] list_ptr subscription();
+  /// The application has seen these topics. If a pattern matches, the group need not wait for the next refresh.
+  void on_topics_seen(const std::vector<topic_description>& topics);
   enum class change : std::uint8_t { replace, add, remove };
   /// What the application reads from now on. Answers the group if it has asked. The caller owns the error.
   [[nodiscard]] rd_kafka_error_t* assign(const rd_kafka_topic_partition_list_t* partitions, change how);
@@ -167,6 +174,8 @@ class reading {
   void read_tail(read_partition& of, std::int64_t count);
   void add(std::span<const rd_kafka_topic_partition_t> entries);
   void remove(const some_partitions& which);
+  void start_from_file(read_partition& of);
+  rd_kafka_resp_err_t write_file(read_partition& of);
 
   [[nodiscard]] error join_matching(const std::set<std::string>& topics);
   /// These are read on, if they were halted for the group.

@@ -77,6 +77,10 @@ steady_time reading::commit_if_due(steady_time now) {
 
 void reading::commit_automatically(some_partitions which, bool reports_nothing_stored) {
   std::erase_if(which, [](const read_partition* one) { return !one->commits_by_itself; });
+  for (read_partition* const one : which) {
+    if (one->stores_in_file) (void)write_file(*one);
+  }
+  std::erase_if(which, [](const read_partition* one) { return one->stores_in_file; });
   if (which.empty() || is_assignment_lost()) return;
   list_ptr offsets = stored_offsets(which);
   const bool has_any = std::ranges::any_of(entries_of(offsets.get()), [](const auto& one) { return one.offset >= 0; });
@@ -106,8 +110,13 @@ void reading::send_commit(list_ptr offsets, const commit_reply& reply, rd_kafka_
   const auto done = [this, reply, kept = std::shared_ptr(std::move(offsets))](const error& why) {
     const std::lock_guard lock(mutex_);
     --open_commits_;
-    on_committed(*kept, why == client_errc::timed_out ? RD_KAFKA_RESP_ERR__WAIT_COORD : code_of(why), why.message(),
-                 reply);
+    // The engine itself refuses offsets of lost partitions. Programs know what a broker answers then.
+    const bool is_lost = why == broker_errc::illegal_generation && is_assignment_lost();
+    on_committed(*kept,
+                 why == client_errc::timed_out ? RD_KAFKA_RESP_ERR__WAIT_COORD
+                 : is_lost                     ? RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
+                                               : code_of(why),
+                 why.message(), reply);
   };
   engine_->commit(std::move(what), client::after(engine_->config().session_timeout), done);
 }

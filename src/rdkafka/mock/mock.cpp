@@ -60,6 +60,10 @@ void edit(mock& in, const fake::call& asked, protocol::fetch_response& response)
     for (auto& one : topic.partitions) {
       mock::partition_plan& plan = plan_of(in, asked, topic.topic, topic.topic_id, one.partition_index);
       if (const auto code = take_first(plan.errors[api_key::fetch])) one.error_code = static_cast<std::int16_t>(*code);
+      const fake::topic_state* const known = asked.state().find_topic(topic.topic_id);
+      const auto* const log = asked.state().find_partition(known ? known->name : topic.topic, one.partition_index);
+      if (one.error_code == 0 && log && log->leader != asked.node() && plan.follower != asked.node())
+        one.error_code = RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION;
       if (plan.follower > 0 && plan.follower != asked.node() && one.error_code == 0)
         one.preferred_read_replica = plan.follower;
       if (one.error_code != 0 || one.preferred_read_replica >= 0) one.records = shared_bytes();

@@ -226,7 +226,7 @@ rd_kafka_resp_err_t rd_kafka_mock_partition_set_follower_wmarks(rd_kafka_mock_cl
   return with_partition(in, topic, partition, [&](auto& state, auto& found) {
     in->partitions[{topic, partition}].follower_start = low;
     for (const std::int32_t node : found.replicas) {
-      if (node != found.leader) state.set_follower_end(found, node, high);
+      if (node != found.leader) state.set_follower_end(found, node, high < 0 ? high : high + 1);  // it has this one
     }
   });
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <cstdlib>
 #include <random>
 #include <string>
 
@@ -15,7 +16,7 @@ namespace kafka::rdkafka {
 
 namespace {
 
-using choose = std::int32_t (*)(const rd_kafka_topic_t*, const void*, size_t, std::int32_t, void*, void*);
+using partition_function = std::int32_t (*)(const rd_kafka_topic_t*, const void*, size_t, std::int32_t, void*, void*);
 
 std::string_view key_of(const void* key, std::size_t size) noexcept {
   return key ? std::string_view(static_cast<const char*>(key), size) : std::string_view("");
@@ -28,7 +29,7 @@ std::uint32_t fnv1a(std::string_view text) noexcept {
   return (hash & 0x80000000U) != 0 ? ~hash + 1 : hash;
 }
 
-choose partitioner_named(const std::string& name) noexcept {
+partition_function partitioner_named(const std::string& name) noexcept {
   if (name == "random") return rd_kafka_msg_partitioner_random;
   if (name == "consistent") return rd_kafka_msg_partitioner_consistent;
   if (name == "murmur2") return rd_kafka_msg_partitioner_murmur2;
@@ -38,14 +39,36 @@ choose partitioner_named(const std::string& name) noexcept {
   return rd_kafka_msg_partitioner_consistent_random;
 }
 
+std::int64_t sticky_ms(const property_texts& texts, partition_function call) {
+  if (call == rd_kafka_msg_partitioner_consistent || call == rd_kafka_msg_partitioner_murmur2 ||
+      call == rd_kafka_msg_partitioner_fnv1a)
+    return 0;
+  return texts.is_set("sticky.partitioning.linger.ms") ? texts.number("sticky.partitioning.linger.ms")
+                                                       : 2 * texts.number("linger.ms");
+}
+
 }  // namespace
 
 partitioner::partitioner(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic)
     : call_(topic.partitioner ? topic.partitioner : partitioner_named(topic.texts.get("partitioner"))),
-      is_sticky_(conf.texts.number(conf.texts.is_set("sticky.partitioning.linger.ms") ? "sticky.partitioning.linger.ms"
-                                                                                      : "linger.ms") > 0 &&
-                 call_ != rd_kafka_msg_partitioner_consistent && call_ != rd_kafka_msg_partitioner_murmur2 &&
-                 call_ != rd_kafka_msg_partitioner_fnv1a) {}
+      sticky_us_(sticky_ms(conf.texts, call_) * 1000) {}
+
+std::int32_t partitioner::choose(const outgoing& message, const client::topic_view& topic) {
+  const auto count = static_cast<std::int32_t>(topic.partitions.size());
+  const auto ask = [&] {
+    return call_(message.topic, message.key, message.key_size, count, message.topic->conf.opaque, message.opaque);
+  };
+  const bool has_key = message.key && (message.key_size > 0 || call_ != rd_kafka_msg_partitioner_consistent_random);
+  if (has_key || sticky_us_ == 0) return ask();
+  std::int32_t out = sticky_.load(std::memory_order_relaxed);
+  // The wall clock may go back.
+  const bool is_recent = std::abs(message.produced_us - chosen_at_us_.load(std::memory_order_relaxed)) < sticky_us_;
+  if (is_recent && out >= 0 && out < count && topic.partitions[static_cast<std::size_t>(out)].leader >= 0) return out;
+  out = ask();
+  sticky_.store(out, std::memory_order_relaxed);
+  chosen_at_us_.store(message.produced_us, std::memory_order_relaxed);
+  return out;
+}
 
 }  // namespace kafka::rdkafka
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 
+#include "client/cluster/cluster_view.hpp"
 #include "rdkafka/config/conf.hpp"
 #include "rdkafka/produce/sent_messages.hpp"
 
@@ -13,18 +15,14 @@ class partitioner {
  public:
   partitioner(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic);
 
-  /// Whether the message goes wherever the last one of its kind went, so that batches fill.
-  [[nodiscard]] bool is_sticky(const sent_message& message) const noexcept {
-    return is_sticky_ &&
-           (!message.has_key || (message.key_size == 0 && call_ == rd_kafka_msg_partitioner_consistent_random));
-  }
-  [[nodiscard]] std::int32_t choose(sent_message& message, std::int32_t count) const {
-    return call_(message.topic, message.key(), message.key_size, count, message.topic->conf.opaque, message.opaque);
-  }
+  /// Messages without a key stay with one partition for a while, so that batches fill. Thread-safe.
+  [[nodiscard]] std::int32_t choose(const outgoing& message, const client::topic_view& topic);
 
  private:
-  decltype(rd_kafka_topic_conf_t::partitioner) call_;
-  bool is_sticky_;
+  const decltype(rd_kafka_topic_conf_t::partitioner) call_;
+  const std::int64_t sticky_us_;
+  std::atomic<std::int32_t> sticky_{-1};
+  std::atomic<std::int64_t> chosen_at_us_{0};
 };
 
 }  // namespace kafka::rdkafka

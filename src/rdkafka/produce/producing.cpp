@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <bit>
 #include <chrono>
+#include <tuple>
 #include <utility>
 
 #include "rdkafka/brokers.hpp"
@@ -18,6 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
+using keeping = sent_message::keeping;
 
 bytes_view view_of(const void* bytes, std::size_t size) noexcept {
   return bytes ? bytes_view(std::string_view(static_cast<const char*>(bytes), size)) : bytes_view();
@@ -39,6 +41,16 @@ std::size_t encoded_size(const outgoing& what) noexcept {
   if (!what.headers) return out;
   for (const auto& one : what.headers->entries) out += one.name.size() + (one.value ? one.value->size() : 0) + 2;
   return out;
+}
+
+sent_records records_in(const client::completed_batch& done) {
+  protocol::sealed_batch& batch = done.batch->sealed_bytes;
+  if (!batch || batch.header().codec() != compression::none) return {};
+  shared_bytes bytes = batch.bytes().slice(protocol::batch_overhead);
+  // Reports that nobody serves must not hold buffers that are nearly empty. A batch that has failed may still be sent,
+  // and the application may write to its report.
+  if (done.failure || bytes.size() < bytes.pinned_bytes() / 4) bytes = shared_bytes::copy_of(bytes.span());
+  return {bytes, {batch.header(), bytes.span()}};
 }
 
 void end_linger(client::producer_engine& engine) {
@@ -102,7 +114,6 @@ std::vector<client::producer_engine*> producing::engines() {
 }
 
 topic_sender& producing::sender_of(rd_kafka_topic_t& topic) {
-  if (topic_sender* const known = topic.sender.load(std::memory_order_acquire)) return *known;
   const std::lock_guard lock(mutex_);
   if (!topic.sender)
     topic.sender =
@@ -152,9 +163,21 @@ rd_kafka_resp_err_t producing::send(outgoing& what) noexcept {
     sent->take_back(box);
   };
   try {
-    sent = sent_message::make(what);
-    intercept(client_.interceptors.on_send);
-    why = accept(sender_of(*what.topic), *sent);
+    topic_sender* const known = what.topic->sender.load(std::memory_order_acquire);
+    topic_sender& to = known ? *known : sender_of(*what.topic);
+    what.stamp();
+    const bool is_intercepted =
+        !client_.interceptors.on_send.empty() || !client_.interceptors.on_acknowledgement.empty();
+    // To read a report from a compressed batch would cost more than the second copy.
+    const bool may_be_bare = !is_intercepted && (what.flags & RD_KAFKA_MSG_F_COPY) != 0 &&
+                             to.engine.config().compression == compression::none;
+    const bool goes_at_once = !is_intercepted && !to.has_waiting.load(std::memory_order_acquire);
+    if (goes_at_once) why = append_new(to, what, may_be_bare ? keeping::nothing : keeping::until_report);
+    if (!goes_at_once || why == needs_topic) {
+      sent = sent_message::make(what, may_be_bare ? keeping::until_batch : keeping::until_report);
+      intercept(client_.interceptors.on_send);
+      why = accept(to, *sent);
+    }
     if (why == RD_KAFKA_RESP_ERR_NO_ERROR) return why;
   } catch (const std::exception&) {  // no memory, thread or file is left
     why = RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE;
@@ -168,23 +191,42 @@ rd_kafka_resp_err_t producing::send(outgoing& what) noexcept {
   return why;
 }
 
-rd_kafka_resp_err_t producing::append(topic_sender& to, sent_message& sent) {
+[[gnu::always_inline]] inline rd_kafka_resp_err_t producing::append_new(topic_sender& to, const outgoing& what,
+                                                                        keeping of_content) {
+  const auto give_back = [](sent_message* refused) { refused->give_back(); };
+  std::unique_ptr<sent_message, decltype(give_back)> sent(sent_message::make(what, of_content));
+  const rd_kafka_resp_err_t result = append(to, what, *sent);
+  if (result == RD_KAFKA_RESP_ERR_NO_ERROR) std::ignore = sent.release();  // the batch has it
+  return result;
+}
+
+rd_kafka_resp_err_t producing::append_kept(topic_sender& to, sent_message& message) {
+  if (message.keeps == keeping::until_report) return append(to, message.as_sent(), message);
+  const rd_kafka_resp_err_t result = append_new(to, message.as_sent(), keeping::nothing);
+  if (result == RD_KAFKA_RESP_ERR_NO_ERROR) message.give_back();
+  return result;
+}
+
+rd_kafka_resp_err_t producing::append(topic_sender& to, const outgoing& what, sent_message& as) {
   message record{.topic = to.topic.name,
-                 .key = view_of(sent.key(), sent.key_size),
-                 .value = view_of(sent.payload, sent.size),
-                 .timestamp = sent.timestamp,
-                 .opaque = reinterpret_cast<std::uintptr_t>(&sent)};
-  const client::topic_view* const known = to.engine.view_of(record.topic);
-  if (!known || known->partitions.empty()) return needs_topic;
-  const auto count = static_cast<std::int32_t>(known->partitions.size());
-  if (sent.partition != RD_KAFKA_PARTITION_UA || !to.chooser.is_sticky(sent)) {
-    const std::int32_t chosen =
-        sent.partition != RD_KAFKA_PARTITION_UA ? sent.partition : to.chooser.choose(sent, count);
-    if (chosen >= count) to.engine.want(record.topic, steady_clock::now());  // there may be more by now
-    if (chosen < 0 || chosen >= count) return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-    record.partition = chosen;
-  }
-  if (sent.headers) record.headers = views_of(*sent.headers);
+                 .key = view_of(what.key, what.key_size),
+                 .value = view_of(what.payload, what.size),
+                 .timestamp = what.timestamp,
+                 .opaque = reinterpret_cast<std::uintptr_t>(&as)};
+  const std::uint64_t version = to.engine.view_version();
+  const auto* const route = to.engine.route_to(record.topic);
+  if (!route || route->queues.empty()) return needs_topic;
+  const auto count = static_cast<std::int32_t>(route->queues.size());
+  const std::int32_t chosen =
+      what.partition != RD_KAFKA_PARTITION_UA ? what.partition : to.chooser.choose(what, route->reported);
+  if (chosen >= count) to.engine.want(record.topic, steady_clock::now());  // there may be more by now
+  if (chosen < 0 || chosen >= count) return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+  record.partition = chosen;
+  if (what.headers) record.headers = views_of(*what.headers);
+  // A partitioner that looks at newer metadata, or uses another producer, ends the life of the route.
+  const bool has_route = !to.topic.conf.partitioner && to.engine.view_version() == version;
+  if (has_route && to.engine.append_to(*route->queues[static_cast<std::size_t>(chosen)], record))
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
   error failure;
   const client::engine_status status = to.engine.try_append({&record, 1}, nullptr, false, failure).status;
   if (status == client::engine_status::needs_topic) return needs_topic;
@@ -194,7 +236,7 @@ rd_kafka_resp_err_t producing::append(topic_sender& to, sent_message& sent) {
 
 rd_kafka_resp_err_t producing::accept(topic_sender& to, sent_message& message) {
   if (!to.has_waiting.load(std::memory_order_acquire)) {
-    if (const auto result = append(to, message); result != needs_topic) return result;
+    if (const auto result = append_kept(to, message); result != needs_topic) return result;
   }
   const steady_time now = steady_clock::now();
   const steady_time end = now + to.engine.config().delivery_timeout;
@@ -255,7 +297,7 @@ void producing::advance(topic_sender& to, rd_kafka_resp_err_t otherwise) {
       const auto [message, end] = taken.front();
       const auto result = otherwise != RD_KAFKA_RESP_ERR_NO_ERROR ? otherwise
                           : end <= now                            ? RD_KAFKA_RESP_ERR__MSG_TIMED_OUT
-                                                                  : append(to, *message);
+                                                                  : append_kept(to, *message);
       if (result == needs_topic) break;
       if (result != RD_KAFKA_RESP_ERR_NO_ERROR) failed[result].push_back(message);
     }
@@ -318,17 +360,20 @@ void producing::on_batch(const client::completed_batch& done) {
   std::ranges::transform(batch.opaques, messages.begin(), [](std::uint64_t one) {
     return std::bit_cast<sent_message*>(static_cast<std::uintptr_t>(one));
   });
-  report(std::move(messages), {delivery_code_of(why), why.message(),
-                               is_open ? RD_KAFKA_MSG_STATUS_POSSIBLY_PERSISTED
-                               : why   ? RD_KAFKA_MSG_STATUS_NOT_PERSISTED
-                                       : RD_KAFKA_MSG_STATUS_PERSISTED,
-                               batch.partition.partition, batch.node_id, done.base_offset, done.log_append_time});
+  report(std::move(messages),
+         {delivery_code_of(why), why.message(),
+          is_open ? RD_KAFKA_MSG_STATUS_POSSIBLY_PERSISTED
+          : why   ? RD_KAFKA_MSG_STATUS_NOT_PERSISTED
+                  : RD_KAFKA_MSG_STATUS_PERSISTED,
+          batch.partition.partition, batch.node_id, done.base_offset, done.log_append_time},
+         records_in(done));
 }
 
-void producing::report(std::vector<sent_message*> messages, delivery_outcome outcome) {
+void producing::report(std::vector<sent_message*> messages, delivery_outcome outcome, sent_records records) {
   const bool is_wanted = (has_callback_ || client_.wants(RD_KAFKA_EVENT_DR)) &&
                          (outcome.code != RD_KAFKA_RESP_ERR_NO_ERROR || reports_successes_);
-  auto made = std::make_unique<delivery_op>(client_, budget_, std::move(messages), std::move(outcome));
+  auto made =
+      std::make_unique<delivery_op>(client_, budget_, std::move(messages), std::move(outcome), std::move(records));
   made->call_interceptors();
   if (is_wanted) client_.main->push(std::move(made));
 }

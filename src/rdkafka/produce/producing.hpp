@@ -26,7 +26,7 @@ namespace kafka::rdkafka {
 struct topic_sender {
   rd_kafka_topic_t& topic;
   client::producer_engine& engine;
-  const partitioner chooser;
+  partitioner chooser;
   /// Whether new messages have to queue behind those that wait.
   std::atomic<bool> has_waiting{false};
 
@@ -90,7 +90,12 @@ class producing {
   [[nodiscard]] rd_kafka_resp_err_t accept(topic_sender& to, sent_message& message);
   /// The result of append() while the topic is not known.
   static constexpr rd_kafka_resp_err_t needs_topic = RD_KAFKA_RESP_ERR__WAIT_CACHE;
-  [[nodiscard]] rd_kafka_resp_err_t append(topic_sender& to, sent_message& message);
+  [[nodiscard]] rd_kafka_resp_err_t append(topic_sender& to, const outgoing& what, sent_message& as);
+  /// The same for a message that is not kept yet.
+  [[nodiscard]] rd_kafka_resp_err_t append_new(topic_sender& to, const outgoing& what,
+                                               sent_message::keeping of_content);
+  /// The same for one that keeps its content. If it succeeds, the caller must not use the message any more.
+  [[nodiscard]] rd_kafka_resp_err_t append_kept(topic_sender& to, sent_message& message);
   /// With the lock: why brokers will not take messages for a topic without partitions; no error: they still may.
   [[nodiscard]] rd_kafka_resp_err_t refusal_of(topic_sender& to, steady_time now) const;
   /// On the engine's thread: sends the messages that wait, or fails them. With `otherwise`, all fail.
@@ -98,7 +103,7 @@ class producing {
   void advance(topic_sender& to, rd_kafka_resp_err_t otherwise);
   void on_step(const client::actions& step);
   void on_batch(const client::completed_batch& done);
-  void report(std::vector<sent_message*> messages, delivery_outcome outcome);
+  void report(std::vector<sent_message*> messages, delivery_outcome outcome, sent_records records = {});
 
   rd_kafka_t& client_;
   const std::size_t bytes_max_;  // of one message

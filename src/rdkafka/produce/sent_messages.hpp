@@ -2,6 +2,7 @@
 // Messages from the call that sends them until their delivery report is served.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <cstddef>
@@ -11,8 +12,11 @@
 #include <string>
 #include <vector>
 
+#include "base/shared_bytes.hpp"
+#include "protocol/records/record_cursor.hpp"
 #include "rdkafka/client.hpp"
 #include "rdkafka/messages.hpp"
+#include "rdkafka/produce/slab.hpp"
 
 namespace kafka::rdkafka {
 
@@ -29,52 +33,73 @@ struct outgoing {
   std::int64_t timestamp = 0;
   /// Becomes the message's if it is accepted.
   rd_kafka_headers_t* headers = nullptr;
+  /// Of the wall clock: one look at it gives this and the timestamp.
+  std::int64_t produced_us = 0;
+
+  /// Sets the times that the application has left open.
+  void stamp() noexcept;
 };
 
-/// What is kept of each message. Its key, and its payload if that is copied, follow in the same memory.
+/// What is kept of each message. Its content either follows in the same memory, or is only in its batch.
 struct sent_message {
-  [[nodiscard]] static sent_message* make(const outgoing& what);
+  /// The key follows it, and then the payload if that is copied.
+  struct content {
+    void* payload;
+    std::int64_t timestamp;
+    std::uint32_t key_size;
+    std::int32_t partition;
+  };
+
+  enum class keeping : std::uint8_t { nothing, until_batch, until_report };
+  [[nodiscard]] static sent_message* make(const outgoing& what, keeping of_content);
   /// Frees nothing that the application has passed.
-  void give_back() noexcept;
-  void destroy() noexcept;
-  [[nodiscard]] void* key() noexcept { return has_key ? this + 1 : nullptr; }
-  /// The box has the headers until take_back().
-  void show(message_box& box) noexcept;
+  void give_back() noexcept { slab::releaser()(this, place); }
+  void destroy(slab::releaser& release) noexcept;
+  /// Only if it keeps its content. Borrows from this.
+  [[nodiscard]] outgoing as_sent() noexcept;
+  /// `record`: in its batch. The box has the headers until take_back().
+  void show(message_box& box, const protocol::record_ref& record = {}) noexcept;
   void take_back(const message_box& box) noexcept { headers = box.headers; }
 
   rd_kafka_topic_t* topic;
-  void* payload;
   void* opaque;
   rd_kafka_headers_t* headers;
-  std::int64_t timestamp;
-  std::int64_t produced_us;  // of the wall clock: one look at it gives this and the timestamp
+  std::int64_t produced_us;
   std::uint32_t size;
-  std::uint32_t key_size;
-  std::int32_t partition;
-  bool has_key;
-  bool frees_payload;
+  slab::place place;
+  keeping keeps;
+  bool has_key : 1;
+  bool frees_payload : 1;
+};
+
+/// The records of an uncompressed batch, or none.
+struct sent_records {
+  shared_bytes bytes;
+  protocol::record_cursor cursor;
 };
 
 /// Counts messages against queue.buffering.max.*. Thread-safe. Reports share it, because they may outlive their client.
 class message_budget {
  public:
   message_budget(std::size_t count_max, std::size_t bytes_max)
-      : count_max_(count_max == 0 ? SIZE_MAX : count_max), bytes_max_(bytes_max) {}
+      : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
+        bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
 
   /// Counts a message. False if there is no room, and it must not wait or never could fit.
   [[nodiscard]] bool take(std::size_t bytes, bool waits);
   void give_back(std::size_t count, std::size_t bytes) noexcept;
   [[nodiscard]] bool wait_until_empty(steady_time end);
-  [[nodiscard]] std::size_t count() const noexcept { return count_; }
-  [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
+  [[nodiscard]] std::size_t count() const noexcept { return used_ % one_byte; }
+  [[nodiscard]] std::size_t bytes() const noexcept { return used_ / one_byte; }
 
  private:
   [[nodiscard]] bool try_take(std::size_t bytes) noexcept;
 
   const std::size_t count_max_;
   const std::size_t bytes_max_;
-  std::atomic<std::size_t> count_{0};
-  std::atomic<std::size_t> bytes_{0};
+  /// Messages and bytes are one number, so that one atomic operation changes both: up to 2^27 messages and 128 GiB.
+  static constexpr std::uint64_t one_byte = std::uint64_t{1} << 27U;
+  std::atomic<std::uint64_t> used_{0};
   std::atomic<bool> wants_room_{false};
   std::mutex mutex_;
   std::condition_variable changed_;
@@ -96,7 +121,7 @@ struct delivery_outcome {
 class delivery_op final : public rd_kafka_op_s {
  public:
   delivery_op(rd_kafka_t& client, std::shared_ptr<message_budget> budget, std::vector<sent_message*> messages,
-              delivery_outcome outcome);
+              delivery_outcome outcome, sent_records records);
   ~delivery_op() override;
 
   void call_interceptors();
@@ -108,7 +133,8 @@ class delivery_op final : public rd_kafka_op_s {
   [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return outcome_.code; }
 
  private:
-  void show(std::size_t index, message_box& box) const noexcept;
+  /// Moves `at` from the record of this message to the next.
+  void show(std::size_t index, protocol::record_cursor& at, message_box& box) const noexcept;
 
   rd_kafka_t& client_;
   const std::shared_ptr<topic_table> topics_;
@@ -116,6 +142,7 @@ class delivery_op final : public rd_kafka_op_s {
   const std::vector<sent_message*> messages_;
   const delivery_outcome outcome_;
   const std::int64_t ended_us_;
+  sent_records records_;            // from the first that was not shown yet
   std::size_t next_ = 0;            // those before it are destroyed
   std::vector<message_box> shown_;  // of an event, from next_ on
 };

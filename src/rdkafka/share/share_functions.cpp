@@ -50,6 +50,7 @@ rd_kafka_share_t* rd_kafka_share_consumer_new(rd_kafka_conf_t* conf, char* text,
     return made.release();
   } catch (const std::exception& wrong) {
     write_text(wrong.what(), text, text_size);
+    report(RD_KAFKA_RESP_ERR__INVALID_ARG);
     return nullptr;
   }
 }
@@ -65,7 +66,8 @@ int rd_kafka_share_consumer_closed(rd_kafka_share_t* consumer) {
 rd_kafka_error_t* rd_kafka_share_destroy_flags(rd_kafka_share_t* consumer, int flags) {
   if (!consumer) return nullptr;
   if (rd_kafka_error_t* const refused = enter(consumer)) return refused;
-  if (!consumer->is_closing() && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0) consumer->close(nullptr);
+  if (!consumer->is_closing() && !consumer->client->has_failed && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0)
+    consumer->close(nullptr);
   delete consumer;
   return nullptr;
 }

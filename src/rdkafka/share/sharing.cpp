@@ -26,6 +26,8 @@ bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
                             : settings.topic_defaults && settings.topic_defaults->texts.is_set(name);
     if (is_set) throw std::invalid_argument(std::string(name) + " is not applicable to a share consumer");
   }
+  if (settings.on_rebalance || (settings.events & RD_KAFKA_EVENT_REBALANCE) != 0)
+    throw std::invalid_argument("rebalance_cb and RD_KAFKA_EVENT_REBALANCE are not applicable to a share consumer");
   const std::string& mode = settings.texts.get("share.acknowledgement.mode");
   if (mode != "implicit" && mode != "explicit")
     throw std::invalid_argument("share.acknowledgement.mode is implicit or explicit");
@@ -61,6 +63,7 @@ rd_kafka_error_t* rd_kafka_share_s::subscribe(std::vector<std::string> names) {
   if (client->has_failed && !names.empty())
     return new_error(RD_KAFKA_RESP_ERR__FATAL, "the group has refused this member");
   engine_->subscribe(names);
+  if (topics.empty()) polled_at_ = std::chrono::steady_clock::now();
   topics = std::move(names);
   return nullptr;
 }
@@ -90,6 +93,17 @@ rd_kafka_messages_t* rd_kafka_share_s::hand_over(kafka::acquired_records records
 }
 
 rd_kafka_error_t* rd_kafka_share_s::poll(int timeout_ms, rd_kafka_messages_t*& out) {
+  const bool is_late =
+      !topics.empty() && std::chrono::steady_clock::now() - polled_at_ > engine_->config().max_poll_interval;
+  rd_kafka_error_t* const why = is_late
+                                    ? new_error(RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED,
+                                                "no poll for longer than max.poll.interval.ms; the next one continues")
+                                    : wait_for_records(timeout_ms, out);
+  polled_at_ = std::chrono::steady_clock::now();
+  return why;
+}
+
+rd_kafka_error_t* rd_kafka_share_s::wait_for_records(int timeout_ms, rd_kafka_messages_t*& out) {
   serve(*client, *client->main, 0);
   if (!std::ranges::all_of(open_, [](const open_record& one) { return one.what.has_value(); }))
     return new_error(RD_KAFKA_RESP_ERR__STATE, "not all records of the last poll are acknowledged");

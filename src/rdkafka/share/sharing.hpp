@@ -72,6 +72,7 @@ struct rd_kafka_share_s {
   /// Gives the engine what is decided, and returns the partitions.
   outcomes send_decisions();
   [[nodiscard]] rd_kafka_messages_t* hand_over(kafka::acquired_records records);
+  [[nodiscard]] rd_kafka_error_t* wait_for_records(int timeout_ms, rd_kafka_messages_t*& out);
   /// On the strand.
   void on_decided(const kafka::decided_range& result);
   void call_back();
@@ -79,6 +80,7 @@ struct rd_kafka_share_s {
   const bool is_explicit_;
   std::shared_ptr<kafka::client::share_engine> engine_;
   std::shared_ptr<const kafka::acquired_records> polled_;
+  kafka::steady_time polled_at_{};
   std::vector<open_record> open_;
   /// Where the search for the next record begins.
   std::size_t next_ = 0;

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "rdkafka/topics.hpp"
+
+namespace kafka::rdkafka {
+
+/// The offset of one partition with offset.store.method=file. Names and content, a decimal number and a line feed, are
+/// librdkafka's, so that each library continues where the other has stopped. Failures throw std::system_error.
+class offset_file {
+ public:
+  /// Creates the file if there is none.
+  offset_file(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& topic, std::int32_t partition);
+  offset_file(const offset_file&) = delete;
+  offset_file& operator=(const offset_file&) = delete;
+  ~offset_file();
+
+  /// RD_KAFKA_OFFSET_INVALID if the file is empty.
+  [[nodiscard]] std::int64_t read() const;
+  void write(std::int64_t offset) const;
+
+ private:
+  [[noreturn]] void fail(int code, const char* what) const;
+
+  const std::string path_;
+  const bool syncs_;
+  int file_ = -1;
+};
+
+}  // namespace kafka::rdkafka
