@@ -39,10 +39,14 @@ if(PROJECT_IS_TOP_LEVEL)
   add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=600000>")
 endif()
 
-# The client library does the hot work. Without what -O3 adds, the embedded cluster and the command line take a third less time
-# to compile.
+# For code that records do not pass one by one. With gcc, few passes and little inlining take a quarter less time than -Os, for an
+# eighth more code. Single passes must stay on: without -ftree-pta, gcc 12 generates wrong code.
+set(KAFKA_COMPACT_OPTIONS -Os)
 if(NOT KAFKA_STATIC)
   set(KAFKA_COLD_OPTIONS -O1)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    set(KAFKA_COMPACT_OPTIONS -O1 -finline-limit=8 -fipa-icf -fcrossjumping -foptimize-sibling-calls)
+  endif()
 endif()
 
 set(KAFKA_SANITIZE "" CACHE STRING "Sanitizers for the whole build: 'address,undefined', 'thread' or 'fuzzer-no-link,...'")

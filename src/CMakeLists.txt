@@ -56,12 +56,11 @@ kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
 target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_STATIC}>>>:-O2>)
 
-# What a client does rarely. It is compiled for size, the rest for speed. Switching single passes off would save a sixth of the
-# time, but gcc 12 then generates wrong code.
+# What a client does rarely. It is compiled for size, the rest for speed.
 add_library(asio_kafka_compact OBJECT)
 kafka_library(asio_kafka_compact asio_kafka_compact)
 target_link_libraries(asio_kafka_compact PRIVATE ${KAFKA_LINK_TARGETS})
-target_compile_options(asio_kafka_compact PRIVATE $<${KAFKA_OPTIMIZED}:-Os>)
+target_compile_options(asio_kafka_compact PRIVATE "$<${KAFKA_OPTIMIZED}:${KAFKA_COMPACT_OPTIONS}>")
 target_sources(asio_kafka_client PRIVATE $<TARGET_OBJECTS:asio_kafka_compact>)
 
 if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/fake/CMakeLists.txt")

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <boost/endian/conversion.hpp>
 #include <cstdint>
-#include <cstring>
+#include <string>
 #include <utility>
 
 #include <kafka/error.hpp>
@@ -22,10 +22,9 @@ template <class M>
   encoded_message body;
   if (encode(message, version, body)) return {};
   const shared_bytes flat = body.flatten();
-  unique_buffer out(2 + flat.size());
+  std::string out(2, '\0');
   boost::endian::store_big_s16(reinterpret_cast<unsigned char*>(out.data()), version);
-  if (!flat.empty()) std::memcpy(out.data() + 2, flat.data(), flat.size());
-  return std::move(out).freeze(2 + flat.size());
+  return shared_bytes::copy_of(out.append(flat.text()));
 }
 
 /// Reads the known part of a newer version: new versions only add fields at the end.
