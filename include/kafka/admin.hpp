@@ -113,6 +113,8 @@ struct offset_result {
   std::int64_t offset = -1;
   timestamp_ms timestamp = -1;
   kafka::error failure;
+  /// Of the leader that wrote the record at this offset, or that will; -1: not known.
+  std::int32_t leader_epoch = -1;
 };
 
 /// Inspects and changes a cluster. Each call blocks until every item has its result, for at most api_timeout. The error

@@ -5,10 +5,6 @@
 
 #include <utility>
 
-// The compiler's name for the library or program that this code is linked into. It stays loaded while threads have
-// something of it to destroy.
-extern "C" [[gnu::visibility("hidden")]] void* __dso_handle;  // NOLINT(bugprone-reserved-identifier)
-
 namespace kafka {
 
 /// The calling thread's own `T`, made on first use and destroyed with the thread. Objects that are destroyed even
@@ -22,7 +18,7 @@ class thread_kept {
       here = new T();
       // A thread_local object with a destructor could do this once only, not again for objects that are destroyed
       // later.
-      abi::__cxa_thread_atexit([](void*) { delete std::exchange(here, nullptr); }, nullptr, &__dso_handle);
+      abi::__cxa_thread_atexit([](void*) { delete std::exchange(here, nullptr); }, nullptr, &anchor);
     }
     return *here;
   }
@@ -30,6 +26,8 @@ class thread_kept {
  private:
   // A pointer has no destructor, so it can be read to the very end of the thread.
   static inline constinit thread_local T* here = nullptr;
+  // The library that has this address stays loaded while threads have something of it to destroy.
+  static inline constinit char anchor = 0;
 };
 
 }  // namespace kafka

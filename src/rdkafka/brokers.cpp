@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/brokers.hpp"
 
+#include <strings.h>
 #include <syslog.h>
 
 #include <algorithm>
@@ -206,7 +207,14 @@ broker_table::broker_table(rd_kafka_t& client) : client_(client), lookups_(std::
 int broker_table::add(std::string_view addresses) {
   std::vector<node> added;
   for (std::string word : words_of(addresses, ", ")) {
-    if (const std::size_t scheme = word.find("://"); scheme != std::string::npos) word.erase(0, scheme + 3);
+    if (const std::size_t end = word.find("://"); end != std::string::npos) {
+      const std::string protocol = client_.conf->texts.get("security.protocol");
+      if (strcasecmp(word.substr(0, end).c_str(), protocol.c_str()) != 0) {
+        client_.log(LOG_WARNING, "BROKER", word.append(" is left out: security.protocol is ").append(protocol));
+        continue;
+      }
+      word.erase(0, end + 3);
+    }
     word.resize(std::min(word.find('/'), word.size()));
     if (word.starts_with(':') && word.rfind(':') == 0) word.insert(0, "localhost");
     if (word.ends_with(']') || word.find(':') == std::string::npos) {
@@ -297,7 +305,7 @@ void broker_table::on_failure(broker_state& broker, const net::event::closed& en
     if (one.ready > 0 || (counts && !one.is_down)) return;
     if (counts) ++count;
   }
-  if (now < all_down_again_at_) return;
+  if (now < all_down_again_at_ || !client_.wants_errors()) return;
   all_down_again_at_ = now + std::chrono::milliseconds(client_.conf->texts.number("reconnect.backoff.max.ms"));
   out.emplace_back([this, all = std::to_string(count)] {
     client_.report_error(RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN, all + "/" + all + " brokers are down");

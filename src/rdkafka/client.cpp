@@ -152,12 +152,10 @@ kafka::client::admin_engine& rd_kafka_s::administration() {
 
 // --- errors
 
-bool rd_kafka_s::report_error(rd_kafka_resp_err_t code, const std::string& text) {
-  if (!conf->on_error && !wants(RD_KAFKA_EVENT_ERROR)) return false;
+void rd_kafka_s::report_error(rd_kafka_resp_err_t code, const std::string& text) {
   main->push(std::make_unique<notice_op>(RD_KAFKA_EVENT_ERROR, code, text, [this](notice_op& op) {
     if (conf->on_error) conf->on_error(this, op.error_code(), op.text(), conf->opaque);
   }));
-  return true;
 }
 
 bool rd_kafka_s::fail(rd_kafka_resp_err_t code, const std::string& text) {
@@ -222,11 +220,11 @@ void rd_kafka_s::tick_soon() {
 void rd_kafka_s::keep_time() {
   const announced_thread announced(*this, RD_KAFKA_THREAD_MAIN, "main");
   const auto period = std::chrono::milliseconds(conf->texts.number("statistics.interval.ms"));
-  kafka::steady_time statistics_at = period.count() > 0 ? std::chrono::steady_clock::now() + period : kafka::never;
+  kafka::steady_time statistics_at = period.count() > 0 ? made_at + period : kafka::never;
   while (!is_over_) {
     const kafka::steady_time now = std::chrono::steady_clock::now();
     if (statistics_at <= now) {
-      statistics_at = now + period;
+      statistics_at += period * (1 + (now - statistics_at) / period);
       emit_statistics();
     }
     const kafka::steady_time next =
@@ -260,6 +258,7 @@ int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
     op_ptr next;
     if (from.take(has_listener ? &message : nullptr, messages_max, wait, next) == 0 && !next) break;
     if (count == 0) left += from.size();
+    const calling_back marked(client);
     if (next) {
       next->serve();
       if (next->has_rest()) from.put_back(std::move(next));
@@ -306,6 +305,8 @@ void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
     client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() on a thread of this client: it ends after the callback");
     return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
   }
+  if (calling_back::of == client)
+    return client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() inside a callback of this client has no effect");
   if (client->consumer && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0) (void)client->consumer->close();
   client->interceptors.on_destroy.call(client);
   const auto of_conf = client->conf->interceptors.on_destroy;

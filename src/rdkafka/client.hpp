@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <librdkafka/rdkafka.h>
@@ -56,8 +57,10 @@ struct rd_kafka_s {
   /// The handler for the configuration of the clients below.
   [[nodiscard]] kafka::log_handler log_handler();
   void log(int level, const char* facility, const std::string& line);
-  /// For the application's error callback, or as an event. False: it wants neither.
-  bool report_error(rd_kafka_resp_err_t code, const std::string& text);
+  /// Whether the application has an error callback, or has asked for errors as events.
+  [[nodiscard]] bool wants_errors() const noexcept { return conf->on_error || wants(RD_KAFKA_EVENT_ERROR); }
+  /// Puts an error into the main queue.
+  void report_error(rd_kafka_resp_err_t code, const std::string& text);
   /// The client can do nothing any more. False: that was so before.
   bool fail(rd_kafka_resp_err_t code, const std::string& text);
   [[nodiscard]] rd_kafka_resp_err_t fatal_error(std::string* text = nullptr) const;
@@ -125,6 +128,20 @@ class announced_thread {
  private:
   const rd_kafka_thread_type_t type_;
   const char* const name_;
+};
+
+/// Marks the time in which a thread calls the callbacks of a client, which must outlive that.
+class calling_back {
+ public:
+  explicit calling_back(const rd_kafka_t& client) noexcept : outer_(std::exchange(of, &client)) {}
+  calling_back(const calling_back&) = delete;
+  calling_back& operator=(const calling_back&) = delete;
+  ~calling_back() { of = outer_; }
+
+  static inline thread_local const rd_kafka_t* of = nullptr;
+
+ private:
+  const rd_kafka_t* const outer_;
 };
 
 /// Something that the application hears of through a callback or an event.

@@ -65,7 +65,7 @@ class message_op final : public rd_kafka_op_s {
   [[nodiscard]] rd_kafka_message_t* next_message() override {
     return std::exchange(was_shown_, true) ? nullptr : message_;
   }
-  [[nodiscard]] std::size_t message_count() const noexcept override { return was_shown_ ? 0 : 1; }
+  [[nodiscard]] std::size_t message_count() const noexcept override { return type() == RD_KAFKA_EVENT_FETCH ? 1 : 0; }
   [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return code_; }
   [[nodiscard]] bool is_fatal() const noexcept override { return message_->err == RD_KAFKA_RESP_ERR__FATAL; }
   [[nodiscard]] const rd_kafka_message_t& message() const noexcept { return *message_; }

@@ -141,7 +141,9 @@ void logins::set_failure(const std::string& text) {
   }
   client_.tick_soon();
   const std::string line = "Failed to acquire SASL OAUTHBEARER token: " + text;
-  if (is_new && !client_.report_error(RD_KAFKA_RESP_ERR__AUTHENTICATION, line)) client_.log(LOG_ERR, "ERROR", line);
+  if (is_new)
+    client_.wants_errors() ? client_.report_error(RD_KAFKA_RESP_ERR__AUTHENTICATION, line)
+                           : client_.log(LOG_ERR, "ERROR", line);
 }
 
 void logins::end() {

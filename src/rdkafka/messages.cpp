@@ -32,16 +32,13 @@ rd_kafka_headers_t* headers_of(const rd_kafka_message_t* message) {
   if (box->headers || box->encoded_headers.empty()) return box->headers;
   auto out = std::make_unique<rd_kafka_headers_t>();
   out->entries.reserve(box->encoded_headers.size());
-  for (const header& one : box->encoded_headers) {
-    auto& entry = out->entries.emplace_back(rd_kafka_headers_s::entry{std::string(one.key), {}});
-    if (!one.value.is_null()) entry.value = one.value.str();
-  }
+  for (const header& one : box->encoded_headers) out->entries.emplace_back(one.key, one.value);
   return box->headers = out.release();
 }
 
 void show(const rd_kafka_headers_s::entry& from, const void** value, size_t* size) {
-  *value = from.value ? from.value->data() : nullptr;
-  *size = from.value ? from.value->size() : 0;
+  *value = from.value().is_null() ? nullptr : from.value().data();
+  *size = from.value().size();
 }
 
 }  // namespace
@@ -68,6 +65,12 @@ using namespace kafka::rdkafka;
 
 // --- headers
 
+rd_kafka_headers_s::entry::entry(std::string_view name, kafka::bytes_view value)
+    : text_(name.size() + 1 + (value.is_null() ? 0 : value.size() + 1)), name_size_(name.size()) {
+  std::ranges::copy(name, text_.data());
+  std::ranges::copy(value.view(), text_.data() + name_size_ + 1);
+}
+
 rd_kafka_headers_t* rd_kafka_headers_new(size_t count) {
   auto* const out = new rd_kafka_headers_t;
   out->entries.reserve(std::min<size_t>(count, 1024));
@@ -81,18 +84,21 @@ rd_kafka_headers_t* rd_kafka_headers_copy(const rd_kafka_headers_t* headers) {
 }
 rd_kafka_resp_err_t rd_kafka_header_add(rd_kafka_headers_t* headers, const char* name, ssize_t name_size,
                                         const void* value, ssize_t value_size) {
-  auto& entry = headers->entries.emplace_back(rd_kafka_headers_s::entry{std::string(text_of(name, name_size)), {}});
-  if (value) entry.value = text_of(static_cast<const char*>(value), value_size);
+  kafka::bytes_view bytes;
+  if (value) bytes = text_of(static_cast<const char*>(value), value_size);
+  headers->entries.emplace_back(text_of(name, name_size), bytes);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_header_remove(rd_kafka_headers_t* headers, const char* name) {
-  const auto removed = std::erase_if(headers->entries, [name](const auto& one) { return one.name == name; });
+  // The name may be that of a header that goes.
+  const auto removed = std::erase_if(
+      headers->entries, [unwanted = std::string(name)](const auto& one) { return one.name() == unwanted; });
   return removed > 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__NOENT;
 }
 rd_kafka_resp_err_t rd_kafka_header_get_last(const rd_kafka_headers_t* headers, const char* name, const void** value,
                                              size_t* size) {
   const auto& all = headers->entries;
-  const auto found = std::find_if(all.rbegin(), all.rend(), [name](const auto& one) { return one.name == name; });
+  const auto found = std::find_if(all.rbegin(), all.rend(), [name](const auto& one) { return one.name() == name; });
   if (found == all.rend()) return RD_KAFKA_RESP_ERR__NOENT;
   show(*found, value, size);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -100,7 +106,7 @@ rd_kafka_resp_err_t rd_kafka_header_get_last(const rd_kafka_headers_t* headers, 
 rd_kafka_resp_err_t rd_kafka_header_get(const rd_kafka_headers_t* headers, size_t index, const char* name,
                                         const void** value, size_t* size) {
   for (const auto& one : headers->entries) {
-    if (one.name != name || index-- > 0) continue;
+    if (one.name() != name || index-- > 0) continue;
     show(one, value, size);
     return RD_KAFKA_RESP_ERR_NO_ERROR;
   }
@@ -109,7 +115,7 @@ rd_kafka_resp_err_t rd_kafka_header_get(const rd_kafka_headers_t* headers, size_
 rd_kafka_resp_err_t rd_kafka_header_get_all(const rd_kafka_headers_t* headers, size_t index, const char** name,
                                             const void** value, size_t* size) {
   if (index >= headers->entries.size()) return RD_KAFKA_RESP_ERR__NOENT;
-  *name = headers->entries[index].name.c_str();
+  *name = headers->entries[index].name().data();
   show(headers->entries[index], value, size);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
@@ -136,8 +142,9 @@ const char* rd_kafka_message_produce_errstr(const rd_kafka_message_t* message) {
 }
 int64_t rd_kafka_message_timestamp(const rd_kafka_message_t* message, rd_kafka_timestamp_type_t* type) {
   const message_box* const box = message_box::of(message);
-  if (type) *type = box->timestamp_type;
-  return box->timestamp;
+  const bool has_failed = message->err != RD_KAFKA_RESP_ERR_NO_ERROR;
+  if (type) *type = has_failed ? RD_KAFKA_TIMESTAMP_NOT_AVAILABLE : box->timestamp_type;
+  return has_failed ? -1 : box->timestamp;
 }
 int64_t rd_kafka_message_latency(const rd_kafka_message_t* message) {
   return message_box::of(message)->latency;

@@ -4,8 +4,8 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <librdkafka/rdkafka.h>
@@ -13,9 +13,20 @@
 #include <kafka/record.hpp>
 
 struct rd_kafka_headers_s {
-  struct entry {
-    std::string name;
-    std::optional<std::string> value;
+  /// Name and value end with a zero byte, and stay where they are while other headers come and go.
+  class entry {
+   public:
+    entry(std::string_view name, kafka::bytes_view value);
+    [[nodiscard]] std::string_view name() const noexcept { return {text_.data(), name_size_}; }
+    [[nodiscard]] kafka::bytes_view value() const noexcept {
+      const std::size_t at = name_size_ + 1;
+      if (at == text_.size()) return {};
+      return std::string_view(&text_[at], text_.size() - at - 1);
+    }
+
+   private:
+    std::vector<char> text_;
+    std::size_t name_size_;
   };
   std::vector<entry> entries;
 };

@@ -100,7 +100,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, patience& wait
   for (bool is_late = wait.is_none();; at.follow()) {
     at->was_polled_.store(true, std::memory_order_relaxed);
     const std::size_t count = at->take_now(to, max, other);
-    if (count > 0 || other || is_late || at->is_closed_ || std::exchange(at->interrupted_, false)) return count;
+    if (count > 0 || other || std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
     ++at->waiting_;
     if (wait.end() == never) {
       at->filled_.wait(at.lock);
@@ -120,6 +120,7 @@ op_ptr queue::pop_event(patience wait) {
 void queue::interrupt() {
   const target at(*this);
   at->interrupted_ = true;
+  at->may_have_some_.store(true, std::memory_order_release);  // so that the next poll sees it
   at->filled_.notify_all();
 }
 

@@ -86,7 +86,7 @@ class queue {
   /// The oldest element that is no message; null: none came.
   [[nodiscard]] op_ptr pop_event(patience wait);
 
-  /// Whoever waits, or waits next, returns.
+  /// Whoever waits returns, or else the next call that finds nothing.
   void interrupt();
   /// Elements go to `to` from now on, those that are here, too; null: they stay here. Does nothing if they would go in
   /// a circle.

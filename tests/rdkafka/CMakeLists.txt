@@ -5,6 +5,7 @@ if(NOT TARGET asio_kafka_rdkafka)
 endif()
 enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
+    committing_test.cpp
     consuming_test.cpp
     lifetime_test.cpp
     offset_file_test.cpp

@@ -260,5 +260,25 @@ TEST_CASE("a paused partition continues behind the last message that was handed 
   REQUIRE(next_message(client.get())->offset == 1);
 }
 
+TEST_CASE("a partition that is paused before it is assigned stays paused") {
+  const cluster brokers(3);
+  brokers.fill(1, 1);
+  const auto client = brokers.consumer({{"enable.partition.eof", "true"}});
+  const auto next_partition = [&] {
+    const owned<rd_kafka_message_t> message(rd_kafka_consumer_poll(client.get(), 30'000));
+    return message ? message->partition : -1;
+  };
+  const struct rd_kafka_metadata* seen = nullptr;
+  REQUIRE(rd_kafka_metadata(client.get(), 1, nullptr, &seen, 30'000) == 0);
+  rd_kafka_metadata_destroy(seen);
+  const auto paused = list_of({{1, 0}});
+  REQUIRE(rd_kafka_pause_partitions(client.get(), paused.get()) == 0);
+  REQUIRE(paused->elems->err == 0);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{1, 0}, {2, 0}}).get()) == 0);
+  REQUIRE(next_partition() == 2);
+  REQUIRE(rd_kafka_resume_partitions(client.get(), paused.get()) == 0);
+  REQUIRE(next_partition() == 1);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -147,5 +147,56 @@ TEST_CASE("members with rebalance callbacks divide a topic, and closing revokes 
   REQUIRE(next_message(second.get())->offset == 1);
 }
 
+TEST_CASE("messages can be sent while the objects of their thread are destroyed") {
+  const cluster brokers;
+  const auto client = brokers.producer();
+  struct farewell {
+    ~farewell() { send(); }
+    void send() const {
+      for (int count = 0; count < 100; ++count) {
+        (void)rd_kafka_producev(client, RD_KAFKA_V_TOPIC("t"), RD_KAFKA_V_HEADER("name", "value", -1), RD_KAFKA_V_END);
+      }
+      (void)rd_kafka_flush(client, 30'000);
+    }
+    rd_kafka_t* client;
+  };
+  std::thread([&] {
+    thread_local const farewell last{client.get()};  // made before the library's own, so it ends after them
+    last.send();
+  }).join();
+  std::int64_t low = 0;
+  std::int64_t high = 0;
+  REQUIRE(rd_kafka_query_watermark_offsets(client.get(), "t", 0, &low, &high, 30'000) == 0);
+  REQUIRE(high == 200);
+}
+
+TEST_CASE("a client outlives a callback that tries to destroy it") {
+  const cluster brokers;
+  rd_kafka_conf_t* const conf = brokers.conf({{"log_level", "0"}});
+  rd_kafka_conf_set_dr_msg_cb(conf, [](rd_kafka_t* of, const rd_kafka_message_t*, void*) { rd_kafka_destroy(of); });
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  for (int round = 0; round < 2; ++round) {
+    REQUIRE(cluster::send(client.get(), "x") == 0);
+    REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+  }
+}
+
+TEST_CASE("a header stays where it is while others come and go") {
+  rd_kafka_headers_t* const headers = rd_kafka_headers_new(0);
+  REQUIRE(rd_kafka_header_add(headers, "first", -1, nullptr, 0) == 0);
+  REQUIRE(rd_kafka_header_add(headers, "id", -1, "7", -1) == 0);
+  const void* before = nullptr;
+  const void* after = nullptr;
+  std::size_t size = 0;
+  REQUIRE(rd_kafka_header_get_last(headers, "id", &before, &size) == 0);
+  for (int count = 0; count < 100; ++count) REQUIRE(rd_kafka_header_add(headers, "copy", -1, before, 1) == 0);
+  REQUIRE(rd_kafka_header_remove(headers, "first") == 0);
+  REQUIRE(rd_kafka_header_get_last(headers, "id", &after, &size) == 0);
+  CHECK(after == before);
+  REQUIRE(rd_kafka_header_get_last(headers, "copy", &after, &size) == 0);
+  CHECK(std::string_view(static_cast<const char*>(after)) == "7");
+  rd_kafka_headers_destroy(headers);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

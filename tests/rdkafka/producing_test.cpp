@@ -88,7 +88,7 @@ struct sample_message {
     if (is_right(self.has_key, message->key, message->key_len) &&
         is_right(self.has_value, message->payload, message->len) &&
         (!self.has_value || self.is_copied == (message->payload != self.text.data())) &&
-        rd_kafka_message_timestamp(message, nullptr) == std::ssize(self.text) + 1)
+        rd_kafka_message_timestamp(message, nullptr) == (message->err == 0 ? std::ssize(self.text) + 1 : -1))
       ++self.right_reports;
   }
   [[nodiscard]] rd_kafka_resp_err_t send(rd_kafka_t* client) {
@@ -248,6 +248,29 @@ TEST_CASE("a new topic gets the replicas that the program names") {
   const rd_kafka_metadata_partition& partition = found->topics[0].partitions[0];
   CHECK(std::vector(partition.replicas, partition.replicas + partition.replica_cnt) == replicas);
   rd_kafka_metadata_destroy(found);
+}
+
+TEST_CASE("a message follows a new leader even without retries, and is not sent again after a timeout") {
+  const auto code = GENERATE(RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION, RD_KAFKA_RESP_ERR_REQUEST_TIMED_OUT);
+  const cluster brokers;
+  reported seen;
+  rd_kafka_conf_t* const conf = brokers.conf({{"retries", "0"}});
+  seen.listen(conf);
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), 0, 1, code);
+  REQUIRE(cluster::send(client.get(), "x") == 0);
+  REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+  REQUIRE(seen.delivered == (code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ? 1 : 0));
+}
+
+TEST_CASE("a broker that is down is an event, also for a program that has asked for none") {
+  const cluster brokers;
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
+  const auto client = brokers.producer({{"log_level", "0"}});
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_main(client.get()));
+  const owned<rd_kafka_event_t> event(rd_kafka_queue_poll(queue.get(), 30'000));
+  REQUIRE(rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_ERROR);
+  REQUIRE(rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__TRANSPORT);
 }
 
 }  // namespace

@@ -113,5 +113,18 @@ TEST_CASE("a client whose certificates cannot be read is not made") {
   rd_kafka_conf_destroy(conf);
 }
 
+TEST_CASE("a property without a default is unknown until it is set") {
+  const std::unique_ptr<rd_kafka_conf_t, conf_ending> conf(conf_of({{"group.id", "g"}}));
+  CHECK(value_of(conf.get(), "group.id") == "g");
+  CHECK(value_of(conf.get(), "bootstrap.servers") == "(unknown)");
+}
+
+TEST_CASE("a broker whose address names another protocol than the client's is left out") {
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
+  const cluster brokers;
+  CHECK(rd_kafka_brokers_add(client.get(), (std::string("SSL://") + brokers.address()).c_str()) == 0);
+  CHECK(rd_kafka_brokers_add(client.get(), (std::string("PLAINTEXT://") + brokers.address()).c_str()) == 1);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

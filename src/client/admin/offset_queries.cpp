@@ -58,6 +58,7 @@ class offset_lookup : public leader_operation {
           if (partition.error_code != 0) continue;
           results_[item].offset = partition.offset;
           results_[item].timestamp = partition.timestamp;
+          results_[item].leader_epoch = partition.leader_epoch;
         }
       }
     }

@@ -164,6 +164,10 @@ class accumulator {
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }
   /// Batches are full with so many records, if these are appended one by one. Call it before the first.
   void limit_records(std::int32_t count) noexcept { records_max_ = count; }
+  /// A batch that only went to the wrong broker is sent again, whatever `retries` says. Call it before the first
+  /// record.
+  void forgive_stale_metadata() noexcept { forgives_stale_metadata_ = true; }
+  [[nodiscard]] bool forgives_stale_metadata() const noexcept { return forgives_stale_metadata_; }
 
   /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed.
   bool wait_for_room(std::size_t bytes, steady_time until);
@@ -240,6 +244,7 @@ class accumulator {
   producer_config config_;
   const produce_limits limits_;
   std::int32_t records_max_ = INT32_MAX;
+  bool forgives_stale_metadata_ = false;
   buffer_pool& pool_;
   hooks hooks_;
 

@@ -49,7 +49,10 @@ void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error 
   verdict == produce_verdict::unknown ? state.line.maybe_written(batch) : state.line.not_written(batch);
   batch.last_error = why;
   if (batch.reported) return;
-  if (batch.attempts > static_cast<std::uint64_t>(config_.retries))
+  const bool is_forgiven = records_.forgives_stale_metadata() && verdict == produce_verdict::again &&
+                           why.code().category() == broker_category() &&
+                           means_stale_metadata(static_cast<broker_errc>(why.code().value()));
+  if (!is_forgiven && batch.attempts > static_cast<std::uint64_t>(config_.retries))
     return give_up(state, sent.batch, std::move(why), now);
   // The broker finishes writing the markers of the last transaction in a moment. A full back-off would take up most of
   // this transaction's time.

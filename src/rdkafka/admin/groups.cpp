@@ -92,11 +92,12 @@ const rd_kafka_group_result_t** groups_of(const rd_kafka_event_t* result, size_t
   return result_op::items_of<rd_kafka_group_result_t>(result, count);
 }
 
-/// The result for one group, with an entry for each partition.
+/// The result for one group, with an entry for each partition, sorted.
 template <class Items, class Entry>
 std::vector<rd_kafka_group_result_t> result_of(const std::string& group, const Items& items, Entry entry) {
   list_ptr list(rd_kafka_topic_partition_list_new(static_cast<int>(items.size())));
   for (const auto& one : items) entry(one, *list);
+  rd_kafka_topic_partition_list_sort(list.get(), nullptr, nullptr);
   return {{group, {}, shared(std::move(list))}};
 }
 
@@ -416,13 +417,17 @@ void rd_kafka_DeleteConsumerGroupOffsets(rd_kafka_t* client, rd_kafka_DeleteCons
                                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETECONSUMERGROUPOFFSETS_RESULT, options, queue);
   if (count != 1 || !what[0]->partitions) return order.refuse("Exactly one DeleteConsumerGroupOffsets must be passed");
-  order.start(admin_calls::delete_group_offsets(what[0]->group, partitions_of(what[0]->partitions.get())),
-              [group = what[0]->group](const std::vector<kafka::partition_result>& from) {
-                return result_of(group, from,
-                                 [](const kafka::partition_result& one, rd_kafka_topic_partition_list_t& to) {
-                                   add(to, one.partition).err = code_of(one.failure);
-                                 });
-              });
+  const auto finish = [order, group = what[0]->group](const std::vector<kafka::partition_result>& from) {
+    // Brokers say this of the whole request.
+    const kafka::error why = from.empty() ? kafka::error() : from.front().failure;
+    if (why == kafka::broker_errc::group_id_not_found || why == kafka::broker_errc::group_authorization_failed ||
+        why == kafka::broker_errc::invalid_group_id || why == kafka::broker_errc::non_empty_group)
+      return order.refuse(why.message(), code_of(why));
+    order.finish(result_of(group, from, [](const kafka::partition_result& one, rd_kafka_topic_partition_list_t& to) {
+      add(to, one.partition).err = code_of(one.failure);
+    }));
+  };
+  order.run(admin_calls::delete_group_offsets(what[0]->group, partitions_of(what[0]->partitions.get())), finish);
 }
 const rd_kafka_group_result_t** rd_kafka_DeleteConsumerGroupOffsets_result_groups(
     const rd_kafka_DeleteConsumerGroupOffsets_result_t* result, size_t* count) {

@@ -128,6 +128,7 @@ rd_kafka_resp_err_t rd_kafka_NewTopic_set_replica_assignment(rd_kafka_NewTopic_t
 void rd_kafka_CreateTopics(rd_kafka_t* client, rd_kafka_NewTopic_t** topics, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATETOPICS_RESULT, options, queue);
+  if (count == 0) return order.refuse("there must be topics");
   std::vector<kafka::new_topic> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(*topics[index]);
@@ -239,6 +240,7 @@ void rd_kafka_DeleteRecords(rd_kafka_t* client, rd_kafka_DeleteRecords_t** what,
       entry.err = one.failure == kafka::client_errc::invalid_argument ? RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE
                                                                       : code_of(one.failure);
     }
+    rd_kafka_topic_partition_list_sort(out.get(), nullptr, nullptr);
     return std::vector<one_list>{one_list(out.release(), list_deleter())};
   });
 }
@@ -277,7 +279,10 @@ void rd_kafka_ListOffsets(rd_kafka_t* client, rd_kafka_topic_partition_list_t* p
                 std::vector<rd_kafka_ListOffsetsResultInfo_t> out;
                 out.reserve(from.size());
                 for (const kafka::offset_result& one : from) {
-                  out.push_back({entry_of({one.topic, one.partition}, one.offset, one.failure), one.timestamp});
+                  out.push_back({entry_of({one.topic, one.partition},
+                                          one.failure ? RD_KAFKA_OFFSET_INVALID : one.offset, one.failure),
+                                 one.timestamp});
+                  rd_kafka_topic_partition_set_leader_epoch(out.back().where->elems, one.leader_epoch);
                 }
                 return out;
               });

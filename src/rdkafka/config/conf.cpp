@@ -85,6 +85,10 @@ std::string check(const property_row& row, const std::string& value, const std::
       return std::to_string(number) + std::string(fraction.substr(0, fraction.find_last_not_of(".0") + 1));
     }
     case kind::word:
+      if (std::string_view(row.name) == "auto.offset.reset") {
+        if (has_word("earliest, beginning", value)) return "smallest";
+        if (has_word("latest, end", value)) return "largest";
+      }
       for (const std::string& word : words_of(row.words, ", ")) {
         if (has_word(word, value)) return word;
       }
@@ -124,6 +128,12 @@ rd_kafka_conf_res_t copy_value(const std::string& value, char* to, size_t* size)
   if (to) write_text(value, to, *size);
   *size = needed;
   return RD_KAFKA_CONF_OK;
+}
+
+/// Programs tell by the result whether a property without a default was set.
+rd_kafka_conf_res_t copy_property(const property_texts& texts, const property_row& row, char* to, size_t* size) {
+  const std::string value = texts.get(row.name);
+  return value.empty() && row.what != kind::words ? RD_KAFKA_CONF_UNKNOWN : copy_value(value, to, size);
 }
 
 /// Names and values in turn, for rd_kafka_conf_dump_free(): those that are set, and all defaults.
@@ -296,7 +306,7 @@ rd_kafka_conf_res_t rd_kafka_conf_set(rd_kafka_conf_t* conf, const char* name, c
 }
 rd_kafka_conf_res_t rd_kafka_conf_get(const rd_kafka_conf_t* conf, const char* name, char* to, size_t* to_size) {
   const property_row* const row = find_property(property_row::scope::client, name);
-  if (row) return row->what == kind::object ? RD_KAFKA_CONF_INVALID : copy_value(conf->texts.get(name), to, to_size);
+  if (row) return copy_property(conf->texts, *row, to, to_size);
   if (!conf->topic_defaults) return RD_KAFKA_CONF_UNKNOWN;
   return rd_kafka_topic_conf_get(conf->topic_defaults.get(), name, to, to_size);
 }
@@ -405,8 +415,7 @@ rd_kafka_conf_res_t rd_kafka_topic_conf_set(rd_kafka_topic_conf_t* conf, const c
 rd_kafka_conf_res_t rd_kafka_topic_conf_get(const rd_kafka_topic_conf_t* conf, const char* name, char* to,
                                             size_t* to_size) {
   const property_row* const row = find_property(property_row::scope::topic, name);
-  if (!row) return RD_KAFKA_CONF_UNKNOWN;
-  return row->what == kind::object ? RD_KAFKA_CONF_INVALID : copy_value(conf->texts.get(name), to, to_size);
+  return row ? copy_property(conf->texts, *row, to, to_size) : RD_KAFKA_CONF_UNKNOWN;
 }
 const char** rd_kafka_topic_conf_dump(rd_kafka_topic_conf_t* conf, size_t* count) {
   return dump(conf->texts, count);

@@ -239,8 +239,7 @@ admin_config admin_settings(rd_kafka_t& client) {
 offset_reset reset_of(const rd_kafka_topic_conf_t& topic) {
   const std::string word = topic.texts.get("auto.offset.reset");
   if (word == "error") return offset_reset::none;
-  return word == "smallest" || word == "earliest" || word == "beginning" ? offset_reset::earliest
-                                                                         : offset_reset::latest;
+  return word == "smallest" ? offset_reset::earliest : offset_reset::latest;
 }
 
 }  // namespace kafka::rdkafka

@@ -34,6 +34,7 @@ std::size_t take(reading& from, queue& queue, rd_kafka_message_t** to, std::size
     if (more > 0) continue;
     if (!other) break;
     yields = false;
+    const calling_back marked(from.owner());
     other->serve();
     yields = yields && !is_batch;
     if (yields) end = RD_KAFKA_RESP_ERR__INTR;

@@ -138,9 +138,9 @@ void read_progress::skip(std::int64_t from, read_offset to) noexcept {
   if (from < 0 || position_.offset >= from) move(to);
 }
 
-void read_progress::reset() noexcept {
+void read_progress::forget_position() noexcept {
   const std::lock_guard lock(mutex_);
-  position_ = stored_ = {};
+  position_ = {};
   skip_from_ = -1;
 }
 

@@ -40,8 +40,13 @@ class read_progress {
   [[nodiscard]] bool advance(std::uint32_t of_version, read_offset to) noexcept;
   /// There is no message from `from` on before `to`, only markers of transactions and aborted records.
   void skip(std::int64_t from, read_offset to) noexcept;
-  /// Forgets the position, and what is stored.
-  void reset() noexcept;
+  /// What is stored stays.
+  void forget_position() noexcept;
+  /// Forgets that, too.
+  void reset() noexcept {
+    forget_position();
+    store({});
+  }
   void store(read_offset offset) noexcept;
   /// Behind the last message that the application got.
   [[nodiscard]] read_offset position() const noexcept;

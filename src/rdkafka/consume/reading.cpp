@@ -148,7 +148,13 @@ void reading::pump() {
         report(*of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET, failure.message());
     } else if (of) {
       const bool lacks_position = !engine_->position_of(failed) && reset_of(of->topic->conf) == offset_reset::none;
-      report(*of, lacks_position ? RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET : code_of(failure), failure.message());
+      const rd_kafka_resp_err_t code = lacks_position ? RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET : code_of(failure);
+      // Programs tell by this text why there is no position.
+      const bool has_none_stored =
+          code == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && of->sought < 0 && of->first_queued < 0;
+      report(*of, code,
+             has_none_stored ? failure.message() + ": " + rd_kafka_err2str(RD_KAFKA_RESP_ERR__NO_OFFSET)
+                             : failure.message());
     }
   }
 }
@@ -175,8 +181,10 @@ void reading::report(rd_kafka_resp_err_t code, const std::string& text, rd_kafka
 }
 
 void reading::report(read_partition& of, rd_kafka_resp_err_t code, const std::string& text) {
-  queue_for(of).push(std::make_unique<single_op>(
-      make_notice(code, text, of.topic, of.where.partition, of.progress->position().offset), of.progress));
+  const std::int64_t position = of.progress->position().offset;
+  const std::int64_t offset = position < 0 && of.sought >= 0 ? of.sought : position;
+  queue_for(of).push(
+      std::make_unique<single_op>(make_notice(code, text, of.topic, of.where.partition, offset), of.progress));
 }
 
 void reading::on_step(const client::actions& step, const client::core& machine) {
@@ -267,7 +275,8 @@ void reading::read_from(std::span<const rd_kafka_topic_partition_t> entries) {
   std::map<offset_reset, std::vector<kafka::assignment>> by_policy;
   for (const rd_kafka_topic_partition_t& entry : entries) {
     read_partition& of = partition(partition_of(entry));
-    of.progress->reset();
+    of.progress->forget_position();
+    of.sought = std::max<std::int64_t>(entry.offset, -1);
     of.first_queued = -1;
     of.has_skipped = false;
     of.is_at_end = false;
@@ -311,7 +320,8 @@ void reading::add(std::span<const rd_kafka_topic_partition_t> entries) {
     of.is_assigned = true;
     of.is_simple = of.stores_in_file = false;
     of.commits_by_itself = commits;
-    of.begin = entry.offset;
+    of.begin = entry.offset == RD_KAFKA_OFFSET_INVALID ? RD_KAFKA_OFFSET_STORED : entry.offset;
+    of.progress->reset();
     of.committed = RD_KAFKA_OFFSET_INVALID;
     of.assigned_at = std::chrono::steady_clock::now();
     of.stored_metadata.clear();
@@ -342,8 +352,7 @@ void reading::seek(rd_kafka_topic_partition_list_t& partitions) {
     const topic_partition where = partition_of(one);
     const read_partition* const of = find_assigned(where);
     // librdkafka refuses until it has the stored offset. Here, only while no broker can be asked for it.
-    const bool begins_at_stored = of && (of->begin == RD_KAFKA_OFFSET_INVALID || of->begin == RD_KAFKA_OFFSET_STORED);
-    const bool has_begun = of && (!begins_at_stored || of->broker >= 0 || has_connection);
+    const bool has_begun = of && (of->begin != RD_KAFKA_OFFSET_STORED || of->broker >= 0 || has_connection);
     one.err = !is_known(where)                       ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
               : !has_begun                           ? RD_KAFKA_RESP_ERR__STATE
               : one.offset == RD_KAFKA_OFFSET_STORED ? RD_KAFKA_RESP_ERR__INVALID_ARG
@@ -357,10 +366,9 @@ void reading::set_paused(rd_kafka_topic_partition_list_t& partitions, bool pause
   const std::lock_guard lock(mutex_);
   some_partitions changed;
   for (rd_kafka_topic_partition_t& one : entries_of(&partitions)) {
-    const auto found = partitions_.find(partition_of(one));
-    one.err = found == partitions_.end() ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : RD_KAFKA_RESP_ERR_NO_ERROR;
-    if (found == partitions_.end()) continue;
-    read_partition& of = found->second;
+    one.err = is_known(partition_of(one)) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    if (one.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    read_partition& of = partition(partition_of(one));
     if (std::exchange(of.is_paused, paused) != paused && of.is_assigned && !of.is_going) changed.push_back(&of);
   }
   paused ? halt(changed) : resume(changed);
@@ -373,7 +381,7 @@ void reading::positions(rd_kafka_topic_partition_list_t& partitions) {
     const auto [offset, epoch] = of ? of->progress->position() : read_offset();
     one.offset = offset;
     rd_kafka_topic_partition_set_leader_epoch(&one, epoch);
-    one.err = is_known(partition_of(one)) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    one.err = one.partition < 0 ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : RD_KAFKA_RESP_ERR_NO_ERROR;
   }
 }
 

@@ -40,7 +40,9 @@ struct read_partition {
   bool is_going = false;  // halted until the application has answered the group
   bool is_held = false;   // its queue is full
   /// As the application gave it.
-  std::int64_t begin = RD_KAFKA_OFFSET_INVALID;
+  std::int64_t begin = RD_KAFKA_OFFSET_STORED;
+  /// The offset that the last assignment or seek named; -1: none.
+  std::int64_t sought = -1;
   /// The first offset that was put into a queue since the position was set; -1: none.
   std::int64_t first_queued = -1;
   std::string stored_metadata = {};
@@ -71,6 +73,7 @@ class reading {
   /// Commits, and sees whether the application polls. Returns when to call it again.
   steady_time tick(steady_time now);
 
+  [[nodiscard]] const rd_kafka_t& owner() const noexcept { return client_; }
   [[nodiscard]] bool has_group() const noexcept { return has_group_; }
   [[nodiscard]] bool stores_by_itself() const noexcept { return stores_by_itself_; }
   [[nodiscard]] const queue_ptr& messages() const noexcept { return messages_; }
@@ -109,7 +112,8 @@ class reading {
   /// Null: no topics any more.
   rd_kafka_resp_err_t subscribe(const rd_kafka_topic_partition_list_t* topics);
   [[nodiscard]] list_ptr subscription();
-  /// The application has seen these topics. If a pattern matches, the group need not wait for the next refresh.
+  /// The application has seen these topics, and may name their partitions. If a pattern matches, the group need not
+  /// wait for the next refresh.
   void on_topics_seen(const std::vector<topic_description>& topics);
   enum class change : std::uint8_t { replace, add, remove };
   /// What the application reads from now on. Answers the group if it has asked. The caller owns the error.
@@ -189,10 +193,11 @@ class reading {
   void leave();
   void finish_close();
 
-  [[nodiscard]] static list_ptr stored_offsets(const some_partitions& which);
+  /// `repeats`: also those that were committed already.
+  [[nodiscard]] static list_ptr stored_offsets(const some_partitions& which, bool repeats);
   /// Returns when the next commit is due.
   steady_time commit_if_due(steady_time now);
-  void commit_automatically(some_partitions which, bool reports_nothing_stored);
+  void commit_automatically(some_partitions which, bool repeats);
   void send_commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal);
   void on_committed(rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code, const std::string& cause,
                     const commit_reply& reply);
@@ -230,6 +235,7 @@ class reading {
   std::vector<topic_partition> asked_partitions_;
   const std::shared_ptr<std::atomic<std::uint64_t>> question_ = std::make_shared<std::atomic<std::uint64_t>>(0);
   bool has_joined_ = false;
+  bool is_expelled_ = false;  // from the loss of its partitions until the next assignment
   std::uint64_t rebalances_ = 0;
   steady_time rebalanced_at_{};
   std::string rebalance_reason_;

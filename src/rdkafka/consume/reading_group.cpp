@@ -80,6 +80,7 @@ void reading::take_offers() {
     }
     client::group_news news = std::move(*offer_);
     offer_.reset();
+    is_expelled_ = news.what == offer_kind::lost || (is_expelled_ && news.what != offer_kind::assigned);
     if (news.what != offer_kind::assigned)
       std::erase_if(news.partitions, [this](const auto& one) { return !granted_ || !granted_->contains(one); });
     rebalance_reason_ = news.why ? news.why.message() : "the group has rebalanced";

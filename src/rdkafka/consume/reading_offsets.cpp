@@ -45,14 +45,14 @@ rd_kafka_resp_err_t reading::store(const group_offset& offset) {
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
-list_ptr reading::stored_offsets(const some_partitions& which) {
+list_ptr reading::stored_offsets(const some_partitions& which, bool repeats) {
   std::vector<group_offset> out;
   out.reserve(which.size());
   for (const read_partition* const one : which) {
     const auto [offset, epoch] = one->progress->stored();
     // A commit by hand may be further than what is stored. A newer leader may have a shorter log.
-    const bool is_new =
-        offset >= 0 && (offset > one->committed || (one->committed_epoch >= 0 && epoch > one->committed_epoch));
+    const bool is_new = offset >= 0 && (offset > one->committed || (repeats && offset == one->committed) ||
+                                        (one->committed_epoch >= 0 && epoch > one->committed_epoch));
     out.push_back({one->where, is_new ? offset : RD_KAFKA_OFFSET_INVALID, epoch, one->stored_metadata, {}});
   }
   return list_of(out);
@@ -75,26 +75,29 @@ steady_time reading::commit_if_due(steady_time now) {
   return std::min(commit_at_, simple_commit_at_);
 }
 
-void reading::commit_automatically(some_partitions which, bool reports_nothing_stored) {
+void reading::commit_automatically(some_partitions which, bool repeats) {
   std::erase_if(which, [](const read_partition* one) { return !one->commits_by_itself; });
   for (read_partition* const one : which) {
     if (one->stores_in_file) (void)write_file(*one);
   }
   std::erase_if(which, [](const read_partition* one) { return one->stores_in_file; });
   if (which.empty() || is_assignment_lost()) return;
-  list_ptr offsets = stored_offsets(which);
-  const bool has_any = std::ranges::any_of(entries_of(offsets.get()), [](const auto& one) { return one.offset >= 0; });
-  if (has_any || reports_nothing_stored) send_commit(std::move(offsets), {}, RD_KAFKA_RESP_ERR_NO_ERROR);
+  list_ptr offsets = stored_offsets(which, repeats);
+  if (std::ranges::any_of(entries_of(offsets.get()), [](const auto& one) { return one.offset >= 0; }))
+    send_commit(std::move(offsets), {}, RD_KAFKA_RESP_ERR_NO_ERROR);
 }
 
 void reading::commit(const rd_kafka_topic_partition_list_t* offsets, const commit_reply& reply) {
   const std::lock_guard lock(mutex_);
-  list_ptr what = offsets ? copy_of(offsets) : stored_offsets(assigned());
+  list_ptr what = offsets ? copy_of(offsets) : stored_offsets(assigned(), false);
   const bool is_lost = !offsets && what->cnt > 0 && is_assignment_lost();
+  // An empty group takes offsets from anybody, and these may be older than those of the partitions' next owner.
+  const bool is_outsider = offsets && is_expelled_ && !subscribed_.empty();
   send_commit(std::move(what), reply,
-              is_leaving_ ? RD_KAFKA_RESP_ERR__DESTROY
-              : is_lost   ? RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST
-                          : RD_KAFKA_RESP_ERR_NO_ERROR);
+              is_leaving_   ? RD_KAFKA_RESP_ERR__DESTROY
+              : is_lost     ? RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST
+              : is_outsider ? RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
+                            : RD_KAFKA_RESP_ERR_NO_ERROR);
 }
 
 void reading::send_commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal) {

@@ -36,7 +36,7 @@ rd_kafka_resp_err_t reading::stop(const topic_partition& where) {
     if (where.partition < 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
     read_partition* const of = find_assigned(where);
     if (!of) return partitions_.contains(where) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
-    list_ptr last = stored_offsets({of});
+    list_ptr last = stored_offsets({of}, false);
     const rd_kafka_resp_err_t written = of->stores_in_file ? write_file(*of) : RD_KAFKA_RESP_ERR_NO_ERROR;
     of->commits_by_itself = false;
     remove({of});

@@ -127,13 +127,14 @@ void reading::check_topics(const client::metadata& cluster) {
 
 void reading::on_topics_seen(const std::vector<topic_description>& topics) {
   const std::lock_guard lock(mutex_);
-  if (is_closing_ || std::ranges::none_of(subscribed_, is_pattern)) return;
   const auto is_news = [this](const topic_description& topic) {
     return !topic.partitions.empty() &&
            !is_known({topic.name, static_cast<std::int32_t>(topic.partitions.size() - 1)}) &&
            std::ranges::any_of(matchers_, [&](const auto& one) { return one.second(topic.name); });
   };
-  if (std::ranges::any_of(topics, is_news)) (void)join_matching(subscribed_);
+  if (!is_closing_ && std::ranges::any_of(subscribed_, is_pattern) && std::ranges::any_of(topics, is_news))
+    (void)join_matching(subscribed_);
+  for (const topic_description& one : topics) partition_counts_[one.name] = one.partitions.size();
 }
 
 }  // namespace kafka::rdkafka

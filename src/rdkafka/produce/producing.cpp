@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/thread_kept.hpp"
 #include "rdkafka/brokers.hpp"
 #include "rdkafka/config/settings.hpp"
 #include "rdkafka/errors.hpp"
@@ -27,9 +28,12 @@ bytes_view view_of(const void* bytes, std::size_t size) noexcept {
 
 /// They borrow from `from`, and are valid until the next call on this thread.
 std::span<const header> views_of(const rd_kafka_headers_t& from) {
-  thread_local std::vector<header> out;
+  struct views {
+    std::vector<header> all;
+  };
+  std::vector<header>& out = thread_kept<views>::get().all;
   out.clear();
-  for (const auto& one : from.entries) out.push_back({one.name, one.value ? bytes_view(*one.value) : bytes_view()});
+  for (const auto& one : from.entries) out.push_back({one.name(), one.value()});
   return out;
 }
 
@@ -39,7 +43,7 @@ std::size_t encoded_size(const outgoing& what) noexcept {
   std::size_t out =
       std::min<std::size_t>(what.size, INT32_MAX) + std::min<std::size_t>(what.key_size, INT32_MAX) + overhead;
   if (!what.headers) return out;
-  for (const auto& one : what.headers->entries) out += one.name.size() + (one.value ? one.value->size() : 0) + 2;
+  for (const auto& one : what.headers->entries) out += one.name().size() + one.value().size() + 2;
   return out;
 }
 
@@ -102,6 +106,7 @@ client::producer_engine& producing::engine_for(const rd_kafka_topic_conf_t& sett
       client::runtime_options_of(config), [this](const client::actions& step, const client::core&) { on_step(step); });
   const auto made = client::producer_engine::make(std::move(config), std::move(running));
   made->records().limit_records(static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages")));
+  made->records().forgive_stale_metadata();
   return *(engines_[key] = made);
 }
 

@@ -9,6 +9,8 @@
 #include <cstdint>
 #include <new>
 
+#include "base/thread_kept.hpp"
+
 namespace kafka::rdkafka {
 
 namespace {
@@ -59,8 +61,7 @@ struct current_block {
 
 /// Inlined, each use of the block would ask the loader for its address again.
 [[gnu::noinline]] current_block& block_of_thread(bool is_passing) {
-  thread_local std::array<current_block, 2> both;
-  return both[is_passing ? 1 : 0];
+  return thread_kept<std::array<current_block, 2>>::get()[is_passing ? 1 : 0];
 }
 
 }  // namespace

@@ -24,8 +24,10 @@ void transactions::on_failure(const error& why) {
   // Programs expect the end here, although an abort might still succeed after INVALID_PRODUCER_EPOCH.
   const bool is_fenced = why == broker_errc::producer_fenced || why == broker_errc::invalid_producer_epoch;
   const bool is_fatal = is_fenced || why.severity() == error_class::fatal;
-  if (why != client_errc::closed)
-    on_failure(is_fenced ? RD_KAFKA_RESP_ERR__FENCED : code_of(why), why.message(), is_fatal);
+  const rd_kafka_resp_err_t code = is_fenced                       ? RD_KAFKA_RESP_ERR__FENCED
+                                   : why == client_errc::cancelled ? RD_KAFKA_RESP_ERR__INCONSISTENT
+                                                                   : code_of(why);
+  if (why != client_errc::closed) on_failure(code, why.message(), is_fatal);
 }
 
 void transactions::on_failure(rd_kafka_resp_err_t code, const std::string& text, bool is_fatal) {

@@ -14,7 +14,8 @@ rd_kafka_error_t* enter(rd_kafka_share_t* consumer) {
   if (consumer->user.compare_exchange_strong(other, std::this_thread::get_id())) return nullptr;
   if (other == std::this_thread::get_id())
     return new_error(RD_KAFKA_RESP_ERR__STATE, "called from a callback of the share consumer");
-  return new_error(RD_KAFKA_RESP_ERR__CONFLICT, "another thread uses the share consumer");
+  return new_error(RD_KAFKA_RESP_ERR__CONFLICT,
+                   "a share consumer is not safe for multi-threaded access, and another thread uses it");
 }
 
 template <class Call>
@@ -24,7 +25,7 @@ rd_kafka_error_t* while_open(rd_kafka_share_t* consumer, const Call& call) {
   try {
     out = consumer->is_closing()
               ? new_error(RD_KAFKA_RESP_ERR__STATE,
-                          consumer->is_closed() ? "the share consumer is closed" : "the share consumer is closing")
+                          consumer->is_closed() ? "the share consumer is closed" : "the share consumer is being closed")
               : call();
   } catch (const kafka::error& failure) {
     out = new_error(failure);

@@ -28,6 +28,8 @@ bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
   }
   if (settings.on_rebalance || (settings.events & RD_KAFKA_EVENT_REBALANCE) != 0)
     throw std::invalid_argument("rebalance_cb and RD_KAFKA_EVENT_REBALANCE are not applicable to a share consumer");
+  if (settings.on_commit || settings.on_message)
+    throw std::invalid_argument("offset_commit_cb and consume_cb are not applicable to a share consumer");
   const std::string& mode = settings.texts.get("share.acknowledgement.mode");
   if (mode != "implicit" && mode != "explicit")
     throw std::invalid_argument("share.acknowledgement.mode is implicit or explicit");
@@ -218,6 +220,8 @@ void rd_kafka_share_s::close(const queue_ptr& to) {
   if (is_explicit_) send_decisions();
   if (to) client->main->forward(to);
   engine_->leave(kafka::client::after(engine_->config().connection.request_timeout), [this](const kafka::error&) {
+    // Without a callback to call, the application need not serve its queue.
+    if (!on_commit) *is_closed_ = true;
     client->main->push(task_of([this, alive = std::weak_ptr(is_closed_)] {
       if (alive.expired()) return;
       call_back();
