@@ -117,7 +117,7 @@ class LiveTables(CliTest):
             self.assertIn("internal ones, which have to be named", told)
         self.assertIn(internal.encode(), self.out("topics", "list", "--internal"))
 
-    def test_who_changes_topics_by_a_pattern_sees_which(self):
+    def test_a_change_by_a_pattern_shows_its_topics(self):
         for each in ("team-1", "team-2", "other"):
             self.run_cli("topics", "create", each)
         change = ("topics", "alter", "--pattern", "team-.*", "--config", "retention.ms=5000")

@@ -119,7 +119,7 @@ TEST_CASE_METHOD(choice_fixture, "nothing can be chosen after close, but unsubsc
   CHECK_FALSE(refusal_of([&] { reader.unsubscribe(); }));
 }
 
-TEST_CASE_METHOD(choice_fixture, "who reads by hand after it unsubscribed leaves the group what that gave, stored") {
+TEST_CASE_METHOD(choice_fixture, "a member that unsubscribes and then assigns partitions commits what it had read") {
   with_both_protocols();
   write(0);
   consumer reader(settings());

@@ -162,7 +162,7 @@ class StaticMembersOfCoordinators(GroupTest):
     def rebalances(member):
         return member.count("partitions_assigned") + member.count("partitions_revoked")
 
-    def test_who_comes_back_in_time_costs_the_others_no_rebalance_and_a_second_one_is_refused(self):
+    def test_a_member_that_comes_back_in_time_costs_the_others_no_rebalance_and_a_second_one_is_refused(self):
         first, second = self.begin_with_two("static-848")
         before, had = self.rebalances(first), second.owned()
         twin = self.static("a")
@@ -176,7 +176,7 @@ class StaticMembersOfCoordinators(GroupTest):
         self.assertEqual(self.rebalances(first), before)
         self.assertEqual(self.finish().seen_twice, 0)
 
-    def test_who_was_away_for_too_long_finds_its_place_taken(self):
+    def test_a_member_that_was_away_for_too_long_finds_its_place_taken(self):
         first, other = self.begin_with_two("static-848-late")
         self.stop(first)
         self.assert_refused(self.static("a"))

@@ -215,8 +215,7 @@ TEST_CASE_METHOD(
   REQUIRE(late.empty());
 }
 
-TEST_CASE_METHOD(group_story,
-                 "scenario 20: who takes too long between polls leaves, says so, and stores nothing after") {
+TEST_CASE_METHOD(group_story, "scenario 20: a member that polls too late leaves, says so, and stores nothing after") {
   config.max_poll_interval = 60s;
   simulated_member& slow = add_member();
   REQUIRE(pass_until([&] { return shared_out(4); }));
@@ -256,7 +255,7 @@ TEST_CASE_METHOD(group_story,
 }
 
 TEST_CASE_METHOD(group_story,
-                 "scenario 20: who was lost in the middle of its records, and is a member again, stores none of them") {
+                 "scenario 20: a member that was expelled amid its records and has joined again stores none of them") {
   simulated_member& stopped = add_member();
   REQUIRE(pass_until([&] { return shared_out(4); }));
   for (std::int32_t index = 0; index < 4; ++index) write("t", index, 3);
@@ -294,7 +293,7 @@ TEST_CASE_METHOD(group_story, "scenario 20: a callback that takes two minutes co
 }
 
 TEST_CASE_METHOD(group_story,
-                 "scenario 20: who does not poll loses everything also while no coordinator can be found") {
+                 "scenario 20: a member that does not poll loses everything also while no coordinator can be found") {
   config.max_poll_interval = 20s;
   simulated_member& slow = add_member();
   REQUIRE(pass_until([&] { return shared_out(4); }));
@@ -368,7 +367,7 @@ TEST_CASE_METHOD(group_story,
 }
 
 TEST_CASE_METHOD(group_story,
-                 "scenario 21: who waits to join where the group was joins where it is as soon as that is heard of") {
+                 "scenario 21: a member that waits to join follows the coordinator as soon as it learns of the move") {
   if (!modern) config.assignors = "cooperative-sticky";  // so that there is something to store meanwhile
   cluster.state().set_coordinator("g", 1);
   simulated_member& member = add_member();

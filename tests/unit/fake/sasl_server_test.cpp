@@ -59,7 +59,7 @@ net::credentials bearer(std::string_view token) {
 
 }  // namespace
 
-TEST_CASE("whoever knows the password is logged in, whatever characters it and the name have") {
+TEST_CASE("a user who knows the password is logged in, whatever characters it and the name have") {
   const std::string mechanism = GENERATE("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
   if (net::check_mechanism(mechanism)) {
     CHECK_FALSE(fake::make_sasl_server(mechanism, accounts, "nonce"));

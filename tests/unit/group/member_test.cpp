@@ -554,7 +554,7 @@ TEST_CASE("a coordinator that always wants a member to have an id is asked with 
   REQUIRE(group.now - start > 1s);
 }
 
-TEST_CASE("who gives everything up to leave, and is not known any more, does not join again") {
+TEST_CASE("a leaving member that the group no longer knows does not join again") {
   script group;
   group.join({0});
   group.self.subscribe({}, group.now);
@@ -605,7 +605,7 @@ TEST_CASE("a member that leaves while it gives one partition up keeps none of th
   group.expect<leave_group_request>();
 }
 
-TEST_CASE("who unsubscribes while joining goes as soon as the group has let it in, and is given nothing") {
+TEST_CASE("a member that unsubscribes while joining goes as soon as the group has let it in, and is given nothing") {
   const bool while_syncing = GENERATE(false, true);
   INFO("while syncing: " << while_syncing);
   script group;

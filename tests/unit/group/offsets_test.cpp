@@ -162,9 +162,8 @@ TEST_CASE_METHOD(fixture, "waiting for earlier commits ends with the last of the
   REQUIRE_FALSE(reported[1].failure);
 }
 
-TEST_CASE_METHOD(
-    fixture,
-    "who waits for commits waits for what is sent again, for nothing that is given up, and no longer than he says") {
+TEST_CASE_METHOD(fixture,
+                 "a wait for commits includes those that are repeated, not those given up, and ends at its deadline") {
   self.commit(1, {{zero, {10}}}, never);
   const auto first = sent();
   self.await(2, never);

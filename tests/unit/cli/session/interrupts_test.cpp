@@ -10,7 +10,7 @@
 namespace kafka::cli {
 namespace {
 
-TEST_CASE("who sees a signal by himself and leaves at once is told all the same, and nobody else") {
+TEST_CASE("a listener that sees a signal itself and leaves at once is still called, and no other") {
   ::sigset_t before;
   ::pthread_sigmask(SIG_SETMASK, nullptr, &before);
   for (int attempt = 0; attempt < 50; ++attempt) {

@@ -172,7 +172,7 @@ TEST_CASE_METHOD(fixture, "a refused topic is left alone until somebody wants it
   }
 }
 
-TEST_CASE_METHOD(fixture, "who wants a refused topic while the question is under way gets another answer") {
+TEST_CASE_METHOD(fixture, "a refused topic that is wanted while a request is in flight is asked for again") {
   known.want("t", now + 1min, now);
   REQUIRE(known.next_request(1, now));
   now += 10ms;

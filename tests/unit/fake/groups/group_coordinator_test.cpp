@@ -37,7 +37,7 @@ TEST_CASE("a group has one protocol while it has members, and takes the other wh
   CHECK(cluster.core.state().offsets().find("g", {"t", 0})->offset == 5);
 }
 
-TEST_CASE("whoever administers a new-protocol group can remove its static members") {
+TEST_CASE("an administrator can remove the static members of a new-protocol group") {
   script cluster;
   cluster.create_topic("t");
   consumer_client one(cluster, "one", {"t"}, "i");
@@ -93,7 +93,7 @@ TEST_CASE("a group that is being loaded lets everybody but heartbeats wait") {
   CHECK(one.commit(1) == none);
 }
 
-TEST_CASE("who joins as soon as a group is loaded, earlier than was said first, is not forgotten") {
+TEST_CASE("a member that joins a group that has loaded earlier than announced is not forgotten") {
   script cluster(hasty(2));
   cluster.create_topic("t");
   classic_client one(cluster);

@@ -150,7 +150,7 @@ TEST_CASE("whatever members claim, sticky assignments are legal, complete and ev
   }
 }
 
-TEST_CASE("whoever stays keeps what it had when others leave") {
+TEST_CASE("a member that stays keeps what it had when others leave") {
   const auto sticky = make_assignor("sticky");
   random_source random(7);
   for (int round = 0; round < 200; ++round) {
