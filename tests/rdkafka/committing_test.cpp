@@ -27,12 +27,15 @@ TEST_CASE("what is stored is committed after a seek, too") {
 TEST_CASE("a member that polled too late does not move the offsets of its empty group back") {
   const cluster brokers;
   brokers.fill(5);
-  const auto late = brokers.consumer({{"session.timeout.ms", "500"},
-                                      {"max.poll.interval.ms", "500"},
+  const auto late = brokers.consumer({{"session.timeout.ms", "1000"},
+                                      {"max.poll.interval.ms", "1000"},
                                       {"enable.auto.commit", "false"},
                                       {"log_level", "0"}});
   REQUIRE(rd_kafka_subscribe(late.get(), list_of({{-1, 0}}).get()) == 0);
   REQUIRE(next_message(late.get())->offset == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(late.get()));
+  // The error takes the place of the four messages.
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 1; }));
   {
     const auto next = brokers.consumer();
     REQUIRE(rd_kafka_subscribe(next.get(), list_of({{-1, 0}}).get()) == 0);

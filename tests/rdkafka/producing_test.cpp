@@ -273,5 +273,23 @@ TEST_CASE("a broker that is down is an event, also for a program that has asked 
   REQUIRE(rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__TRANSPORT);
 }
 
+TEST_CASE("a transaction with a message that was purged must be aborted as inconsistent") {
+  const bool knows_topic = GENERATE(false, true);
+  const cluster brokers;
+  const auto client = brokers.producer({{"transactional.id", "x"}, {"linger.ms", "10000"}, {"log_level", "0"}});
+  REQUIRE(rd_kafka_init_transactions(client.get(), 30'000) == nullptr);
+  REQUIRE(rd_kafka_begin_transaction(client.get()) == nullptr);
+  if (!knows_topic) rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
+  REQUIRE(cluster::send(client.get(), "x") == 0);
+  if (knows_topic) {
+    REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
+    REQUIRE(cluster::send(client.get(), "y") == 0);
+  }
+  REQUIRE(rd_kafka_purge(client.get(), RD_KAFKA_PURGE_F_QUEUE) == 0);
+  const owned<rd_kafka_error_t> why(rd_kafka_commit_transaction(client.get(), 30'000));
+  CHECK(rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR__INCONSISTENT);
+  CHECK(rd_kafka_error_txn_requires_abort(why.get()) == 1);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

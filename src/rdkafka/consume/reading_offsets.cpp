@@ -92,7 +92,7 @@ void reading::commit(const rd_kafka_topic_partition_list_t* offsets, const commi
   list_ptr what = offsets ? copy_of(offsets) : stored_offsets(assigned(), false);
   const bool is_lost = !offsets && what->cnt > 0 && is_assignment_lost();
   // An empty group takes offsets from anybody, and these may be older than those of the partitions' next owner.
-  const bool is_outsider = offsets && is_expelled_ && !subscribed_.empty();
+  const bool is_outsider = offsets && (is_expelled_ || is_late_) && !subscribed_.empty();
   send_commit(std::move(what), reply,
               is_leaving_   ? RD_KAFKA_RESP_ERR__DESTROY
               : is_lost     ? RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST

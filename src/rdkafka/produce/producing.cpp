@@ -319,7 +319,7 @@ void producing::advance(topic_sender& to, rd_kafka_resp_err_t otherwise) {
   lock.unlock();
   for (auto& [code, messages] : failed) {
     const std::string cause = "topic " + to.topic.name + ": " + rd_kafka_err2str(code);
-    transaction_.on_failure(code, cause, false);
+    transaction_.on_failure(code > 0 ? code : RD_KAFKA_RESP_ERR__INCONSISTENT, cause, false);  // above 0: a broker's
     report(std::move(messages), {code, cause});
   }
 }
