@@ -56,7 +56,7 @@ kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
 target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_STATIC}>>>:-O2>)
 
-# What a client does rarely. It is compiled for size, the rest for speed.
+# What a client does rarely. It is compiled to be small and quick to build, the rest for speed.
 add_library(asio_kafka_compact OBJECT)
 kafka_library(asio_kafka_compact asio_kafka_compact)
 target_link_libraries(asio_kafka_compact PRIVATE ${KAFKA_LINK_TARGETS})
