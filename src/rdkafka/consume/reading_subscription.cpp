@@ -65,6 +65,7 @@ rd_kafka_resp_err_t reading::subscribe(const rd_kafka_topic_partition_list_t* to
   has_joined_ = has_joined_ && !subscribed_.empty();
   checked_view_ = 0;
   polled_at_ = std::chrono::steady_clock::now();
+  is_late_ = false;
   engine_->report_poll();
   client_.tick_soon();
   return RD_KAFKA_RESP_ERR_NO_ERROR;
