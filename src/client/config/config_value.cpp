@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The operations of a row of the configuration table: read, print and check its member.
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <limits>
 #include <type_traits>
@@ -54,8 +55,6 @@ template <class Value>
 std::int64_t as_number(const Value& value, std::int64_t unit) noexcept {
   if constexpr (std::is_same_v<Value, std::chrono::milliseconds>) {
     return value.count() / unit;
-  } else if constexpr (std::is_same_v<Value, double>) {
-    return thousandths(value);
   } else if constexpr (std::is_same_v<Value, std::optional<std::int32_t>>) {
     return value ? *value : config_unset;
   } else {
@@ -80,40 +79,85 @@ constexpr bool is_number_v =
     std::is_arithmetic_v<Value> || std::is_enum_v<Value> || std::is_same_v<Value, std::chrono::milliseconds> ||
     std::is_same_v<Value, std::optional<std::int32_t>>;
 
+/// What a row says about its values, whatever its struct and its member are, so that the code for that is compiled
+/// once.
+struct value_rule {
+  template <class Config>
+  explicit value_rule(const config_row<Config>& row) noexcept
+      : key(row.key),
+        text_keys(row.text_keys),
+        words(row.words),
+        other_words(row.other_words),
+        min(row.min),
+        max(row.max),
+        unit(row.unit),
+        is_fraction(std::holds_alternative<double Config::*>(row.member)),
+        is_wait(std::holds_alternative<std::chrono::milliseconds Config::*>(row.member) &&
+                max == longest_wait.count()) {}
+
+  std::string_view key;
+  std::string_view text_keys;
+  std::span<const config_word> words;
+  std::span<const config_word> other_words;
+  std::int64_t min;
+  std::int64_t max;
+  std::int64_t unit;
+  bool is_fraction;
+  /// Other times, such as how far back to read, are not waits.
+  bool is_wait;
+};
+
 /// Whether the row accepts numbers, in addition to any words.
-template <class Config>
-bool takes_numbers(const config_row<Config>& row) noexcept {
-  return row.min != row.max;
+bool takes_numbers(const value_rule& rule) noexcept {
+  return rule.min != rule.max;
 }
 
 /// Limits waits to what the protocol's numbers can express. A longer wait, above all milliseconds::max(), means "for
-/// ever" and becomes the limit. Other times, such as how far back to read, are not waits.
-template <class Value, class Config>
-constexpr std::int64_t bounded(const config_row<Config>& row, std::int64_t value) noexcept {
-  const bool is_wait = std::is_same_v<Value, std::chrono::milliseconds> && row.max == longest_wait.count();
-  return is_wait ? std::min(value, row.max) : value;
+/// ever" and becomes the limit.
+std::int64_t bounded(const value_rule& rule, std::int64_t value) noexcept {
+  return rule.is_wait ? std::min(value, rule.max) : value;
 }
 
-template <class Config>
-bool is_allowed(const config_row<Config>& row, std::int64_t value) noexcept {
-  if (takes_numbers(row) && value >= row.min && value <= row.max) return true;
-  return std::any_of(row.words.begin(), row.words.end(),
+bool is_allowed(const value_rule& rule, std::int64_t value) noexcept {
+  if (takes_numbers(rule) && value >= rule.min && value <= rule.max) return true;
+  return std::any_of(rule.words.begin(), rule.words.end(),
                      [value](const config_word& word) { return word.value == value; });
 }
 
-template <class Value, class Config>
-std::optional<std::int64_t> parse_in_range(const config_row<Config>& row, std::string_view text) noexcept {
-  for (const std::span<const config_word> words : {row.words, row.other_words}) {
+std::optional<std::int64_t> parse_in_range(const value_rule& rule, std::string_view text) noexcept {
+  for (const std::span<const config_word> words : {rule.words, rule.other_words}) {
     for (const config_word& word : words) {
       // The text of by_duration describes a form, and is not a word itself.
       if (!word.text.starts_with(by_duration_prefix) && same_word(word.text, text)) return word.value;
     }
   }
   const std::optional<std::int64_t> number = parse_number(text);
-  if (!takes_numbers(row) || !number) return std::nullopt;
-  const std::int64_t value = bounded<Value>(row, *number);
-  if (value < row.min || value > row.max) return std::nullopt;
+  if (!takes_numbers(rule) || !number) return std::nullopt;
+  const std::int64_t value = bounded(rule, *number);
+  if (value < rule.min || value > rule.max) return std::nullopt;
   return value;
+}
+
+std::string number_text(std::span<const config_word> words, std::int64_t value) {
+  for (const config_word& word : words) {
+    if (word.value == value) return std::string(word.text);
+  }
+  return std::to_string(value);
+}
+
+std::string allowed_values(const value_rule& rule) {
+  std::string text;
+  if (rule.is_fraction) {
+    text = fraction_text(static_cast<double>(rule.min) / 1000) + " ... " +
+           fraction_text(static_cast<double>(rule.max) / 1000);
+  } else if (takes_numbers(rule)) {
+    text = std::to_string(rule.min) + " ... " + std::to_string(rule.max);
+  }
+  for (const config_word& word : rule.words) {
+    if (!text.empty()) text += ", ";
+    text += word.text;
+  }
+  return text;
 }
 
 bool set_by_duration(consumer_config& config, std::string_view text) {
@@ -125,72 +169,126 @@ bool set_by_duration(consumer_config& config, std::string_view text) {
   config.offset_reset_duration = *duration;
   return true;
 }
-template <class Config>
-bool set_by_duration(Config&, std::string_view) {
-  return false;
+
+bool is_reset(const config_row<consumer_config>& row) noexcept {
+  return std::holds_alternative<consumer_config::reset consumer_config::*>(row.member);
 }
 
-std::optional<std::string> by_duration_text(const consumer_config& config) {
-  if (config.offset_reset != consumer_config::reset::by_duration) return std::nullopt;
-  return std::string(by_duration_prefix) + iso_duration_text(config.offset_reset_duration);
-}
-template <class Config>
-std::optional<std::string> by_duration_text(const Config&) {
-  return std::nullopt;
-}
-
-/// Quotes the value. That must never happen to a secret, so this does not compile for secrets.
-template <class Value, class Config>
-  requires(!std::same_as<Value, secret>)
-error bad_value(const config_row<Config>& row, std::string_view text) {
-  std::string cause(row.key);
+/// Quotes the value, so it is only for numbers and words, never for secrets.
+error bad_number(const value_rule& rule, std::string_view text) {
+  std::string cause(rule.key);
   cause += ": \"";
   cause += text;
-  cause += !takes_numbers(row)             ? "\" is none of "
-           : std::is_same_v<Value, double> ? "\" is not a number in "
-                                           : "\" is not a whole number in ";
-  cause += range_text(row);
+  cause += !takes_numbers(rule) ? "\" is none of "
+           : rule.is_fraction   ? "\" is not a number in "
+                                : "\" is not a whole number in ";
+  cause += allowed_values(rule);
   return error_parts::mended_by(remedy::value, {client_errc::invalid_config, std::move(cause)});
 }
 
 /// Refuses a PEM text in the place of a file's name, without repeating it.
-template <class Config>
-error check_file_name(const config_row<Config>& row, std::string_view text) {
-  if (row.text_keys.empty() || !is_pem(text)) return {};
-  return error(client_errc::invalid_config, std::string(row.key) +
+error check_file_name(const value_rule& rule, std::string_view text) {
+  if (rule.text_keys.empty() || !is_pem(text)) return {};
+  return error(client_errc::invalid_config, std::string(rule.key) +
                                                 ": takes the name of a file, and has PEM text, which belongs into " +
-                                                std::string(row.text_keys));
+                                                std::string(rule.text_keys));
 }
 
-template <class Config>
-error set_fraction(const config_row<Config>& row, double& member, std::string_view text) {
+error set_fraction(const value_rule& rule, double& member, std::string_view text) {
   double value = 0;
   const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc{} || end != text.data() + text.size() || !is_allowed(row, thousandths(value)))
-    return bad_value<double>(row, text);
+  if (failure != std::errc{} || end != text.data() + text.size() || !is_allowed(rule, thousandths(value)))
+    return bad_number(rule, text);
   member = value;
   return {};
 }
 
+template <class Value>
+error set_value(const value_rule& rule, Value& member, std::string_view text) {
+  if constexpr (std::is_same_v<Value, std::string>) {
+    if (error failure = check_file_name(rule, text)) return failure;
+    member = std::string(text);
+  } else if constexpr (std::is_same_v<Value, secret>) {
+    member = secret(text);
+  } else if constexpr (std::is_same_v<Value, double>) {
+    return set_fraction(rule, member, text);
+  } else if constexpr (is_number_v<Value>) {
+    const std::optional<std::int64_t> number = parse_in_range(rule, text);
+    if (!number) return bad_number(rule, text);
+    member = from_number<Value>(*number, rule.unit);
+  }
+  return {};
+}
+
+template <class Value>
+error check_value(const value_rule& rule, const Value& member) {
+  if constexpr (std::is_same_v<Value, std::string>) {
+    return check_file_name(rule, member);
+  } else if constexpr (std::is_same_v<Value, double>) {
+    if (!is_allowed(rule, thousandths(member))) return bad_number(rule, fraction_text(member));
+  } else if constexpr (is_number_v<Value>) {
+    const std::int64_t value = bounded(rule, as_number(member, rule.unit));
+    if (!is_allowed(rule, value)) return bad_number(rule, std::to_string(value));
+  }
+  return {};
+}
+
+template <class Value>
+std::optional<std::string> value_text(const value_rule& rule, const Value& member) {
+  if constexpr (std::is_same_v<Value, std::string>) {
+    return member;
+  } else if constexpr (std::is_same_v<Value, double>) {
+    return fraction_text(member);
+  } else if constexpr (is_number_v<Value>) {
+    return number_text(rule.words, as_number(member, rule.unit));
+  } else {
+    return std::nullopt;
+  }
+}
+
+template <class Value>
+bool same_value(const Value& left, const Value& right) {
+  if constexpr (requires { left == right; }) {
+    return left == right;
+  } else if constexpr (requires { static_cast<bool>(left); }) {
+    return static_cast<bool>(left) == static_cast<bool>(right);
+  } else {
+    return true;
+  }
+}
+
+/// The operations above for one type of member, without that type.
+struct value_kind {
+  error (*set)(const value_rule& rule, void* member, std::string_view text);
+  error (*check)(const value_rule& rule, const void* member);
+  std::optional<std::string> (*text)(const value_rule& rule, const void* member);
+  bool (*same)(const void* left, const void* right);
+};
+
+template <class Value>
+constexpr value_kind kind_of_value{
+    .set = [](const value_rule& rule, void* member,
+              std::string_view text) { return set_value(rule, *static_cast<Value*>(member), text); },
+    .check = [](const value_rule& rule,
+                const void* member) { return check_value(rule, *static_cast<const Value*>(member)); },
+    .text = [](const value_rule& rule,
+               const void* member) { return value_text(rule, *static_cast<const Value*>(member)); },
+    .same =
+        [](const void* left, const void* right) {
+          return same_value(*static_cast<const Value*>(left), *static_cast<const Value*>(right));
+        }};
+
+template <class Config, class... Values>
+const value_kind& kind_of(const std::variant<Values Config::*...>& member) {
+  static constexpr std::array kinds{&kind_of_value<Values>...};
+  return *kinds.at(member.index());
+}
+
+/// The row's member in `config`. This is the only visit: each one compiles five functions for each of the many types of
+/// members, and again for each struct.
 template <class Config>
-error check_row(const config_row<Config>& row, const Config& config) {
-  return std::visit(
-      [&](auto member) -> error {
-        using value_type = std::remove_cvref_t<decltype(config.*member)>;
-        if constexpr (is_number_v<value_type>) {
-          const std::int64_t value = bounded<value_type>(row, as_number(config.*member, row.unit));
-          if (is_allowed(row, value)) return {};
-          if constexpr (std::is_same_v<value_type, double>) {
-            return bad_value<value_type>(row, fraction_text(config.*member));
-          } else {
-            return bad_value<value_type>(row, std::to_string(value));
-          }
-        } else if constexpr (std::is_same_v<value_type, std::string>) {
-          return check_file_name(row, config.*member);
-        }
-        return {};
-      },
-      row.member);
+const void* member_in(const config_row<Config>& row, const Config& config) {
+  return std::visit([&config](auto member) -> const void* { return &(config.*member); }, row.member);
 }
 
 }  // namespace
@@ -206,90 +304,36 @@ const config_row<Config>* find_config_row(std::string_view key) noexcept {
 template <class Config>
 error set_member(const config_row<Config>& row, Config& config, std::string_view text) {
   const std::string_view value = row.is_verbatim ? text : trimmed(text);
-  return std::visit(
-      [&](auto member) -> error {
-        using value_type = std::remove_cvref_t<decltype(config.*member)>;
-        if constexpr (std::is_same_v<value_type, std::string>) {
-          if (error failure = check_file_name(row, value)) return failure;
-          config.*member = std::string(value);
-        } else if constexpr (std::is_same_v<value_type, secret>) {
-          config.*member = secret(value);
-        } else if constexpr (std::is_same_v<value_type, double>) {
-          return set_fraction(row, config.*member, value);
-        } else if constexpr (is_number_v<value_type>) {
-          if constexpr (std::is_same_v<value_type, consumer_config::reset>) {
-            if (set_by_duration(config, value)) return {};
-          }
-          const std::optional<std::int64_t> number = parse_in_range<value_type>(row, value);
-          if (!number) return bad_value<value_type>(row, value);
-          config.*member = from_number<value_type>(*number, row.unit);
-        }
-        return {};
-      },
-      row.member);
+  if constexpr (std::is_same_v<Config, consumer_config>) {
+    if (is_reset(row) && set_by_duration(config, value)) return {};
+  }
+  return kind_of(row.member).set(value_rule(row), const_cast<void*>(member_in(row, config)), value);
 }
 
 template <class Config>
 std::optional<std::string> member_text(const config_row<Config>& row, const Config& config) {
   if (row.key.empty()) return std::nullopt;
-  return std::visit(
-      [&](auto member) -> std::optional<std::string> {
-        using value_type = std::remove_cvref_t<decltype(config.*member)>;
-        if constexpr (std::is_same_v<value_type, std::string>) {
-          return config.*member;
-        } else if constexpr (std::is_same_v<value_type, double>) {
-          return fraction_text(config.*member);
-        } else if constexpr (is_number_v<value_type>) {
-          if constexpr (std::is_same_v<value_type, consumer_config::reset>) {
-            if (auto text = by_duration_text(config)) return text;
-          }
-          const std::int64_t value = as_number(config.*member, row.unit);
-          for (const config_word& word : row.words) {
-            if (word.value == value) return std::string(word.text);
-          }
-          return std::to_string(value);
-        } else {
-          return std::nullopt;
-        }
-      },
-      row.member);
+  if constexpr (std::is_same_v<Config, consumer_config>) {
+    if (is_reset(row) && config.offset_reset == consumer_config::reset::by_duration)
+      return std::string(by_duration_prefix) + iso_duration_text(config.offset_reset_duration);
+  }
+  return kind_of(row.member).text(value_rule(row), member_in(row, config));
 }
 
 template <class Config>
 bool same_member(const config_row<Config>& row, const Config& left, const Config& right) {
-  return std::visit(
-      [&](auto member) {
-        if constexpr (requires { left.*member == right.*member; }) {
-          return left.*member == right.*member;
-        } else if constexpr (requires { static_cast<bool>(left.*member); }) {
-          return static_cast<bool>(left.*member) == static_cast<bool>(right.*member);
-        } else {
-          return true;
-        }
-      },
-      row.member);
+  return kind_of(row.member).same(member_in(row, left), member_in(row, right));
 }
 
 template <class Config>
 std::string range_text(const config_row<Config>& row) {
-  std::string text;
-  if (std::holds_alternative<double Config::*>(row.member)) {
-    text = fraction_text(static_cast<double>(row.min) / 1000) + " ... " +
-           fraction_text(static_cast<double>(row.max) / 1000);
-  } else if (takes_numbers(row)) {
-    text = std::to_string(row.min) + " ... " + std::to_string(row.max);
-  }
-  for (const config_word& word : row.words) {
-    if (!text.empty()) text += ", ";
-    text += word.text;
-  }
-  return text;
+  return allowed_values(value_rule(row));
 }
 
 template <class Config>
 error check_rows(const Config& config) {
   for (const config_row<Config>& row : config_rows<Config>()) {
-    if (error failure = check_row(row, config)) return failure;
+    if (error failure = kind_of(row.member).check(value_rule(row), member_in(row, config))) return failure;
   }
   return {};
 }
@@ -298,7 +342,7 @@ template <class Config>
 void bound_waits(Config& config) {
   for (const config_row<Config>& row : config_rows<Config>()) {
     if (const auto* wait = std::get_if<std::chrono::milliseconds Config::*>(&row.member)) {
-      config.** wait = std::chrono::milliseconds(bounded<std::chrono::milliseconds>(row, (config.**wait).count()));
+      config.** wait = std::chrono::milliseconds(bounded(value_rule(row), (config.**wait).count()));
     }
   }
   if constexpr (requires { config.connection; }) bound_waits(config.connection);

@@ -30,7 +30,8 @@ void append_names(std::string& page, std::string_view key) {
 
 template <class Config>
 void append_row(std::string& page, const client::config_row<Config>& row, std::string_view prefix) {
-  const std::optional<std::string> standard = client::member_text(row, Config{});
+  const Config defaults;
+  const std::optional<std::string> standard = client::member_text(row, defaults);
   page += "| ";
   page += row.key.empty() ? "(in code only)" : code(row.key);
   if (!row.origin.empty()) page += row.origin == "librdkafka" ? " ²" : " ¹";

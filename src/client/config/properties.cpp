@@ -146,7 +146,10 @@ error set(Config& config, std::string_view name, std::string_view value) {
 }
 
 bool any_client_has(std::string_view name) {
-  return has(producer_config{}, name) || has(consumer_config{}, name) || has(admin_config{}, name);
+  const producer_config producer;
+  const consumer_config consumer;
+  const admin_config admin;
+  return has(producer, name) || has(consumer, name) || has(admin, name);
 }
 
 /// Whether one of the properties sets this key, under any of its names.
