@@ -171,7 +171,14 @@ void command::hidden() const {
   of_->app->group("");
 }
 
-void command::explain_brokers() const {
+command_work command_parts::choose(const std::function<cluster_options()>& common) const {
+  if (cluster) *cluster = common();
+  if (finish) finish();
+  return [work = work, options = options](context& with) { work.call(work.function, options.get(), with); };
+}
+
+void command::takes_cluster(cluster_options& to) const {
+  of_->cluster = &to;
   of_->app->footer(of_->examples +
                    "Brokers: -b host:port,... or KAFKA_BROKERS; kafka-cli --help lists the options of all commands.\n");
 }

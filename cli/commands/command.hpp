@@ -2,6 +2,7 @@
 // How a command of kafka-cli declares its name, options, help and work. Keeps the parser, CLI11, out of its file.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -9,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <vector>
 
 #include "cli/session/cluster_options.hpp"
@@ -63,13 +65,42 @@ enum class client_kind : std::uint8_t { admin, producer, consumer };
 
 using command_work = std::function<void(context&)>;
 
+/// The values that the options of a command are parsed into. Copies refer to the same. There are fifty such types, and
+/// a std::shared_ptr of each would take seconds to compile.
+template <class Options>
+class shared_options {
+ public:
+  shared_options() : owner_(static_cast<void*>(new Options()), &destroy) {}
+
+  Options* operator->() const noexcept { return static_cast<Options*>(owner_.get()); }
+  Options& operator*() const noexcept { return *operator->(); }
+  [[nodiscard]] const std::shared_ptr<void>& owner() const noexcept { return owner_; }
+
+ private:
+  static void destroy(void* options) { delete static_cast<Options*>(options); }
+
+  std::shared_ptr<void> owner_;
+};
+
 /// What a command has declared.
 struct command_parts {
+  /// The function that does the work, without the type of its options. `call` knows that type.
+  struct any_work {
+    void (*function)() = nullptr;
+    void (*call)(void (*function)(), const void* options, context& with) = nullptr;
+  };
+
+  /// Call it after the command line was parsed. `common` returns the options that all commands share. Throws
+  /// usage_error.
+  [[nodiscard]] command_work choose(const std::function<cluster_options()>& common) const;
+
   CLI::App* app = nullptr;
   std::string examples = {};
-  /// Called after the command line was parsed. The argument returns the options that all commands share. Throws
-  /// usage_error.
-  std::function<command_work(const std::function<cluster_options()>&)> choose = {};
+  any_work work = {};
+  std::shared_ptr<void> options = {};
+  /// A member of the options, or null.
+  cluster_options* cluster = nullptr;
+  std::function<void()> finish = {};
   client_kind makes = client_kind::admin;
   /// The command replaces one of Kafka's own tools. Without arguments it prints its help, and usage errors have exit
   /// code 1.
@@ -96,22 +127,22 @@ class command {
 
   /// Makes the command run `work` with `options`. If they have a member `cluster`, it gets the values of -b, -X and the
   /// other shared options. `finish` converts and checks the options after parsing, and may throw usage_error.
-  template <class Options>
-  void runs(void (*work)(const Options&, context&), std::shared_ptr<Options> options,
-            client_kind makes = client_kind::admin, std::function<void(Options&)> finish = nullptr) const {
-    constexpr bool has_cluster = requires { options->cluster; };
-    if constexpr (has_cluster) explain_brokers();
+  template <class Options, class Finish = std::nullptr_t>
+  void runs(void (*work)(const Options&, context&), const shared_options<Options>& options,
+            client_kind makes = client_kind::admin, Finish finish = nullptr) const {
     of_->makes = makes;
-    of_->choose = [work, options = std::move(options), finish = std::move(finish)](const auto& cluster) {
-      if constexpr (has_cluster) options->cluster = cluster();
-      if (finish) finish(*options);
-      return [work, options](context& with) { work(*options, with); };
-    };
+    of_->options = options.owner();
+    of_->work = {.function = reinterpret_cast<void (*)()>(work),
+                 .call = [](void (*function)(), const void* read, context& with) {
+                   reinterpret_cast<decltype(work)>(function)(*static_cast<const Options*>(read), with);
+                 }};
+    if constexpr (requires { options->cluster; }) takes_cluster(options->cluster);
+    if constexpr (!std::is_null_pointer_v<Finish>) of_->finish = [finish, &read = *options] { finish(read); };
   }
 
  private:
-  /// Adds to the help how to name a cluster.
-  void explain_brokers() const;
+  /// Also adds to the help how to name a cluster.
+  void takes_cluster(cluster_options& to) const;
 
   command_parts* of_;
 };

@@ -83,7 +83,7 @@ void print_completions(const complete_options& options, context& work) {
 }  // namespace
 
 void declare_completion(command_set& program) {
-  const auto options = std::make_shared<completion_options>();
+  const shared_options<completion_options> options;
   const command script =
       program.add("completion", "Print a script with which a shell completes words",
                   "Examples:\n"
@@ -94,12 +94,12 @@ void declare_completion(command_set& program) {
   script.add("SHELL", options->shell, "bash, zsh or fish").required().one_of({"bash", "zsh", "fish"});
   script.runs(print_script, options);
 
-  const auto asked = std::make_shared<complete_options>();
+  const shared_options<complete_options> asked;
   const command complete =
       program.add("complete", "Print what can follow", "Examples:\n  kafka-cli complete -- topics d\n");
   complete.hidden();
   complete.add("WORDS", asked->words, "The words so far");
-  complete.runs<complete_options>(print_completions, asked, client_kind::admin, [&program](complete_options& read) {
+  complete.runs(print_completions, asked, client_kind::admin, [&program](complete_options& read) {
     take_cluster(read);
     read.found = program.complete(read.words);
   });

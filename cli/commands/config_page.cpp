@@ -18,7 +18,7 @@ void declare_config_page(command_set& program) {
   const command page = program.add("config-doc", "Print docs/configuration.md",
                                    "Examples:\n  kafka-cli config-doc > docs/configuration.md\n");
   page.hidden();  // only for developers who change a property
-  page.runs(print_configuration_page, std::make_shared<config_page_options>());
+  page.runs(print_configuration_page, shared_options<config_page_options>());
 }
 
 }  // namespace kafka::cli

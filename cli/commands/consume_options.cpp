@@ -124,8 +124,8 @@ bool shows_progress(const consume_options& options, bool is_bounded) {
 }
 
 void declare_consume(command_set& program) {
-  const auto options = std::make_shared<consume_options>();
-  const auto given = std::make_shared<consume_words>();
+  const shared_options<consume_options> options;
+  const shared_options<consume_words> given;
   const command consume = program.add(
       "consume", "Print records: the value and a line feed, or in the form of -f, --json or --csv", consume_examples);
   declare_choice(consume, *options, *given);
@@ -148,8 +148,8 @@ void declare_consume(command_set& program) {
   consume.flag("--raw", options->raw,
                "Send to a terminal what files and pipes get: control characters of records, which it shows as \\xNN\n"
                "otherwise, and timestamps alone");
-  consume.runs<consume_options>(cli::consume, options, client_kind::consumer,
-                                [given](consume_options& read) { finish_consume(read, *given); });
+  consume.runs(cli::consume, options, client_kind::consumer,
+               [given](consume_options& read) { finish_consume(read, *given); });
 }
 
 }  // namespace kafka::cli

@@ -101,7 +101,7 @@ void run_demo(const demo_options& options, context& work) {
 }  // namespace
 
 void declare_demo(command_set& program) {
-  const auto options = std::make_shared<demo_options>();
+  const shared_options<demo_options> options;
   const command demo = program.add("demo", "Start a fake cluster, send records through it and check them all",
                                    "Examples:\n"
                                    "  kafka-cli demo --records 1000000\n");

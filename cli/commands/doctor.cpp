@@ -71,7 +71,13 @@ class list {
 };
 
 void run_diagnosis(const doctor_options& options, context& work) {
+#pragma GCC diagnostic push
+#ifndef __clang__
+// gcc warns of the constructor of std::stop_source, which passes itself on as a tag.
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
   std::stop_source stop;
+#pragma GCC diagnostic pop
   const interrupts::guard guard(work.interrupted, [&stop] { stop.request_stop(); });
   const admin_config config = make_admin_config(options.cluster);
   list lines(work.out.text, config.bootstrap_servers);
@@ -103,7 +109,7 @@ void run_diagnosis(const doctor_options& options, context& work) {
 }  // namespace
 
 void declare_doctor(command_set& program) {
-  const auto options = std::make_shared<doctor_options>();
+  const shared_options<doctor_options> options;
   const command doctor = program.add(
       "doctor", "Say why a client cannot connect, log in or use a topic, and what to do about it",
       "Examples:\n"

@@ -138,7 +138,7 @@ void run_fake(const fake_options& options, context& work) {
 }  // namespace
 
 void declare_fake(command_set& program) {
-  const auto options = std::make_shared<fake_options>();
+  const shared_options<fake_options> options;
   const command fake =
       program.add("fake", "Run a Kafka cluster in memory, for tests; print its addresses",
                   "Examples:\n"

@@ -110,8 +110,8 @@ void lift_size_limit(producer_config& config) {
 }
 
 void declare_produce(command_set& program) {
-  const auto options = std::make_shared<produce_options>();
-  const auto given = std::make_shared<produce_words>();
+  const shared_options<produce_options> options;
+  const shared_options<produce_words> given;
   const command produce = program.add(
       "produce", "Send the lines of files or of standard input, a record each, or one record (-v)", produce_examples);
   produce.add("TOPIC,-t,--topic", options->topic, "The topic").required();
@@ -140,8 +140,8 @@ void declare_produce(command_set& program) {
       "the value, and answers in the same form");
   produce.add("--rate", options->rate, "Send so many records a second, evenly").between(1e-3, 1e9);
   declare_delivery(produce, *given);
-  produce.runs<produce_options>(cli::produce, options, client_kind::producer,
-                                [given](produce_options& read) { finish_produce(read, *given); });
+  produce.runs(cli::produce, options, client_kind::producer,
+               [given](produce_options& read) { finish_produce(read, *given); });
 }
 
 }  // namespace kafka::cli

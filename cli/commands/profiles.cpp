@@ -51,11 +51,6 @@ std::vector<property> read_profile(const std::string& path) {
   return properties;
 }
 
-bool is_known_key(std::string_view key) {
-  return has_property(admin_config{}, key) || has_property(producer_config{}, key) ||
-         has_property(consumer_config{}, key);
-}
-
 bool is_server_list(std::string_view key) {
   constexpr std::string_view names[] = {"bootstrap.servers", "metadata.broker.list", "kafka.bootstrap.servers",
                                         "spring.kafka.bootstrap-servers", "spring.kafka.properties.bootstrap.servers"};
@@ -210,12 +205,12 @@ void check_profiles(const profile_options& options, context& work) {
 void declare_profiles(command_set& program) {
   program.add_family("profile", "List, check and show profiles: files of properties that -c chooses by name",
                      profile_examples);
-  const auto listed = std::make_shared<profile_options>();
+  const shared_options<profile_options> listed;
   const command list = program.add("profile list", "Print a profile a line, and its brokers", profile_examples);
   list.flag("--json", listed->json, "A JSON object a line");
   list.runs(list_profiles, listed);
 
-  const auto checked = std::make_shared<profile_options>();
+  const shared_options<profile_options> checked;
   const command check =
       program.add("profile check",
                   "Say what is wrong with a profile, with the lines, and whether others can read its\n"
@@ -224,7 +219,7 @@ void declare_profiles(command_set& program) {
   check.add("PROFILE", checked->name, "Its name (default: that of -c or KAFKA_PROFILE, else all)");
   check.runs(check_profiles, checked);
 
-  const auto shown = std::make_shared<profile_options>();
+  const shared_options<profile_options> shown;
   const command show =
       program.add("profile show", "Print the properties of a profile, without its secrets", profile_examples);
   show.add("PROFILE", shown->name, "Its name (default: that of -c or KAFKA_PROFILE)");

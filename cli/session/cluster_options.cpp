@@ -25,9 +25,7 @@ constexpr std::chrono::milliseconds starting_time{500};
 std::pair<std::string_view, std::string_view> split_property(std::string_view text) {
   const std::size_t equals = text.find('=');
   if (equals == std::string_view::npos) {
-    const bool is_key = has_property(producer_config{}, text) || has_property(consumer_config{}, text) ||
-                        has_property(admin_config{}, text);
-    throw usage_error("-X: wants key=value" + (is_key ? ": " + std::string(text) + "=..." : std::string()));
+    throw usage_error("-X: wants key=value" + (is_known_key(text) ? ": " + std::string(text) + "=..." : std::string()));
   }
   if (equals == 0) throw usage_error("-X: wants key=value, and there is nothing before the \"=\"");
   return {text.substr(0, equals), text.substr(equals + 1)};
@@ -127,8 +125,8 @@ void check_properties(const cluster_options& options, bool with_producer, bool w
   }
   for (const std::string& each : options.properties) {
     const auto [key, value] = split_property(each);
-    if (has_property(admin_config{}, key) || (with_producer && has_property(producer_config{}, key)) ||
-        (with_consumer && has_property(consumer_config{}, key))) {
+    if (has_property(admin, key) || (with_producer && has_property(producer, key)) ||
+        (with_consumer && has_property(consumer, key))) {
       continue;
     }
     // Properties that only Java uses, such as key.serializer, are accepted and ignored.
@@ -149,6 +147,13 @@ void apply_last(const cluster_options& options, producer_config& config) {
 }
 void apply_last(const cluster_options& options, consumer_config& config) {
   override_with(options, config);
+}
+
+bool is_known_key(std::string_view key) {
+  const producer_config producer;
+  const consumer_config consumer;
+  const admin_config admin;
+  return has_property(producer, key) || has_property(consumer, key) || has_property(admin, key);
 }
 
 producer_config make_producer_config(const cluster_options& options) {

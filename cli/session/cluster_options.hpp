@@ -60,6 +60,9 @@ void give_up_soon(const cluster_options& options, connection_config& config);
 void apply_last(const cluster_options& options, producer_config& config);
 void apply_last(const cluster_options& options, consumer_config& config);
 
+/// Whether any kind of client has this property.
+[[nodiscard]] bool is_known_key(std::string_view key);
+
 /// The configuration for a client of that kind. Throws usage_error for an invalid value or an unreadable file.
 [[nodiscard]] producer_config make_producer_config(const cluster_options& options);
 [[nodiscard]] consumer_config make_consumer_config(const cluster_options& options);

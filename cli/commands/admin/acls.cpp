@@ -208,7 +208,7 @@ constexpr const char* acls_examples =
     "  kafka-cli acls list orders --matching\n"
     "  kafka-cli acls delete --principal alice --dry-run\n";
 
-void declare_filter(const command& of, const std::shared_ptr<acls_filter_options>& options) {
+void declare_filter(const command& of, const shared_options<acls_filter_options>& options) {
   of.add("RESOURCE", options->resources, acl_resource_doc);
   of.add("--principal", options->principal, "Only rules for this one: alice, or User:alice");
   of.add("--host", options->host, "Only rules for this address, or for *");
@@ -221,13 +221,13 @@ void declare_filter(const command& of, const std::shared_ptr<acls_filter_options
 
 void declare_acls(command_set& program) {
   program.add_family("acls", "Show and change who may do what", acls_examples);
-  const auto shown = std::make_shared<acls_filter_options>();
+  const shared_options<acls_filter_options> shown;
   const command list = program.add(
       "acls list", "Print a line a rule: permission, principal, host, operation, type, pattern, name", acls_examples);
   declare_filter(list, shown);
   list.runs(list_acls, shown);
 
-  const auto added = std::make_shared<acls_add_options>();
+  const shared_options<acls_add_options> added;
   const command add = program.add("acls add", "Allow or forbid something", acls_examples);
   add.add("PRINCIPAL", added->principal, "alice, or User:alice; User:* is everybody").required();
   add.add("OPERATION", added->operations, "all, read, write, describe, ...; several with commas").required();
@@ -237,7 +237,7 @@ void declare_acls(command_set& program) {
   add.flag("--dry-run", added->dry_run, "Only show the rules");
   add.runs(add_acls, added);
 
-  const auto deleted = std::make_shared<acls_filter_options>();
+  const shared_options<acls_filter_options> deleted;
   const command remove = program.add("acls delete", "Delete the rules that match, and print them", acls_examples);
   declare_filter(remove, deleted);
   remove.flag("--all", deleted->all, "All rules there are");

@@ -200,7 +200,7 @@ constexpr const char* cluster_examples =
 void declare_cluster(command_set& program) {
   program.add_family("cluster", "Show brokers, controllers, features and disks; elect leaders", cluster_examples);
   const auto declare = [&](const char* words, const char* doc, void (*work)(const cluster_show_options&, context&)) {
-    const auto options = std::make_shared<cluster_show_options>();
+    const shared_options<cluster_show_options> options;
     const command show = program.add(words, doc, cluster_examples);
     show.flag("--json", options->json, "JSON");
     show.runs(work, options);
@@ -209,7 +209,7 @@ void declare_cluster(command_set& program) {
   declare("cluster quorum", "Print a line a controller or observer: node, role, end of its log, lag, when it had all",
           show_quorum);
 
-  const auto disks = std::make_shared<cluster_disks_options>();
+  const shared_options<cluster_disks_options> disks;
   const command list = program.add(
       "cluster disks", "Print a line a log directory: broker, path, replicas, their bytes, free and total bytes",
       cluster_examples);
@@ -218,7 +218,7 @@ void declare_cluster(command_set& program) {
   list.flag("--json", disks->json, "A JSON object a line");
   list.runs(list_disks, disks);
 
-  const auto elected = std::make_shared<cluster_elect_options>();
+  const shared_options<cluster_elect_options> elected;
   const command elections = program.add(
       "cluster elect-leaders", "Make preferred replicas leaders again, and print the partitions with a new leader",
       cluster_examples);

@@ -84,14 +84,14 @@ constexpr const char* features_examples =
 }  // namespace
 
 void declare_cluster_features(command_set& program) {
-  const auto shown = std::make_shared<features_show_options>();
+  const shared_options<features_show_options> shown;
   const command list = program.add("cluster features",
                                    "Print a line a feature: name, level in force, lowest and highest supported level",
                                    features_examples);
   list.flag("--json", shown->json, "JSON");
   list.runs(list_features, shown);
 
-  const auto set = std::make_shared<features_set_options>();
+  const shared_options<features_set_options> set;
   const command change =
       program.add("cluster set-features", "Set the levels of features for the whole cluster", features_examples);
   change.add("FEATURE", set->levels, "NAME=LEVEL").required();

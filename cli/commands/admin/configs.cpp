@@ -174,7 +174,7 @@ constexpr const char* configs_examples =
 
 void declare_change(command_set& program, const char* words, const char* doc, bool unsets,
                     void (*work)(const configs_change_options&, context&)) {
-  const auto options = std::make_shared<configs_change_options>();
+  const shared_options<configs_change_options> options;
   const command change = program.add(words, doc, configs_examples);
   change.add("RESOURCE,-t,--topic", options->resource, resource_doc).required();
   const option changes = change.add(unsets ? "KEY" : "SETTING", options->changes,
@@ -193,7 +193,7 @@ void declare_change(command_set& program, const char* words, const char* doc, bo
 
 void declare_configs(command_set& program) {
   program.add_family("configs", "Show and change configurations of topics, brokers and groups", configs_examples);
-  const auto shown = std::make_shared<configs_get_options>();
+  const shared_options<configs_get_options> shown;
   const command get = program.add(
       "configs get", "Print a line a key: resource, key, value and where the value comes from", configs_examples);
   get.add("RESOURCE,-t,--topic", shown->resources, resource_doc).required();
@@ -205,7 +205,7 @@ void declare_configs(command_set& program) {
   declare_change(program, "configs set", "Set keys and leave all others as they are", false, set_configs);
   declare_change(program, "configs unset", "Give keys back their default values", true, unset_configs);
 
-  const auto compared = std::make_shared<configs_diff_options>();
+  const shared_options<configs_diff_options> compared;
   const command diff = program.add("configs diff", "Print the keys in which two resources differ", configs_examples);
   diff.add("LEFT", compared->left, resource_doc).required();
   diff.add("RIGHT", compared->right, "The other one").required();

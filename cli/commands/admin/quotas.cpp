@@ -140,7 +140,7 @@ constexpr const char* quotas_examples =
 
 void declare_quotas(command_set& program) {
   program.add_family("quotas", "Show and change how much clients may send, read and ask", quotas_examples);
-  const auto shown = std::make_shared<quotas_list_options>();
+  const shared_options<quotas_list_options> shown;
   const command list = program.add("quotas list", "Print a line a quota: entity, key, value", quotas_examples);
   list.add("ENTITY", shown->entity, "Only quotas for it; without a name (user:) for all of the type");
   list.flag("--json", shown->json, "A JSON object a line");
@@ -148,7 +148,7 @@ void declare_quotas(command_set& program) {
 
   const auto declare = [&](const char* words, const char* doc, const char* place, const char* place_doc,
                            void (*work)(const quotas_change_options&, context&)) {
-    const auto options = std::make_shared<quotas_change_options>();
+    const shared_options<quotas_change_options> options;
     const command change = program.add(words, doc, quotas_examples);
     change.add("ENTITY", options->entity, entity_doc).required();
     change.add(place, options->changes, place_doc).required();

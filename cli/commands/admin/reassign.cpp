@@ -243,7 +243,7 @@ constexpr const char* reassign_examples =
 
 void declare_reassign(command_set& program) {
   program.add_family("reassign", "Move partitions to other brokers, and change replication factors", reassign_examples);
-  const auto planned = std::make_shared<reassign_plan_options>();
+  const shared_options<reassign_plan_options> planned;
   const command plan = program.add(
       "reassign plan", "Print a plan that spreads replicas evenly and moves as few as that takes", reassign_examples);
   plan.add("TOPIC,-t,--topic", planned->topics, "The topics");
@@ -253,33 +253,32 @@ void declare_reassign(command_set& program) {
       .whole_from(1);
   plan.runs(make_plan, planned);
 
-  const auto started = std::make_shared<reassign_start_options>();
+  const shared_options<reassign_start_options> started;
   const command start = program.add("reassign start", "Start the moves of a plan", reassign_examples);
   start.add("FILE", started->file, "The plan; -: standard input").required();
   start.add("--throttle", started->throttle, "Bytes a second that each broker may send and take for it").whole_from(1);
   start.flag("--yes", started->yes, "Do not ask");
   start.runs(start_moves, started);
 
-  const auto shown = std::make_shared<reassign_status_options>();
+  const shared_options<reassign_status_options> shown;
   const command status =
       program.add("reassign status",
                   "Print a line a partition that is moving: topic, partition, new and old brokers, bytes copied, bytes",
                   reassign_examples);
   declare_watch(status, shown->watch);
   status.flag("--json", shown->json, "A JSON object a line");
-  status.runs<reassign_status_options>(show_status, shown, client_kind::admin,
-                                       [](reassign_status_options& read) { read.watch.finish(); });
+  status.runs(show_status, shown, client_kind::admin, [](reassign_status_options& read) { read.watch.finish(); });
 
-  const auto limited = std::make_shared<reassign_throttle_options>();
+  const shared_options<reassign_throttle_options> limited;
   const command throttle =
       program.add("reassign throttle", "Change the limits that reassign start --throttle has set", reassign_examples);
   throttle.add("RATE", limited->rate, "Bytes a second that each broker may send and take").whole_from(1).required();
   throttle.runs(on_named_cluster<change_throttle>, limited);
 
   program.add("reassign unthrottle", "Remove all limits that reassign start --throttle has set", reassign_examples)
-      .runs(on_named_cluster<remove_throttle>, std::make_shared<reassign_unthrottle_options>());
+      .runs(on_named_cluster<remove_throttle>, shared_options<reassign_unthrottle_options>());
 
-  const auto cancelled = std::make_shared<reassign_cancel_options>();
+  const shared_options<reassign_cancel_options> cancelled;
   const command cancel =
       program.add("reassign cancel", "Cancel moves; partitions keep their old replicas", reassign_examples);
   cancel.add("TOPIC,-t,--topic", cancelled->topics, "TOPIC, or some partitions of it, TOPIC:0,2 (default: all)");

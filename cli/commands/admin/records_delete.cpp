@@ -159,8 +159,8 @@ constexpr const char* records_examples =
 
 void declare_records_delete(command_set& program) {
   program.add_family("records", "Delete records", records_examples);
-  const auto options = std::make_shared<records_delete_options>();
-  const auto given = std::make_shared<records_delete_words>();
+  const shared_options<records_delete_options> options;
+  const shared_options<records_delete_words> given;
   const command remove =
       program.add("records delete",
                   "Delete the oldest records of partitions; print topic, partition and the oldest offset that is left",
@@ -172,8 +172,8 @@ void declare_records_delete(command_set& program) {
   remove.flag("--all", given->all, "All records there are");
   remove.flag("--dry-run", options->dry_run, "Only show what would become the oldest offset");
   remove.flag("--yes", options->yes, "Do not ask");
-  remove.runs<records_delete_options>(on_named_cluster<delete_records>, options, client_kind::admin,
-                                      [given](records_delete_options& read) { finish_records_delete(read, *given); });
+  remove.runs(on_named_cluster<delete_records>, options, client_kind::admin,
+              [given](records_delete_options& read) { finish_records_delete(read, *given); });
 }
 
 }  // namespace kafka::cli

@@ -207,16 +207,16 @@ constexpr const char* transactions_examples =
 
 void declare_transactions(command_set& program) {
   program.add_family("transactions", "Show and abort transactions", transactions_examples);
-  const auto listed = std::make_shared<transactions_list_options>();
+  const shared_options<transactions_list_options> listed;
   const command list =
       program.add("transactions list", "Print a line a transactional id: id, state, producer id, coordinator",
                   transactions_examples);
   list.repeatable("--state", listed->states, "Only those in this state, such as Ongoing; may be repeated");
   list.add("--open-for", listed->open_for, "Only those that have been open for longer, such as 10m");
   list.flag("--json", listed->json, "A JSON object a line");
-  list.runs<transactions_list_options>(list_transactions, listed, client_kind::admin, finish_transactions_list);
+  list.runs(list_transactions, listed, client_kind::admin, finish_transactions_list);
 
-  const auto described = std::make_shared<transactions_describe_options>();
+  const shared_options<transactions_describe_options> described;
   const command describe =
       program.add("transactions describe",
                   "Print a line a transaction: id, state, producer id, epoch, time-out, when it began, partitions",
@@ -225,7 +225,7 @@ void declare_transactions(command_set& program) {
   describe.flag("--json", described->json, "A JSON object a line");
   describe.runs(describe_transactions, described);
 
-  const auto active = std::make_shared<transactions_producers_options>();
+  const shared_options<transactions_producers_options> active;
   const command producers =
       program.add("transactions producers",
                   "Print a line a producer that a partition knows, and where its open transaction "
@@ -236,7 +236,7 @@ void declare_transactions(command_set& program) {
   producers.flag("--json", active->json, "A JSON object a line");
   producers.runs(list_producers, active);
 
-  const auto aborted = std::make_shared<transactions_abort_options>();
+  const shared_options<transactions_abort_options> aborted;
   const command abort =
       program.add("transactions abort", "Abort transactions; their producers are shut out", transactions_examples);
   abort.add("ID", aborted->ids, "Transactional ids");

@@ -136,7 +136,7 @@ constexpr const char* users_examples =
 
 void declare_users(command_set& program) {
   program.add_family("users", "Show and change who can log in with SCRAM", users_examples);
-  const auto shown = std::make_shared<users_list_options>();
+  const shared_options<users_list_options> shown;
   const command list =
       program.add("users list", "Print a line a password: user, mechanism, iterations", users_examples);
   list.add("NAME", shown->names, "The users (default: all)");
@@ -144,7 +144,7 @@ void declare_users(command_set& program) {
   list.runs(list_users, shown);
 
   const auto declare = [&](const char* words, const char* doc, void (*work)(const users_change_options&, context&)) {
-    const auto options = std::make_shared<users_change_options>();
+    const shared_options<users_change_options> options;
     const command change = program.add(words, doc, users_examples);
     change.add("NAME", options->name, "The user").required();
     change.add("--mechanism", options->mechanism, "SCRAM-SHA-512 (the default) or SCRAM-SHA-256")

@@ -88,7 +88,7 @@ void delete_offsets(const delete_offsets_options& options, context& work) {
 }
 
 void declare_groups_delete_offsets(command_set& program) {
-  const auto options = std::make_shared<delete_offsets_options>();
+  const shared_options<delete_offsets_options> options;
   const command remove = program.add("groups delete-offsets", "Make a group forget topics that it no longer reads",
                                      "Examples:\n"
                                      "  kafka-cli groups delete-offsets billing -t orders --yes\n"
@@ -96,15 +96,14 @@ void declare_groups_delete_offsets(command_set& program) {
   remove.add("GROUP,-g,--group", options->group, "The group").required();
   remove.repeatable("-t,--topic", options->topic_texts, "TOPIC or TOPIC:0,2; may be repeated").required();
   remove.flag("--yes", options->yes, "Do not ask");
-  remove.runs<delete_offsets_options>(
-      on_named_cluster<delete_offsets>, options, client_kind::admin,
-      [](delete_offsets_options& read) { read.topics = parse_topic_choices(read.topic_texts); });
+  remove.runs(on_named_cluster<delete_offsets>, options, client_kind::admin,
+              [](delete_offsets_options& read) { read.topics = parse_topic_choices(read.topic_texts); });
 }
 
 }  // namespace
 
 void declare_groups_delete(command_set& program) {
-  const auto options = std::make_shared<groups_delete_options>();
+  const shared_options<groups_delete_options> options;
   const command remove = program.add("groups delete", "Delete groups without members, with all stored offsets",
                                      "Examples:\n"
                                      "  kafka-cli groups delete billing --yes\n"

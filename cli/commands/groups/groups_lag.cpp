@@ -231,7 +231,7 @@ void show_lag(const groups_lag_options& options, context& work) {
 }  // namespace
 
 void declare_groups_lag(command_set& program) {
-  const auto options = std::make_shared<groups_lag_options>();
+  const shared_options<groups_lag_options> options;
   const command lag = program.add(
       "groups lag",
       "Print a line a partition: group, topic, partition, stored offset, end, lag and who reads it\n"
@@ -252,7 +252,7 @@ void declare_groups_lag(command_set& program) {
   declare_watch(lag, options->watch);
   lag.add("--lag", options->filter_text, "Only such lags: '>0', '>=100', '<5', '=0'");
   lag.flag("--json", options->json, "A JSON object a line");
-  lag.runs<groups_lag_options>(show_lag, options, client_kind::admin, [](groups_lag_options& read) {
+  lag.runs(show_lag, options, client_kind::admin, [](groups_lag_options& read) {
     read.watch.finish();
     if (read.filter_text) read.filter = parse_lag_filter(*read.filter_text);
   });

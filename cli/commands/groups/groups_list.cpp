@@ -123,7 +123,7 @@ constexpr const char* groups_examples =
 
 void declare_description(command_set& program, const char* words, const char* doc,
                          void (*work)(const groups_describe_options&, context&)) {
-  const auto options = std::make_shared<groups_describe_options>();
+  const shared_options<groups_describe_options> options;
   const command describe = program.add(words, doc, groups_examples);
   describe.add("GROUP,-g,--group", options->groups, "The groups (default: all)");
   describe.flag("--json", options->json, "A JSON object a line");
@@ -134,7 +134,7 @@ void declare_description(command_set& program, const char* words, const char* do
 
 void declare_groups_list(command_set& program) {
   program.add_family("groups", "List, describe, delete and move groups of consumers", groups_examples);
-  const auto options = std::make_shared<groups_list_options>();
+  const shared_options<groups_list_options> options;
   const command list = program.add(
       "groups list", "Print a line a group: name, type, state, protocol type and coordinator, with tabs between",
       groups_examples);
@@ -142,7 +142,7 @@ void declare_groups_list(command_set& program) {
   list.repeatable("--type", options->types, "Only those of this type, such as classic or consumer; may be repeated");
   list.add("--filter", options->names, "Only names that match this regular expression as a whole");
   list.flag("--json", options->json, "A JSON object a line");
-  list.runs<groups_list_options>(list_groups, options, client_kind::admin, [](groups_list_options& read) {
+  list.runs(list_groups, options, client_kind::admin, [](groups_list_options& read) {
     read.filter.states = parse_words<group_state>("--state", read.states, parse_group_state);
     read.filter.types = parse_words<group_type>("--type", read.types, parse_group_type);
   });

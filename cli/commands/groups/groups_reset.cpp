@@ -295,8 +295,8 @@ void declare_targets(const command& reset, reset_words& given) {
 }  // namespace
 
 void declare_groups_reset(command_set& program) {
-  const auto options = std::make_shared<groups_reset_options>();
-  const auto given = std::make_shared<reset_words>();
+  const shared_options<groups_reset_options> options;
+  const shared_options<reset_words> given;
   const command reset = program.add(
       "groups reset-offsets",
       "Move a group without members to other offsets; print group, topic, partition, the offset before\n"
@@ -318,8 +318,8 @@ void declare_groups_reset(command_set& program) {
       .excludes(reset.flag("--dry-run", given->dry_run, "Only show it, as without --yes"));
   reset.flag("--csv,--export", options->csv, "Print topic,partition,offset, for --from-file and Kafka's own tool");
   reset.flag("--json", options->json, "A JSON object a line");
-  reset.runs<groups_reset_options>(on_named_cluster<reset_offsets>, options, client_kind::admin,
-                                   [given](groups_reset_options& read) { finish_reset(read, *given); });
+  reset.runs(on_named_cluster<reset_offsets>, options, client_kind::admin,
+             [given](groups_reset_options& read) { finish_reset(read, *given); });
 }
 
 }  // namespace kafka::cli

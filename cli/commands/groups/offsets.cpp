@@ -103,7 +103,7 @@ void show_offsets(const offsets_options& options, context& work) {
 }  // namespace
 
 void declare_offsets(command_set& program) {
-  const auto options = std::make_shared<offsets_options>();
+  const shared_options<offsets_options> options;
   const command offsets =
       program.add("offsets",
                   "Print a line a partition: topic, partition, oldest and newest offset, and the first one since each\n"
@@ -117,7 +117,7 @@ void declare_offsets(command_set& program) {
       "Also the first offset of this time or later (- if there is none); may be repeated: 2026-11-24T08:15Z,\n"
       "08:15 (today; without a zone: UTC), seconds (9 or 10 digits) or milliseconds since 1970, -48h");
   offsets.flag("--json", options->json, "A JSON object a line");
-  offsets.runs<offsets_options>(show_offsets, options, client_kind::admin, [](offsets_options& read) {
+  offsets.runs(show_offsets, options, client_kind::admin, [](offsets_options& read) {
     read.topics = parse_topic_choices(read.topic_texts);
     for (const std::string& time : read.time_texts) read.times.push_back(moment_of("--since", time));
   });

@@ -28,7 +28,7 @@ void add_partitions(const topics_add_partitions_options& options, context& work)
 }  // namespace
 
 void declare_topics_add_partitions(command_set& program) {
-  const auto options = std::make_shared<topics_add_partitions_options>();
+  const shared_options<topics_add_partitions_options> options;
   const command add =
       program.add("topics add-partitions", "Raise the number of partitions of a topic",
                   "Examples:\n"

@@ -128,7 +128,7 @@ void alter_topics(const topics_alter_options& options, context& work) {
 }  // namespace
 
 void declare_topics_alter(command_set& program) {
-  const auto options = std::make_shared<topics_alter_options>();
+  const shared_options<topics_alter_options> options;
   const command alter =
       program.add("topics alter", "Change partitions, replication factor and configuration of topics",
                   "Examples:\n"
@@ -143,9 +143,8 @@ void declare_topics_alter(command_set& program) {
       .whole_from(1);
   alter.repeatable("--config", options->configs, "key=value, for *.ms also times such as 7d; key= takes a value back");
   alter.flag("--dry-run", options->dry_run, "Only name the topics, and ask whether the cluster would take it");
-  alter.runs<topics_alter_options>(alter_topics, options, client_kind::admin, [](topics_alter_options& read) {
-    check_names_or_pattern(read.topics, read.pattern);
-  });
+  alter.runs(alter_topics, options, client_kind::admin,
+             [](topics_alter_options& read) { check_names_or_pattern(read.topics, read.pattern); });
 }
 
 }  // namespace kafka::cli

@@ -46,7 +46,7 @@ void create_topics(const topics_create_options& options, context& work) {
 }  // namespace
 
 void declare_topics_create(command_set& program) {
-  const auto options = std::make_shared<topics_create_options>();
+  const shared_options<topics_create_options> options;
   const command create =
       program.add("topics create", "Create topics and wait until they can be used",
                   "Examples:\n"

@@ -49,7 +49,7 @@ void delete_topics(const topics_delete_options& options, context& work) {
 }  // namespace
 
 void declare_topics_delete(command_set& program) {
-  const auto options = std::make_shared<topics_delete_options>();
+  const shared_options<topics_delete_options> options;
   const command remove = program.add("topics delete", "Delete topics with all their records",
                                      "Examples:\n"
                                      "  kafka-cli topics delete orders --yes\n"
@@ -59,9 +59,8 @@ void declare_topics_delete(command_set& program) {
   remove.flag("--if-exists", options->if_exists, "Skip topics that do not exist");
   remove.flag("--dry-run", options->dry_run, "Only say which topics these are");
   remove.flag("--yes", options->yes, "Do not ask");
-  remove.runs<topics_delete_options>(delete_topics, options, client_kind::admin, [](topics_delete_options& read) {
-    check_names_or_pattern(read.topics, read.pattern);
-  });
+  remove.runs(delete_topics, options, client_kind::admin,
+              [](topics_delete_options& read) { check_names_or_pattern(read.topics, read.pattern); });
 }
 
 }  // namespace kafka::cli

@@ -149,7 +149,7 @@ void describe_topics(const topics_describe_options& options, context& work) {
 }  // namespace
 
 void declare_topics_describe(command_set& program) {
-  const auto options = std::make_shared<topics_describe_options>();
+  const shared_options<topics_describe_options> options;
   const command describe = program.add(
       "topics describe",
       "Print a line a partition: id, leader, replicas, in-sync replicas, oldest and newest offset, with tabs between;\n"
@@ -165,11 +165,9 @@ void declare_topics_describe(command_set& program) {
                 "Only partitions that lack a leader, or a replica in sync");
   describe.flag("--under-replicated-partitions", options->under_replicated, "The same").hidden();
   describe.flag("--json", options->json, "A JSON object a topic");
-  describe.runs<topics_describe_options>(describe_topics, options, client_kind::admin,
-                                         [](topics_describe_options& read) {
-                                           if (!read.topics.empty() || read.pattern)
-                                             check_names_or_pattern(read.topics, read.pattern);
-                                         });
+  describe.runs(describe_topics, options, client_kind::admin, [](topics_describe_options& read) {
+    if (!read.topics.empty() || read.pattern) check_names_or_pattern(read.topics, read.pattern);
+  });
 }
 
 }  // namespace kafka::cli

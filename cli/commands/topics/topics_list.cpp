@@ -161,7 +161,7 @@ void list_topics(const topics_list_options& options, context& work) {
 
 void declare_topics_list(command_set& program) {
   program.add_family("topics", "List, describe, create and delete topics", topics_examples);
-  const auto options = std::make_shared<topics_list_options>();
+  const shared_options<topics_list_options> options;
   const command list = program.add("topics list", "Print a topic a line", topics_examples);
   list.flag("--internal", options->internal, "Internal topics, too");
   list.add("--filter", options->filter, "Only names that match this regular expression as a whole");

@@ -107,7 +107,7 @@ void measure_rates(const topics_rate_options& options, context& work) {
 }  // namespace
 
 void declare_topics_rate(command_set& program) {
-  const auto options = std::make_shared<topics_rate_options>();
+  const shared_options<topics_rate_options> options;
   const command rate =
       program.add("topics rate", "Print a line a topic: name, records a second, sum of its newest offsets",
                   "Examples:\n"
@@ -118,8 +118,7 @@ void declare_topics_rate(command_set& program) {
   rate.add("--filter", options->filter, "Only names that match this regular expression as a whole");
   declare_watch(rate, options->watch);
   rate.flag("--json", options->json, "A JSON object a line");
-  rate.runs<topics_rate_options>(measure_rates, options, client_kind::admin,
-                                 [](topics_rate_options& read) { read.watch.finish(); });
+  rate.runs(measure_rates, options, client_kind::admin, [](topics_rate_options& read) { read.watch.finish(); });
 }
 
 }  // namespace kafka::cli

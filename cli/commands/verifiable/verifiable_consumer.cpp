@@ -192,7 +192,7 @@ class verifiable_reading {
 }  // namespace
 
 void declare_verifiable_consumer(command_set& program) {
-  const auto options = std::make_shared<verifiable_consumer_options>();
+  const shared_options<verifiable_consumer_options> options;
   const command consume = program.add(
       "verifiable-consumer",
       "Read as a member of a group and print an event for each step, as Kafka's own VerifiableConsumer does",
@@ -222,8 +222,8 @@ void declare_verifiable_consumer(command_set& program) {
   const option file = consume.add("--command-config", options->properties_file,
                                   "A Java properties file, over which all other options win");
   consume.add("--consumer.config", options->properties_file, "An older name of --command-config").excludes(file);
-  consume.runs<verifiable_consumer_options>(run_tool<verifiable_reading>, options, client_kind::consumer,
-                                            [](verifiable_consumer_options& read) { name_cluster(read); });
+  consume.runs(run_tool<verifiable_reading>, options, client_kind::consumer,
+               [](verifiable_consumer_options& read) { name_cluster(read); });
 }
 
 }  // namespace kafka::cli

@@ -176,7 +176,7 @@ class verifiable_run {
 }  // namespace
 
 void declare_verifiable_producer(command_set& program) {
-  const auto options = std::make_shared<verifiable_producer_options>();
+  const shared_options<verifiable_producer_options> options;
   const auto acks_text = std::make_shared<std::string>("-1");
   const command produce = program.add(
       "verifiable-producer",
@@ -203,12 +203,12 @@ void declare_verifiable_producer(command_set& program) {
   produce.add("--value-prefix", options->value_prefix, "Send this number and a dot before each value");
   produce.add("--repeating-keys", options->repeating_keys, "Keys 0 ... N-1, over and over (default: no keys)")
       .whole_from(1);
-  produce.runs<verifiable_producer_options>(run_tool<verifiable_run>, options, client_kind::producer,
-                                            [acks_text](verifiable_producer_options& read) {
-                                              name_cluster(read);
-                                              if (*acks_text == "0") read.acks = acks::none;
-                                              if (*acks_text == "1") read.acks = acks::leader;
-                                            });
+  produce.runs(run_tool<verifiable_run>, options, client_kind::producer,
+               [acks_text](verifiable_producer_options& read) {
+                 name_cluster(read);
+                 if (*acks_text == "0") read.acks = acks::none;
+                 if (*acks_text == "1") read.acks = acks::leader;
+               });
 }
 
 }  // namespace kafka::cli

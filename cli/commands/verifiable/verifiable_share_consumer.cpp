@@ -190,7 +190,7 @@ void finish_sharing(verifiable_share_options& options) {
 }  // namespace
 
 void declare_verifiable_share_consumer(command_set& program) {
-  const auto options = std::make_shared<verifiable_share_options>();
+  const shared_options<verifiable_share_options> options;
   const command share = program.add(
       "verifiable-share-consumer",
       "Read as a member of a share group and print an event for each step, as Kafka's own\nVerifiableShareConsumer "
@@ -220,7 +220,7 @@ void declare_verifiable_share_consumer(command_set& program) {
   share.add("--offset-reset-strategy", options->reset_strategy, "Sets share.auto.offset.reset of the group first")
       .one_of_any_case({"earliest", "latest"});
   share.add("--command-config", options->properties_file, "A Java properties file, over which all other options win");
-  share.runs<verifiable_share_options>(run_tool<verifiable_sharing>, options, client_kind::consumer, finish_sharing);
+  share.runs(run_tool<verifiable_sharing>, options, client_kind::consumer, finish_sharing);
 }
 
 }  // namespace kafka::cli

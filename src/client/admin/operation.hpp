@@ -16,6 +16,7 @@
 #include <kafka/admin.hpp>
 #include <kafka/error.hpp>
 
+#include "base/shared_as.hpp"
 #include "client/cluster/wire.hpp"
 
 namespace kafka::client {
@@ -184,10 +185,10 @@ template <class Operation, class... Arguments>
    public:
     using Operation::Operation;
     std::shared_ptr<void> take_result(const error& unfinished) override {
-      return std::make_shared<result_type>(this->result(unfinished));
+      return make_shared_as<void, result_type>(this->result(unfinished));
     }
   };
-  return admin_call<result_type>{std::make_shared<with_result>(std::forward<Arguments>(arguments)...)};
+  return admin_call<result_type>{make_shared_as<admin_operation, with_result>(std::forward<Arguments>(arguments)...)};
 }
 
 /// An error if no cluster can know the name, because it is empty, too long or not UTF-8. `kind` says what has the name.

@@ -8,6 +8,7 @@
 #include <kafka/api_key.hpp>
 #include <kafka/error.hpp>
 
+#include "base/shared_as.hpp"
 #include "base/shared_bytes.hpp"
 #include "protocol/codec.hpp"
 
@@ -65,7 +66,7 @@ struct remote_request {
 
 template <class Request>
 [[nodiscard]] remote_request remote(Request request) {
-  return {std::make_shared<typed_call<Request>>(std::move(request))};
+  return {make_shared_as<remote_call, typed_call<Request>>(std::move(request))};
 }
 
 /// The response to a remote call with this type of request; null if `response` is another one.
