@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 target_sources(asio_kafka_client PRIVATE
   buffer_pool.cpp
+  compact_vector.cpp
   shared_bytes.cpp)
 target_sources(asio_kafka_compact PRIVATE
   backoff.cpp

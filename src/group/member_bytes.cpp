@@ -21,9 +21,9 @@ std::optional<std::string> text_of(const std::optional<shared_bytes>& bytes) {
 }
 
 template <class TopicData>
-std::vector<TopicData> by_topic(const std::vector<topic_partition>& partitions) {
+compact_vector<TopicData> by_topic(const std::vector<topic_partition>& partitions) {
   const std::set<topic_partition> sorted(partitions.begin(), partitions.end());
-  std::vector<TopicData> out;
+  compact_vector<TopicData> out;
   for (const topic_partition& one : sorted) {
     if (out.empty() || out.back().topic != one.topic) out.emplace_back().topic = one.topic;
     out.back().partitions.push_back(one.partition);
@@ -32,7 +32,7 @@ std::vector<TopicData> by_topic(const std::vector<topic_partition>& partitions) 
 }
 
 template <class TopicData>
-std::vector<topic_partition> flat(const std::vector<TopicData>& topics) {
+std::vector<topic_partition> flat(const compact_vector<TopicData>& topics) {
   std::vector<topic_partition> out;
   for (const TopicData& topic : topics) {
     for (const std::int32_t partition : topic.partitions) {

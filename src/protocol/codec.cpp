@@ -30,6 +30,27 @@ void encoder::tag_writer::unknown_below(std::uint64_t limit) {
   }
 }
 
+void encoder::write_unknown_fields(const tagged_fields& unknown) {
+  if (!flexible_) return fail("tagged fields", "need a flexible version");
+  sink_.unsigned_varint(static_cast<std::uint32_t>(unknown.size()));
+  tag_writer{*this, unknown}.unknown_below(UINT64_MAX);
+}
+
+bool decoder::admits_array(std::uint64_t count, std::size_t element_size, size_finder smallest, bool flexible) {
+  if (!input_.ok()) return false;
+  // An element has at least one byte. Its exact minimum is computed only if a wrong count would be costly.
+  constexpr std::uint64_t trusted = 16;
+  if (count > input_.remaining() || (count > trusted && count * smallest(version_, flexible) > input_.remaining())) {
+    input_.fail("array is longer than its message");
+    return false;
+  }
+  if (count > array_elements_max) {
+    input_.fail("array is too long", client_errc::limit_exceeded);
+    return false;
+  }
+  return input_.charge(count, element_size);
+}
+
 void decoder::read_tagged_fields(void* out, tag_reader offer, tagged_fields* unknown) {
   if (!input_.ok()) return;
   input_.enter("tagged fields");

@@ -44,11 +44,6 @@ template <class M>
   return decode(body, version, out, trailing_bytes::ignored, &consumed);
 }
 
-/// One line of JSON in the form of Kafka's own converters: byte fields in base64, uuids as Kafka spells them, tagged
-/// fields at their default left out, unknown tagged fields under "_unknownTaggedFields".
-template <class M>
-[[nodiscard]] std::string to_json(const M& message, std::int16_t version);
-
 class encoder;
 class decoder;
 

@@ -6,7 +6,6 @@
 #include "protocol/codec.hpp"
 #include "protocol/decoder.hpp"
 #include "protocol/encoder.hpp"
-#include "protocol/printer.hpp"
 #include "protocol/registry.hpp"
 
 namespace kafka::protocol {
@@ -38,13 +37,6 @@ error decode(const shared_bytes& body, std::int16_t version, M& out, trailing_by
 }
 
 template <class M>
-std::string to_json(const M& message, std::int16_t version) {
-  std::string out;
-  printer(out, version, M::api.flexible(version)).message(message);
-  return out;
-}
-
-template <class M>
 const message_type& type_of() noexcept {
   static constexpr message_type type{.name = M::name,
                                      .api = M::api,
@@ -62,5 +54,4 @@ const message_type& type_of() noexcept {
   template ::kafka::error kafka::protocol::encode<M>(const M&, std::int16_t, encoded_message&);             \
   template ::kafka::error kafka::protocol::decode<M>(const shared_bytes&, std::int16_t, M&, trailing_bytes, \
                                                      std::size_t*);                                         \
-  template std::string kafka::protocol::to_json<M>(const M&, std::int16_t);                                 \
   template const ::kafka::protocol::message_type& kafka::protocol::type_of<M>() noexcept;

@@ -131,28 +131,24 @@ class decoder {
 
   void contents(shared_bytes& value, std::uint64_t length, bool) { value = input_.take_shared(length); }
 
-  template <class T>
-  void contents(std::vector<T>& values, std::uint64_t count, bool flexible) {
-    if (count == 0 || !input_.ok()) return;
-    // An element has at least one byte. Its exact minimum is computed only if a wrong count would be costly.
-    if (count > input_.remaining() ||
-        (count > array_elements_trusted && count * smallest_size<T>(flexible) > input_.remaining())) {
-      return input_.fail("array is longer than its message");
-    }
-    if (count > array_elements_max) return input_.fail("array is too long", client_errc::limit_exceeded);
-    if (!input_.charge(count, sizeof(T))) return;
+  template <wire_array Array>
+  void contents(Array& values, std::uint64_t count, bool flexible) {
+    using T = typename Array::value_type;
+    if (count == 0 || !admits_array(count, sizeof(T), smallest_size<T>, flexible)) return;
     values.reserve(std::min<std::uint64_t>(count, 1024));
     for (std::uint64_t index = 0; index < count && input_.ok(); ++index)
       required_value(values.emplace_back(), flexible);
   }
 
-  static constexpr std::uint64_t array_elements_trusted = 16;
+  using size_finder = std::size_t (*)(std::int16_t version, bool flexible);
+  /// Whether the rest of the input can hold so many elements, and the limits allow them. If not, reading fails.
+  [[nodiscard]] bool admits_array(std::uint64_t count, std::size_t element_size, size_finder smallest, bool flexible);
 
   /// The smallest size of an element: with empty strings and arrays, and with nulls where they are allowed.
   template <class T>
-  [[nodiscard]] std::size_t smallest_size(bool flexible) const {
+  [[nodiscard]] static std::size_t smallest_size(std::int16_t version, bool flexible) {
     if constexpr (described<T>) {
-      return std::max<std::size_t>(1, smallest_message_size<T>(version_, flexible_));
+      return std::max<std::size_t>(1, smallest_message_size<T>(version, flexible));
     } else if constexpr (std::is_arithmetic_v<T> || std::is_same_v<T, uuid>) {
       return sizeof(T);
     } else {

@@ -97,11 +97,13 @@ class encoder {
   template <described M>
   void message(const M& value) {
     M::fields(value, *this);
-    if (flexible_) {
-      write_tagged_fields(value);
-    } else if constexpr (taggable<M>) {
-      if (!value.unknown_tagged_fields.empty()) fail("tagged fields", "need a flexible version");
+    if constexpr (tagging<M>) {
+      if (flexible_) return write_tagged_fields(value);
     }
+    if constexpr (taggable<M>) {
+      if (!value.unknown_tagged_fields.empty()) return write_unknown_fields(value.unknown_tagged_fields);
+    }
+    if (flexible_) sink_.integer(std::int8_t{0});  // as a varint: no tagged fields
   }
 
   template <class T, class... Attributes>
@@ -235,27 +237,22 @@ class encoder {
 
   void contents(const shared_bytes& value, bool) { sink_.shared(value); }
 
-  template <class T>
-  void contents(const std::vector<T>& values, bool flexible) {
-    for (const auto& value : values) required_value(static_cast<const T&>(value), flexible);
+  template <wire_array Array>
+  void contents(const Array& values, bool flexible) {
+    for (const auto& value : values) required_value(value, flexible);
   }
 
-  template <class M>
+  template <tagging M>
   void write_tagged_fields(const M& value) {
-    static const tagged_fields none;
-    const tagged_fields* unknown = &none;
-    if constexpr (taggable<M>) unknown = &value.unknown_tagged_fields;
-    tag_writer writer{*this, *unknown};
-    if constexpr (tagging<M>) {
-      tag_counter counter{version_};
-      M::fields(value, counter);
-      sink_.unsigned_varint(counter.count + static_cast<std::uint32_t>(unknown->size()));
-      M::fields(value, writer);
-    } else {
-      sink_.unsigned_varint(static_cast<std::uint32_t>(unknown->size()));
-    }
+    tag_counter counter{version_};
+    M::fields(value, counter);
+    sink_.unsigned_varint(counter.count + static_cast<std::uint32_t>(value.unknown_tagged_fields.size()));
+    tag_writer writer{*this, value.unknown_tagged_fields};
+    M::fields(value, writer);
     writer.unknown_below(UINT64_MAX);
   }
+  /// The tagged fields of a struct that has no known ones.
+  void write_unknown_fields(const tagged_fields& unknown);
 
   wire_sink& sink_;
   std::int16_t version_;

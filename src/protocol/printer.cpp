@@ -4,6 +4,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/base64.hpp"
+
 namespace kafka::protocol {
 
 namespace {
@@ -124,7 +126,57 @@ void append_json_number(std::string& out, double value) {
   out += digits.substr(exponent + (digits[exponent + 2] == '0' ? 3 : 2));
 }
 
+void printer::open(char bracket) {
+  out_ += bracket;
+  first_ = true;
+}
+
+void printer::close(char bracket) {
+  out_ += bracket;
+  first_ = false;
+}
+
+void printer::separate() {
+  if (!first_) out_ += ',';
+  first_ = false;
+}
+
+void printer::key(std::string_view name) {
+  separate();
+  out_ += '"';
+  if (!name.empty()) out_ += name[0] >= 'A' && name[0] <= 'Z' ? static_cast<char>(name[0] - 'A' + 'a') : name[0];
+  out_ += name.substr(name.empty() ? 0 : 1);
+  out_ += "\":";
+}
+
+void printer::word(const char* text) {
+  out_ += text;
+}
+
+void printer::integer(std::int64_t value) {
+  out_ += std::to_string(value);
+}
+
+void printer::print(double value) {
+  append_json_number(out_, value);
+}
+
+void printer::print(const uuid& value) {
+  append_json_string(out_, value.str());
+}
+
+void printer::print(const std::string& value) {
+  append_json_string(out_, value);
+}
+
+void printer::print(const shared_bytes& value) {
+  out_ += '"';
+  append_base64(out_, value.text());
+  out_ += '"';
+}
+
 void printer::unknown(const tagged_fields& fields) {
+  if (!flexible_ || fields.empty()) return;
   key("_unknownTaggedFields");
   out_ += '[';
   for (std::size_t index = 0; index < fields.size(); ++index) {

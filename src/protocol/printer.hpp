@@ -6,9 +6,7 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include "base/base64.hpp"
 #include "base/shared_bytes.hpp"
 #include "protocol/schema.hpp"
 
@@ -33,14 +31,10 @@ class printer {
 
   template <described M>
   void message(const M& value) {
-    out_ += '{';
-    first_ = true;
+    open('{');
     M::fields(value, *this);
-    if constexpr (taggable<M>) {
-      if (flexible_ && !value.unknown_tagged_fields.empty()) unknown(value.unknown_tagged_fields);
-    }
-    out_ += '}';
-    first_ = false;
+    if constexpr (taggable<M>) unknown(value.unknown_tagged_fields);
+    close('}');
   }
 
   template <class T, class... Attributes>
@@ -53,36 +47,37 @@ class printer {
   }
 
  private:
-  void key(std::string_view name) {
-    if (!first_) out_ += ',';
-    first_ = false;
-    out_ += '"';
-    if (!name.empty()) out_ += name[0] >= 'A' && name[0] <= 'Z' ? static_cast<char>(name[0] - 'A' + 'a') : name[0];
-    out_ += name.substr(name.empty() ? 0 : 1);
-    out_ += "\":";
-  }
-
+  // All that writes is compiled once, in printer.cpp.
+  void open(char bracket);
+  void close(char bracket);
+  /// Comes before each element and each key.
+  void separate();
+  void key(std::string_view name);
   void unknown(const tagged_fields& fields);
+  void word(const char* text);
+  void integer(std::int64_t value);
+  void print(double value);
+  void print(const uuid& value);
+  void print(const std::string& value);
+  void print(const shared_bytes& value);
 
   template <class T>
   void print(const std::optional<T>& value) {
     if (value) {
       print(*value);
     } else {
-      out_ += "null";
+      word("null");
     }
   }
 
-  template <class T>
-  void print(const std::vector<T>& values) {
-    out_ += '[';
-    bool first = true;
+  template <wire_array Array>
+  void print(const Array& values) {
+    open('[');
     for (const auto& value : values) {
-      if (!first) out_ += ',';
-      first = false;
-      print(static_cast<const T&>(value));
+      separate();
+      print(value);
     }
-    out_ += ']';
+    close(']');
   }
 
   template <class T>
@@ -90,19 +85,10 @@ class printer {
     if constexpr (described<T>) {
       message(value);
     } else if constexpr (std::is_same_v<T, bool>) {
-      out_ += value ? "true" : "false";
-    } else if constexpr (std::is_integral_v<T>) {
-      out_ += std::to_string(value);
-    } else if constexpr (std::is_same_v<T, double>) {
-      append_json_number(out_, value);
-    } else if constexpr (std::is_same_v<T, uuid>) {
-      append_json_string(out_, value.str());
-    } else if constexpr (std::is_same_v<T, std::string>) {
-      append_json_string(out_, value);
+      word(value ? "true" : "false");
     } else {
-      out_ += '"';
-      append_base64(out_, value.text());
-      out_ += '"';
+      static_assert(std::is_integral_v<T>);
+      integer(value);
     }
   }
 
@@ -111,5 +97,14 @@ class printer {
   bool flexible_;
   bool first_ = true;
 };
+
+/// One line of JSON in the form of Kafka's own converters: byte fields in base64, uuids as Kafka spells them, tagged
+/// fields at their default left out, unknown tagged fields under "_unknownTaggedFields".
+template <class M>
+[[nodiscard]] std::string to_json(const M& message, std::int16_t version) {
+  std::string out;
+  printer(out, version, M::api.flexible(version)).message(message);
+  return out;
+}
 
 }  // namespace kafka::protocol

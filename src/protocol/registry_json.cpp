@@ -3,6 +3,7 @@
 #include <array>
 
 #include "protocol/messages/all.hpp"
+#include "protocol/printer.hpp"
 #include "protocol/registry.hpp"
 
 namespace kafka::protocol {

@@ -419,7 +419,7 @@ void ask_list_offsets(stage& on, std::int16_t version) {
   protocol::list_offsets_request request;
   request.replica_id = -1;
   request.topics.emplace_back().name = topic;
-  request.topics.back().partitions.assign(2, {0, -1, -1, {}});
+  request.topics.back().partitions = {{0, -1, -1, {}}, {0, -1, -1, {}}};
   by.ask(version, request);
   on.step("a topic that is not there");
   request.topics.back().name = on.name("nowhere");

@@ -23,6 +23,7 @@
 #include "protocol/codec.hpp"
 #include "protocol/frame.hpp"
 #include "protocol/messages/fetch.hpp"
+#include "protocol/printer.hpp"
 
 namespace kafka::contract {
 

@@ -61,8 +61,8 @@ class json_reader {
     value = std::move(made);
   }
 
-  template <class T>
-  void read(std::vector<T>& values, const json_value& node) {
+  template <protocol::wire_array Array>
+  void read(Array& values, const json_value& node) {
     values.clear();
     const json_value::array* const list = elements(node);
     for (std::size_t index = 0; list && index < list->size() && problem_.empty(); ++index) {
@@ -100,8 +100,9 @@ struct text_replacer {
     if (value) replace(*value);
   }
 
-  template <class T>
-  void replace(std::vector<T>& values) {
+  template <protocol::wire_array Array>
+  void replace(Array& values) {
+    using T = typename Array::value_type;
     if constexpr (protocol::described<T> || std::is_same_v<T, std::string>) {
       for (T& value : values) replace(value);
     }

@@ -357,7 +357,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   protocol::read_limits limits;
   limits.decompressed_bytes_max = config_.decompressed_batch_bytes_max;
   protocol::record_batch_reader reader(set, limits);
-  std::vector<protocol::fetch_response::aborted_transaction> aborted;
+  compact_vector<protocol::fetch_response::aborted_transaction> aborted;
   if (config_.read_committed && response.aborted_transactions) aborted = std::move(*response.aborted_transactions);
   aborted_filter filter(std::move(aborted));
   error failure;

@@ -20,7 +20,7 @@ namespace kafka::client {
 /// therefore sent again, acquisition by acquisition.
 class share_ledger {
  public:
-  using ranges = std::map<share_key, std::vector<protocol::acknowledged_range>>;
+  using ranges = std::map<share_key, compact_vector<protocol::acknowledged_range>>;
 
   explicit share_ledger(share_context& context) : context_(context) {}
 

@@ -24,7 +24,7 @@ constexpr milliseconds lock_duration_min = 1s;
 constexpr std::int64_t record_locks_min = 100;
 
 template <class Topic>
-auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
+auto& partitions_under(compact_vector<Topic>& topics, const uuid& id) {
   if (topics.empty() || topics.back().topic_id != id) topics.emplace_back().topic_id = id;
   return topics.back().partitions;
 }

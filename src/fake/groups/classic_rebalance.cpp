@@ -185,7 +185,7 @@ void classic_group::store() {
     kept.syncing.reset();
     kept.is_new = false;
     // Only the metadata for the chosen protocol is stored.
-    std::erase_if(kept.supported, [&](const auto& one) { return one.name != protocol_; });
+    erase_if(kept.supported, [&](const auto& one) { return one.name != protocol_; });
   }
 }
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -39,7 +38,7 @@ struct create_acls_request {
     }
   };
 
-  std::vector<acl> creations{};
+  compact_vector<acl> creations{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Creations", self.creations); }
@@ -61,7 +60,7 @@ struct create_acls_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<result> results{};
+  compact_vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -99,7 +98,7 @@ struct delete_acls_request {
     }
   };
 
-  std::vector<filter> filters{};
+  compact_vector<filter> filters{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Filters", self.filters); }
@@ -137,7 +136,7 @@ struct delete_acls_response {
   struct filter_result {
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    std::vector<matching_acl> matching_acls{};
+    compact_vector<matching_acl> matching_acls{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -148,7 +147,7 @@ struct delete_acls_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<filter_result> filter_results{};
+  compact_vector<filter_result> filter_results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -209,7 +208,7 @@ struct describe_acls_response {
     std::int8_t resource_type = 0;
     std::string resource_name{};
     std::int8_t pattern_type = 3;  // 3 literal, 4 prefixed
-    std::vector<acl> acls{};
+    compact_vector<acl> acls{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -223,7 +222,7 @@ struct describe_acls_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  std::vector<resource> resources{};
+  compact_vector<resource> resources{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

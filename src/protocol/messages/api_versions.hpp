@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -77,11 +76,11 @@ struct api_versions_response {
   };
 
   std::int16_t error_code = 0;
-  std::vector<api_version> api_keys{};
+  compact_vector<api_version> api_keys{};
   std::int32_t throttle_time_ms = 0;
-  std::vector<supported_feature> supported_features{};
+  compact_vector<supported_feature> supported_features{};
   std::int64_t finalized_features_epoch = -1;  // -1: not known
-  std::vector<finalized_feature> finalized_features{};
+  compact_vector<finalized_feature> finalized_features{};
   bool zk_migration_ready = false;
   tagged_fields unknown_tagged_fields{};
 

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -45,8 +44,8 @@ struct alter_client_quotas_request {
   };
 
   struct entry {
-    std::vector<entity_data> entity{};
-    std::vector<operation> ops{};
+    compact_vector<entity_data> entity{};
+    compact_vector<operation> ops{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -55,7 +54,7 @@ struct alter_client_quotas_request {
     }
   };
 
-  std::vector<entry> entries{};
+  compact_vector<entry> entries{};
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
 
@@ -74,7 +73,7 @@ struct alter_client_quotas_response {
   struct entry {
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    std::vector<entity_data> entity{};
+    compact_vector<entity_data> entity{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -85,7 +84,7 @@ struct alter_client_quotas_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<entry> entries{};
+  compact_vector<entry> entries{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -115,7 +114,7 @@ struct describe_client_quotas_request {
     }
   };
 
-  std::vector<component> components{};
+  compact_vector<component> components{};
   bool strict = false;  // leave out entities with more parts than asked for
   tagged_fields unknown_tagged_fields{};
 
@@ -143,8 +142,8 @@ struct describe_client_quotas_response {
   };
 
   struct entry {
-    std::vector<entity_data> entity{};
-    std::vector<value_data> values{};
+    compact_vector<entity_data> entity{};
+    compact_vector<value_data> values{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -156,7 +155,7 @@ struct describe_client_quotas_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  std::optional<std::vector<entry>> entries = std::vector<entry>{};  // null: an error
+  std::optional<compact_vector<entry>> entries = compact_vector<entry>{};  // null: an error
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <string>
-#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -34,7 +33,7 @@ struct offset_for_leader_epoch_request {
   using topic_data = partitions_of_topic<partition_data>;
 
   std::int32_t replica_id = -2;  // -1: a consumer; -2: did not say
-  std::vector<topic_data> topics{};
+  compact_vector<topic_data> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -65,7 +64,7 @@ struct offset_for_leader_epoch_response {
   using topic_data = partitions_of_topic<partition_data>;
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<topic_data> topics{};
+  compact_vector<topic_data> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

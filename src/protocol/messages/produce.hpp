@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -34,7 +33,7 @@ struct produce_request {
   struct topic {
     std::string name{};
     uuid topic_id{};
-    std::vector<partition> partition_data{};
+    compact_vector<partition> partition_data{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -47,7 +46,7 @@ struct produce_request {
   std::optional<std::string> transactional_id{};  // null: not in a transaction
   std::int16_t acks = 0;                          // -1 all in-sync replicas, 1 the leader, 0 no response at all
   std::int32_t timeout_ms = 0;                    // how long the leader may wait for replicas
-  std::vector<topic> topic_data{};
+  compact_vector<topic> topic_data{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -80,7 +79,7 @@ struct produce_response {
     std::int64_t log_append_time_ms = -1;  // -1: the topic keeps the times of creation
     std::int64_t log_start_offset = -1;    // -1: not known
     // KIP-467: the records that made the broker refuse the batch
-    std::vector<record_error> record_errors{};
+    compact_vector<record_error> record_errors{};
     std::optional<std::string> error_message{};
     leader_id_and_epoch current_leader{};
     tagged_fields unknown_tagged_fields{};
@@ -101,7 +100,7 @@ struct produce_response {
   struct topic {
     std::string name{};
     uuid topic_id{};
-    std::vector<partition> partition_responses{};
+    compact_vector<partition> partition_responses{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -111,9 +110,9 @@ struct produce_response {
     }
   };
 
-  std::vector<topic> responses{};
+  compact_vector<topic> responses{};
   std::int32_t throttle_time_ms = 0;
-  std::vector<node_endpoint> node_endpoints{};
+  compact_vector<node_endpoint> node_endpoints{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr bool has_tagged_fields = true;

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -46,8 +45,8 @@ struct alter_user_scram_credentials_request {
     }
   };
 
-  std::vector<deletion> deletions{};
-  std::vector<upsertion> upsertions{};
+  compact_vector<deletion> deletions{};
+  compact_vector<upsertion> upsertions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -74,7 +73,7 @@ struct alter_user_scram_credentials_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<result> results{};
+  compact_vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -99,7 +98,7 @@ struct describe_user_scram_credentials_request {
     static constexpr void fields(auto& self, auto& visit) { visit("Name", self.name); }
   };
 
-  std::optional<std::vector<user>> users = std::vector<user>{};  // null or empty: all
+  std::optional<compact_vector<user>> users = compact_vector<user>{};  // null or empty: all
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Users", self.users, empty_by_default); }
@@ -124,7 +123,7 @@ struct describe_user_scram_credentials_response {
     std::string user{};
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    std::vector<credential_info> credential_infos{};
+    compact_vector<credential_info> credential_infos{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -138,7 +137,7 @@ struct describe_user_scram_credentials_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  std::vector<result> results{};
+  compact_vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -15,7 +14,7 @@ template <class Part>
 struct share_offsets_topic {
   std::string topic_name{};
   uuid topic_id{};
-  std::vector<Part> partitions{};
+  array_of<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -36,7 +35,7 @@ struct describe_share_group_offsets_request {
 
   struct group {
     std::string group_id{};
-    std::optional<std::vector<topic>> topics = std::vector<topic>{};  // null: all
+    std::optional<compact_vector<topic>> topics = compact_vector<topic>{};  // null: all
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -45,7 +44,7 @@ struct describe_share_group_offsets_request {
     }
   };
 
-  std::vector<group> groups{};
+  compact_vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Groups", self.groups); }
@@ -78,7 +77,7 @@ struct describe_share_group_offsets_response {
 
   struct group {
     std::string group_id{};
-    std::vector<topic> topics{};
+    compact_vector<topic> topics{};
     std::int16_t error_code = 0;
     std::optional<std::string> error_message{};
     tagged_fields unknown_tagged_fields{};
@@ -92,7 +91,7 @@ struct describe_share_group_offsets_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<group> groups{};
+  compact_vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -123,7 +122,7 @@ struct alter_share_group_offsets_request {
   using topic = topic_of_name<partition>;
 
   std::string group_id{};
-  std::vector<topic> topics{};
+  compact_vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -154,7 +153,7 @@ struct alter_share_group_offsets_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
-  std::vector<topic> responses{};
+  compact_vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -181,7 +180,7 @@ struct delete_share_group_offsets_request {
   };
 
   std::string group_id{};
-  std::vector<topic> topics{};
+  compact_vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -212,7 +211,7 @@ struct delete_share_group_offsets_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
-  std::vector<topic> responses{};
+  compact_vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,7 +4,6 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -15,7 +14,7 @@ namespace kafka::protocol {
 template <class Part>
 struct txn_offsets_topic {
   std::string name{};
-  std::vector<Part> partitions{};
+  array_of<Part> partitions{};
   uuid topic_id{};
   tagged_fields unknown_tagged_fields{};
 
@@ -90,7 +89,7 @@ struct add_partitions_to_txn_request {
     std::int64_t producer_id = 0;
     std::int16_t producer_epoch = 0;
     bool verify_only = false;  // ask whether they were added
-    std::vector<topic> topics{};
+    compact_vector<topic> topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -102,11 +101,11 @@ struct add_partitions_to_txn_request {
     }
   };
 
-  std::vector<transaction> transactions{};
+  compact_vector<transaction> transactions{};
   std::string v3_and_below_transactional_id{};
   std::int64_t v3_and_below_producer_id = 0;
   std::int16_t v3_and_below_producer_epoch = 0;
-  std::vector<topic> v3_and_below_topics{};
+  compact_vector<topic> v3_and_below_topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -135,7 +134,7 @@ struct add_partitions_to_txn_response {
 
   struct topic {
     std::string name{};
-    std::vector<partition> results_by_partition{};
+    compact_vector<partition> results_by_partition{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -146,7 +145,7 @@ struct add_partitions_to_txn_response {
 
   struct transaction {
     std::string transactional_id{};
-    std::vector<topic> topic_results{};
+    compact_vector<topic> topic_results{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -157,8 +156,8 @@ struct add_partitions_to_txn_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  std::vector<transaction> results_by_transaction{};
-  std::vector<topic> results_by_topic_v3_and_below{};
+  compact_vector<transaction> results_by_transaction{};
+  compact_vector<topic> results_by_topic_v3_and_below{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -237,7 +236,7 @@ struct txn_offset_commit_request {
   std::int32_t generation_id = -1;  // -1: not a member
   std::string member_id{};
   std::optional<std::string> group_instance_id{};
-  std::vector<topic> topics{};
+  compact_vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -260,7 +259,7 @@ struct txn_offset_commit_response {
   using topic = txn_offsets_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  std::vector<topic> topics{};
+  compact_vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -323,7 +322,7 @@ struct write_txn_markers_request {
     std::int64_t producer_id = 0;
     std::int16_t producer_epoch = 0;
     bool transaction_result = false;  // true: commit
-    std::vector<topic> topics{};
+    compact_vector<topic> topics{};
     std::int32_t coordinator_epoch = 0;
     std::int8_t transaction_version = 0;  // 2: the epoch grew with the end of the transaction (KIP-1228)
     tagged_fields unknown_tagged_fields{};
@@ -338,7 +337,7 @@ struct write_txn_markers_request {
     }
   };
 
-  std::vector<marker> markers{};
+  compact_vector<marker> markers{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Markers", self.markers); }
@@ -353,7 +352,7 @@ struct write_txn_markers_response {
 
   struct marker {
     std::int64_t producer_id = 0;
-    std::vector<topic> topics{};
+    compact_vector<topic> topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -362,7 +361,7 @@ struct write_txn_markers_response {
     }
   };
 
-  std::vector<marker> markers{};
+  compact_vector<marker> markers{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Markers", self.markers); }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "fake/control.hpp"
 
+#include "protocol/printer.hpp"
 #include "unit/fake/script.hpp"
 
 namespace kafka::fake {

@@ -207,7 +207,7 @@ TEST_CASE_METHOD(fixture, "a partition that the answer to a commit leaves out is
   self.commit(1, {{zero, {10}}}, never);
   self.commit(2, {{one, {5}}}, never);
   auto request = sent();
-  request.topics[0].partitions.pop_back();
+  request.topics[0].partitions.resize(1);
   answer(request);
   const auto first = self.take_committed();
   REQUIRE(first.size() == 1);

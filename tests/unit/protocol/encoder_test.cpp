@@ -3,6 +3,7 @@
 
 #include "protocol/codec_definitions.hpp"
 #include "protocol/messages/headers.hpp"
+#include "protocol/printer.hpp"
 #include "support/catch.hpp"
 
 using namespace kafka;
