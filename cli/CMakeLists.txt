@@ -1,89 +1,29 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(CLI11 REQUIRED)
 
-# Everything but main, so that the tests can link it. Sees public headers only.
+# Everything but main, so that the tests can link it. It sees public headers only. Here is what records pass one by one, and what
+# includes Boost.JSON.
 add_library(kafka_cli_parts STATIC
-  commands/admin/acls.cpp
-  commands/admin/cluster.cpp
-  commands/admin/cluster_features.cpp
-  commands/admin/configs.cpp
-  commands/admin/quotas.cpp
-  commands/admin/reassign.cpp
   commands/admin/reassignment_plan.cpp
-  commands/admin/records_delete.cpp
-  commands/admin/replication_throttle.cpp
-  commands/admin/setting.cpp
-  commands/admin/transactions.cpp
-  commands/admin/users.cpp
-  commands/client_files.cpp
-  commands/command.cpp
-  commands/completion.cpp
-  commands/config_page.cpp
   commands/consume.cpp
-  commands/consume_options.cpp
-  commands/consume_plan.cpp
-  commands/demo.cpp
   commands/demo_records.cpp
-  commands/doctor.cpp
-  commands/fake.cpp
-  commands/followed_topics.cpp
-  commands/groups/groups_delete.cpp
-  commands/groups/groups_lag.cpp
-  commands/groups/groups_list.cpp
-  commands/groups/groups_reset.cpp
   commands/member_ends.cpp
   commands/member_reading.cpp
-  commands/groups/offset_reset_plan.cpp
-  commands/groups/offsets.cpp
   commands/produce.cpp
-  commands/produce_options.cpp
-  commands/profiles.cpp
   commands/record_input.cpp
   commands/record_search.cpp
   commands/record_writer.cpp
-  commands/target_cluster.cpp
-  commands/topics/topic_watch.cpp
-  commands/topics/topics_add_partitions.cpp
-  commands/topics/topics_alter.cpp
-  commands/topics/topics_create.cpp
-  commands/topics/topics_delete.cpp
-  commands/topics/topics_describe.cpp
-  commands/topics/topics_list.cpp
-  commands/topics/topics_rate.cpp
-  commands/verifiable/verifiable_config.cpp
-  commands/share_findings.cpp
   commands/share_reading.cpp
-  commands/verifiable/verifiable_share_consumer.cpp
-  commands/verifiable/verifiable_consumer.cpp
-  commands/verifiable/verifiable_events.cpp
-  commands/verifiable/verifiable_producer.cpp
-  help_format.cpp
-  legacy_words.cpp
-  other_tools.cpp
-  options.cpp
-  session/admin_session.cpp
-  session/broker_watch.cpp
-  session/cluster_options.cpp
-  session/confirmation.cpp
   session/interrupts.cpp
-  session/live_view.cpp
-  session/profiles.cpp
   session/progress.cpp
   session/reading_range.cpp
-  session/topic_choice.cpp
-  session/topic_offsets.cpp
-  session/topic_trouble.cpp
   text/aligned_table.cpp
   text/base64.cpp
   text/byte_source.cpp
-  text/records/csv_record.cpp
-  text/records/csv_record_reader.cpp
-  text/records/csv_row.cpp
   text/escapes.cpp
   text/help_text.cpp
   text/input_file.cpp
   text/iso_time.cpp
-  text/records/json_record.cpp
   text/json_text.cpp
   text/lag_filter.cpp
   text/line_reader.cpp
@@ -94,6 +34,10 @@ add_library(kafka_cli_parts STATIC
   text/offsets_json.cpp
   text/output.cpp
   text/program_words.cpp
+  text/records/csv_record.cpp
+  text/records/csv_record_reader.cpp
+  text/records/csv_row.cpp
+  text/records/json_record.cpp
   text/records/record_filter.cpp
   text/records/record_format.cpp
   text/shown_time.cpp
@@ -103,21 +47,83 @@ add_library(kafka_cli_parts STATIC
   text/unpacking_source.cpp
   text/utf8_source.cpp
   text/value_program.cpp)
-target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
-target_compile_options(kafka_cli_parts PRIVATE
-  $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>
-  $<$<CONFIG:Release>:${KAFKA_COLD_OPTIONS}>)
-kafka_compile_together(kafka_cli_parts text text commands .)
-target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
-target_link_libraries(kafka_cli_parts PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
+# The rest is compiled to be small and quick to build.
+add_library(kafka_cli_compact OBJECT
+  commands/admin/acls.cpp
+  commands/admin/cluster.cpp
+  commands/admin/cluster_features.cpp
+  commands/admin/configs.cpp
+  commands/admin/quotas.cpp
+  commands/admin/reassign.cpp
+  commands/admin/records_delete.cpp
+  commands/admin/replication_throttle.cpp
+  commands/admin/setting.cpp
+  commands/admin/transactions.cpp
+  commands/admin/users.cpp
+  commands/client_files.cpp
+  commands/command.cpp
+  commands/completion.cpp
+  commands/config_page.cpp
+  commands/consume_options.cpp
+  commands/consume_plan.cpp
+  commands/demo.cpp
+  commands/doctor.cpp
+  commands/fake.cpp
+  commands/followed_topics.cpp
+  commands/groups/groups_delete.cpp
+  commands/groups/groups_lag.cpp
+  commands/groups/groups_list.cpp
+  commands/groups/groups_reset.cpp
+  commands/groups/offset_reset_plan.cpp
+  commands/groups/offsets.cpp
+  commands/produce_options.cpp
+  commands/profiles.cpp
+  commands/share_findings.cpp
+  commands/target_cluster.cpp
+  commands/topics/topic_watch.cpp
+  commands/topics/topics_add_partitions.cpp
+  commands/topics/topics_alter.cpp
+  commands/topics/topics_create.cpp
+  commands/topics/topics_delete.cpp
+  commands/topics/topics_describe.cpp
+  commands/topics/topics_list.cpp
+  commands/topics/topics_rate.cpp
+  commands/verifiable/verifiable_config.cpp
+  commands/verifiable/verifiable_consumer.cpp
+  commands/verifiable/verifiable_events.cpp
+  commands/verifiable/verifiable_producer.cpp
+  commands/verifiable/verifiable_share_consumer.cpp
+  help_format.cpp
+  legacy_words.cpp
+  options.cpp
+  other_tools.cpp
+  session/admin_session.cpp
+  session/broker_watch.cpp
+  session/cluster_options.cpp
+  session/confirmation.cpp
+  session/live_view.cpp
+  session/profiles.cpp
+  session/topic_choice.cpp
+  session/topic_offsets.cpp
+  session/topic_trouble.cpp)
+target_sources(kafka_cli_parts PRIVATE $<TARGET_OBJECTS:kafka_cli_compact>)
+target_compile_options(kafka_cli_parts PRIVATE $<$<CONFIG:Release>:${KAFKA_COLD_OPTIONS}>)
+target_compile_options(kafka_cli_compact PRIVATE "$<$<CONFIG:Release>:${KAFKA_COMPACT_OPTIONS}>")
+foreach(part IN ITEMS kafka_cli_parts kafka_cli_compact)
+  target_include_directories(${part} PUBLIC "${PROJECT_SOURCE_DIR}")
+  target_compile_options(${part} PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
+  target_link_libraries(${part} PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
+  target_compile_definitions(${part} PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
+  set_target_properties(${part} PROPERTIES CXX_EXTENSIONS OFF)
+  kafka_compile_together(${part} all .)
+endforeach()
 # For reading packed files.
 target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_GZIP=${KAFKA_HAVE_ZLIB} KAFKA_CLI_ZSTD=${KAFKA_HAVE_ZSTD})
 target_link_libraries(kafka_cli_parts PRIVATE
   $<$<BOOL:${KAFKA_HAVE_ZLIB}>:ZLIB::ZLIB> $<$<BOOL:${KAFKA_HAVE_ZSTD}>:zstd::libzstd>)
 
-
 add_executable(kafka-cli main.cpp)
 target_compile_options(kafka-cli PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_link_libraries(kafka-cli PRIVATE kafka_cli_parts)
 kafka_link_statically(kafka-cli)
-set_target_properties(kafka_cli_parts kafka-cli PROPERTIES CXX_EXTENSIONS OFF)
+set_target_properties(kafka-cli PROPERTIES CXX_EXTENSIONS OFF)

@@ -40,12 +40,12 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 # For code that records do not pass one by one. With gcc, few passes and little inlining take a quarter less time than -Os, for an
-# eighth more code. Single passes must stay on: without -ftree-pta, gcc 12 generates wrong code.
+# eighth more code. -ftree-pta must stay on: without it, gcc 12 generates wrong code.
 set(KAFKA_COMPACT_OPTIONS -Os)
 if(NOT KAFKA_STATIC)
   set(KAFKA_COLD_OPTIONS -O1)
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    set(KAFKA_COMPACT_OPTIONS -O1 -finline-limit=8 -fipa-icf -fcrossjumping -foptimize-sibling-calls)
+    set(KAFKA_COMPACT_OPTIONS -O1 -finline-limit=8 -fno-ipa-modref -fipa-icf -fcrossjumping -foptimize-sibling-calls)
   endif()
 endif()
 
@@ -68,10 +68,10 @@ if(KAFKA_SANITIZE)
 endif()
 
 # What every target of ours compiles with and nobody else gets; link it as $<BUILD_INTERFACE:asio_kafka_internal>.
+# kafka_testing.cmake adds the warnings.
 add_library(asio_kafka_internal INTERFACE)
 target_include_directories(asio_kafka_internal INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 target_compile_options(asio_kafka_internal INTERFACE
-  -Wall -Wextra -Wconversion -Wshadow -Wsign-conversion
   $<$<BOOL:${KAFKA_WERROR}>:-Werror>
   # gcc 12 warns of overlapping copies inside std::string that cannot happen (gcc bug 105651).
   $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>

@@ -6,6 +6,9 @@
 find_package(Catch2 REQUIRED)
 include(Catch)
 
+# Warnings are for those who change the code, and they build the tests. Others would only wait for them: a fifteenth of the time.
+target_compile_options(asio_kafka_internal INTERFACE -Wall -Wextra -Wconversion -Wshadow -Wsign-conversion)
+
 file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/tests/source_folder.cpp" @ONLY CONTENT "#include \"support/source_folder.hpp\"
 std::string kafka::source_folder() {
   return \"@PROJECT_SOURCE_DIR@\";
