@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "cli/session/cluster_options.hpp"
@@ -137,7 +138,8 @@ class command {
                    reinterpret_cast<decltype(work)>(function)(*static_cast<const Options*>(read), with);
                  }};
     if constexpr (requires { options->cluster; }) takes_cluster(options->cluster);
-    if constexpr (!std::is_null_pointer_v<Finish>) of_->finish = [finish, &read = *options] { finish(read); };
+    if constexpr (!std::is_null_pointer_v<Finish>)
+      of_->finish = [finish = std::move(finish), &read = *options] { finish(read); };
   }
 
  private:
