@@ -15,4 +15,12 @@ if(lz4_FOUND AND NOT TARGET LZ4::lz4)
   add_library(LZ4::lz4 UNKNOWN IMPORTED)
   set_target_properties(LZ4::lz4 PROPERTIES IMPORTED_LOCATION "${lz4_LIBRARY}"
     INTERFACE_INCLUDE_DIRECTORIES "${lz4_INCLUDE_DIR}")
+  # Debian 13 builds lz4 without its own copy of xxHash, and an archive cannot say what it needs.
+  if(lz4_LIBRARY MATCHES "[.]a$")
+    find_library(lz4_xxhash_LIBRARY NAMES xxhash HINTS ${PC_lz4_STATIC_LIBRARY_DIRS})
+    mark_as_advanced(lz4_xxhash_LIBRARY)
+    if(lz4_xxhash_LIBRARY)
+      set_target_properties(LZ4::lz4 PROPERTIES INTERFACE_LINK_LIBRARIES "${lz4_xxhash_LIBRARY}")
+    endif()
+  endif()
 endif()
