@@ -120,7 +120,7 @@ rd_kafka_s::~rd_kafka_s() {
   if (timer_.joinable()) timer_.join();
   // Admin calls end first, so that the background thread can still serve their results.
   const auto end_calls = [this] {
-    const auto calls = (std::lock_guard(making_), administration_);
+    const auto calls = (static_cast<void>(std::lock_guard(making_)), administration_);
     if (calls) kafka::client::shut_down_and_wait(*calls, kafka::client::closed_by_user());
   };
   end_calls();

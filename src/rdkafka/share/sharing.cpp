@@ -203,7 +203,7 @@ void rd_kafka_share_s::on_decided(const kafka::decided_range& result) {
 }
 
 void rd_kafka_share_s::call_back() {
-  const auto all = (std::lock_guard(mutex_), std::exchange(results_, {}));
+  const auto all = (static_cast<void>(std::lock_guard(mutex_)), std::exchange(results_, {}));
   for (auto next = all.begin(); next != all.end() && on_commit;) {
     const kafka::decided_range& first = *next;
     rd_kafka_share_partition_offsets_list_t list{{list_of(std::vector{first.partition})}};
