@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(CLI11 REQUIRED)
 
-# Everything but main, so that the tests can link it. It sees public headers only. Here is what records pass one by one, and what
-# includes Boost.JSON.
+# Everything but main, so that the tests can link it. It sees public headers only. This list has the sources that handle single
+# records, and those that include Boost.JSON, so that its headers are read once.
 add_library(kafka_cli_parts STATIC
   commands/admin/reassignment_plan.cpp
   commands/consume.cpp

@@ -39,8 +39,8 @@ if(PROJECT_IS_TOP_LEVEL)
   add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=600000>")
 endif()
 
-# For code that records do not pass one by one. With gcc, few passes and little inlining take a quarter less time than -Os, for an
-# eighth more code. -ftree-pta must stay on: without it, gcc 12 generates wrong code.
+# For code that records do not pass one by one, and for the embedded cluster. With gcc, few passes and little inlining take a quarter
+# less time than -Os, for an eighth more code. -ftree-pta must stay on: without it, gcc 12 generates wrong code.
 set(KAFKA_COMPACT_OPTIONS -Os)
 if(NOT KAFKA_STATIC)
   set(KAFKA_COLD_OPTIONS -O1)
