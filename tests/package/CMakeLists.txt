@@ -17,6 +17,9 @@ foreach(kind IN LISTS kinds)
   set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900)
 endforeach()
 
+add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")
+set_tests_properties(package/a_static_lz4_is_linked_with_xxhash PROPERTIES LABELS package TIMEOUT 300)
+
 # refuses(NAME MESSAGE OPTION...): configuring with these options ends with that message. Nothing is built.
 function(refuses name message)
   add_test(NAME package/${name} COMMAND "${CMAKE_COMMAND}" -S "${PROJECT_SOURCE_DIR}"
