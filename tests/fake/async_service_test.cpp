@@ -94,6 +94,55 @@ TEST_CASE("async_room tells what was missing when its time is over") {
   CHECK_THAT(failure.message(), Catch::Matchers::Contains("topic orders is not known"));
 }
 
+TEST_CASE("operations of a producer that begin after its close fail with closed") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  run([&](asio::io_context& context) -> asio::awaitable<void> {
+    async::producer sender(context, {.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 1s});
+    CHECK_FALSE(sender.try_send({.topic = "t", .value = "v"}));
+    co_await sender.async_close();
+    error room;
+    co_await sender.async_room(room, as_result);
+    CHECK(room == client_errc::closed);
+    error sent;
+    co_await sender.async_send({.topic = "t", .value = "v"}, sent, as_result);
+    CHECK(sent == client_errc::closed);
+    error flushed;
+    co_await sender.async_flush(flushed, as_result);
+    CHECK(flushed == client_errc::closed);
+  });
+}
+
+TEST_CASE("operations of consumers and admins that begin after their close fail with closed") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  const std::vector<std::string> topics{"t"};
+  const std::vector<topic_partition> partitions{{"t", 0}};
+  const std::vector<group_offset> offsets{{"t", 0, 0}};
+  const auto is_closed = [](const auto& result) { return std::get<0>(result) == make_error_code(client_errc::closed); };
+  std::vector<bool> closed;
+  run([&](asio::io_context& context) -> asio::awaitable<void> {
+    async::consumer reader(context, {.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g"});
+    reader.subscribe(topics);
+    co_await reader.async_close();
+    closed.push_back(is_closed(co_await reader.async_poll(as_result)));
+    closed.push_back(is_closed(co_await reader.async_commit(offsets, as_result)));
+    closed.push_back(is_closed(co_await reader.async_committed(partitions, as_result)));
+    closed.push_back(is_closed(co_await reader.async_end_offsets(partitions, as_result)));
+    closed.push_back(is_closed(co_await reader.async_partitions_of(topics.front(), as_result)));
+
+    async::share_consumer worker(context, {.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "s"});
+    worker.subscribe(topics);
+    co_await worker.async_close();
+    closed.push_back(is_closed(co_await worker.async_poll(as_result)));
+
+    async::admin manager(context, {.bootstrap_servers = cluster.bootstrap_servers()});
+    co_await manager.async_close();
+    closed.push_back(is_closed(co_await manager.async_describe_cluster(as_result)));
+  });
+  CHECK(closed == std::vector<bool>(7, true));
+}
+
 TEST_CASE("async_close delivers records that still wait for their topic") {
   fake_cluster cluster;
   cluster.create_topic("t");

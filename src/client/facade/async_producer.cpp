@@ -81,14 +81,13 @@ void producer::start_room(const queue_ptr& waiting, plain_handler handler, error
     const auto alive = engine.lock();
     if (!stopped && alive) done->complete(alive->wait_timed_out(lacking));
   });
-  engine->on_change([done, timer, origin = engine.get()] {
+  const auto end_wait = [done, timer, origin = engine.get()] {
     done->complete(origin->records().is_closed() ? error(client_errc::closed, "the producer was closed") : error());
     timer->cancel();
-  });
-  if (engine->may_send()) {
-    done->complete({});
-    timer->cancel();
-  }
+  };
+  // Registers first and looks then, so that no change in between is missed.
+  if (!engine->records().is_closed()) engine->on_change(end_wait);
+  if (engine->records().is_closed() || engine->may_send()) end_wait();
 }
 
 void producer::start_send(const queue_ptr& waiting, result_handler<delivery> handler, const record_argument& record,
