@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
 #include <csignal>
+#include <random>
 #include <sstream>
 #include <stdexcept>
 #include <system_error>
@@ -71,6 +72,8 @@ fake_security security_of(const fake_options& options) {
 
 fake_cluster start(const fake_options& options, const fake_security& security) {
   fake_cluster_options wanted{.nodes = options.nodes, .port = options.port, .security = security};
+  // Clients that outlive a restart must see by the ids that its topics are new ones.
+  wanted.seed = std::random_device()();
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");
     wanted.broker_configs.insert_or_assign(std::move(key), std::move(value));

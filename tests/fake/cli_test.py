@@ -770,6 +770,16 @@ class FakeAndDemo(unittest.TestCase):
         fake = Fake()
         self.assertEqual(fake.end(signal.SIGTERM), 143)
 
+    def test_topics_of_a_fake_that_was_started_again_have_other_ids(self):
+        def first_id():
+            fake = Fake()
+            self.addCleanup(fake.end)
+            subprocess.run([CLI, "topics", "create", "t", "-b", fake.brokers], timeout=PATIENCE, check=True)
+            return json.loads(subprocess.check_output([CLI, "topics", "describe", "t", "--json", "-b", fake.brokers],
+                                                      timeout=PATIENCE))["id"]
+
+        self.assertNotEqual(first_id(), first_id())
+
     def stop_and_start(self, fake, type_in, told):
         """Tells a cluster of two nodes what to do, and connects to see whether it does."""
         first, second = (int(address.rsplit(":", 1)[1]) for address in fake.stdout.readline().split(","))
