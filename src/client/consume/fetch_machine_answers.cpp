@@ -411,6 +411,10 @@ void fetch_machine::leave_follower(partition_state& state, steady_time now) {
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
   partition_state& state = partition.second;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
+  if (state.resets == 0 && reset_of(partition.first) != offset_reset::none) {
+    log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
+                                            ": reading goes on as auto.offset.reset says"});
+  }
   reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
 
