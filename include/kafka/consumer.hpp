@@ -199,11 +199,13 @@ class consumer {
                     std::stop_token stop = {}, const std::function<void(const error& failure)>& on_error = {});
 
   /// Continues reading from another position. Later polls return no record that was fetched before this call. Throws
-  /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset.
+  /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset. An offset is one
+  /// of the topic that topic_id_of names: if that was recreated meanwhile, a poll reports topic_recreated.
   void seek(const topic_partition& partition, position to);
   /// The offset of the next record that poll will return. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
-  /// The id of the topic that is read there. Zero if the partition is not assigned, or the id is not known yet.
+  /// The id of the topic that is read there. That of a recreated topic changes when a poll reports topic_recreated.
+  /// Zero if the partition is not assigned, or the id is not known yet; brokers before 2.8 have no ids.
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;
 
   /// Pauses and resumes partitions. Polls return no records of a paused partition; after resume they continue where

@@ -8,6 +8,7 @@
 #include <kafka/producer.hpp>
 #include <mutex>
 #include <set>
+#include <thread>
 
 #include "support/catch.hpp"
 
@@ -243,6 +244,63 @@ TEST_CASE_METHOD(watched_commits, "an offset of a topic that is gone is not stor
   REQUIRE(cluster.committed_offset("g", "t", 0) == 1);
 }
 
+/// A member that has read three records of a topic, which was made again with five. No poll has reported that yet.
+struct unreported_recreation : watched_commits {
+  unreported_recreation() {
+    cluster.create_topic("t");
+    write({"a", "b", "c"});
+    REQUIRE(read(reader, 3).size() == 3);
+    cluster.delete_topic("t");
+    cluster.create_topic("t");
+    write({"v", "w", "x", "y", "z"});
+    wait_for_fetch();
+  }
+  void wait_for_fetch() const {
+    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto is_fetched = [&] { return reader.end_offset_of(first) == 5 && reader.metrics().records_waiting > 0; };
+    while (!is_fetched() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
+    REQUIRE(is_fetched());
+  }
+
+  consumer reader = member(offset_reset::earliest);
+};
+
+TEST_CASE_METHOD(unreported_recreation, "a seek to an offset of a topic that is gone skips nothing of the new one") {
+  const int seeks = GENERATE(1, 2);
+  for (int seek = 0; seek < seeks; ++seek) {
+    reader.seek(first, position::at(3));
+    wait_for_fetch();
+    CHECK(reader.topic_id_of(first) != cluster.topic_id("t"));
+  }
+  REQUIRE(read(reader, 2).front() == "v");
+  REQUIRE(failures.size() == 1);
+  CHECK(failures.front() == client_errc::topic_recreated);
+
+  CHECK(reader.topic_id_of(first) == cluster.topic_id("t"));
+  reader.seek(first, position::at(3));
+  CHECK(read(reader, 2) == strings{"y", "z"});
+  CHECK(failures.size() == 1);
+}
+
+TEST_CASE_METHOD(unreported_recreation, "a seek to the oldest record holds in a topic that was made again") {
+  reader.seek(first, position::oldest());
+  CHECK(read(reader, 5) == strings{"v", "w", "x", "y", "z"});
+  CHECK(failures.empty());
+  CHECK(reader.topic_id_of(first) == cluster.topic_id("t"));
+}
+
+TEST_CASE_METHOD(watched_commits, "a member whose group has stored nothing, and shall not choose, reads after a seek") {
+  cluster.create_topic("t");
+  write({"a", "b", "c"});
+  consumer reader = member(offset_reset::none);
+  REQUIRE(until(reader, [&] { return !failures.empty(); }));
+  CHECK(failures.front() == client_errc::no_such_offset);
+  CHECK_FALSE(reader.position_of(first));
+  reader.seek(first, position::at(1));
+  CHECK(read(reader, 2) == strings{"b", "c"});
+  CHECK(failures.size() == 1);
+}
+
 TEST_CASE_METHOD(watched_commits, "a consumer leaves its group in time although the group stores no offsets") {
   cluster.create_topic("t");
   write({"a"});
@@ -300,6 +358,34 @@ TEST_CASE_METHOD(fixture, "records of a paused partition do not keep the others 
     REQUIRE(rest[index].substr(1000) == std::to_string(position + static_cast<std::int64_t>(index)));
   }
   REQUIRE(failures.empty());
+}
+
+TEST_CASE_METHOD(fixture, "a paused partition whose records were dropped skips nothing of a topic made again") {
+  const auto fill = [&](char letter) {
+    cluster.create_topic("t", 2);
+    for (int index = 0; index < 50; ++index) write({std::string(1000, letter) + std::to_string(index)}, 0);
+  };
+  fill('p');
+  config.prefetch_bytes_max = 8000;
+  config.fetch_bytes_max = config.partition_fetch_bytes_max = 2000;
+  config.poll_records_max = 1;
+  consumer reader(config);
+  reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
+  REQUIRE(read(reader, 3).size() == 3);
+  const auto end = std::chrono::steady_clock::now() + 20s;
+  while (reader.metrics().prefetch_bytes_used < 8000 && std::chrono::steady_clock::now() < end) {
+    std::this_thread::yield();
+  }
+  reader.pause({first});
+  write({"q"}, 1);
+  REQUIRE(read(reader, 1) == strings{"q"});
+  cluster.delete_topic("t");
+  fill('n');
+  REQUIRE(until(reader, [&] { return !failures.empty(); }));  // of the other partition
+  reader.resume({first});
+  const strings next = read(reader, 1);
+  CHECK(next.at(0).substr(999) == "n0");
+  CHECK(failures.size() == 2);
 }
 
 TEST_CASE_METHOD(fixture, "megabytes of a paused partition wait while the others are read") {

@@ -31,6 +31,11 @@ void fetch_machine::start(partition_state& state, const assigned& from) {
   state.version = from.version;
   state.is_new = from.is_new;
   state.wanted = from.from;
+  state.topic_id = from.topic_id;
+  if (from.is_stopped) {
+    state.now = phase::stopped;
+    return;
+  }
   if (from.from.is_stored() && !config_.group_id.empty()) {
     state.now = phase::placing;
     without_position_.push_back(from.partition);

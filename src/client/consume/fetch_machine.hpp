@@ -79,6 +79,11 @@ class fetch_machine {
     std::uint64_t version = 0;
     /// If the group has no stored offset, begin with the oldest record, whatever offset_reset says.
     bool is_new = false;
+    /// The topic that the offset in `from` belongs to; zero: whichever has the name. If another one has the name by
+    /// now, that is reported as topic_recreated.
+    uuid topic_id = {};
+    /// There is no position to begin with: nothing is fetched until seek().
+    bool is_stopped = false;
   };
   /// Replaces the whole assignment.
   void assign(const std::vector<assigned>& partitions, metadata& cluster, steady_time now);

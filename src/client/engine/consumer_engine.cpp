@@ -175,6 +175,7 @@ error consumer_engine::seek(const topic_partition& partition, position to, const
     const partition_state* const found = partitions_.seek(partition, to, rest);
     if (!found) return {client_errc::invalid_argument, to_string(partition) + " is not assigned"};
     event.to.version = found->version;
+    event.to.topic_id = found->topic_id;
     fetched_.drop(partition);
   }
   runtime_->post(std::move(event));
@@ -402,7 +403,7 @@ error consumer_engine::finish(fetched_set&& opened, error failure, bool has_reco
     fetched_.end_opening();
     partition_state* const where = partitions_.current(set);
     if (where) {
-      where->topic_id = set.topic_id;
+      if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
       where->polled_course = where->course;
       if (offset >= 0) partitions_.move(*where, offset, leader_epoch);
     }

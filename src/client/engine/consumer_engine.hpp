@@ -97,8 +97,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   }
   /// The id of the topic that was last polled under this name; zero if that is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
-    return read(partition,
-                [](const partition_state& one) { return one.topic_id.is_zero() ? one.known_topic_id : one.topic_id; });
+    return read(partition, [](const partition_state& one) { return one.users_topic_id(); });
   }
   /// What the group has handled beyond the committed offset with which this partition began; may be null.
   [[nodiscard]] beyond_ptr beyond(const topic_partition& partition) const {

@@ -188,6 +188,7 @@ void consumer_engine::on_assigned(group_news& news) {
           fetched_.add_failure(where, made.version,
                                {client_errc::no_such_offset, "the group has stored no offset of " + to_string(where) +
                                                                  ", and auto.offset.reset is none"});
+          added.partitions.push_back({.partition = where, .from = from, .version = made.version, .is_stopped = true});
           continue;
         } else {
           from = reset_position(config_.offset_reset, config_, wall_clock_ms()).value_or(position::newest());

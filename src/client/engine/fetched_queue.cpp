@@ -263,7 +263,7 @@ std::vector<fetch_machine::assigned> fetched_queue::drop_unwanted() {
     });
     if (dropped == 0) continue;
     const position from = position::at(*state.position, state.leader_epoch);
-    out.push_back({where, from, partitions_.renew(state)});
+    out.push_back({.partition = where, .from = from, .version = partitions_.renew(state), .topic_id = state.topic_id});
   }
   return out;
 }

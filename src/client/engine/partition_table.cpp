@@ -166,16 +166,13 @@ partition_state* partition_table::seek(const topic_partition& where, position to
   if (!one) return nullptr;
   one->course = renew(*one);
   ++choices_;
-  move(*one, to.what() == position::kind::absolute ? std::optional(to.value()) : std::nullopt, to.leader_epoch());
+  const bool is_offset = to.what() == position::kind::absolute;
+  move(*one, is_offset ? std::optional(to.value()) : std::nullopt, to.leader_epoch());
   one->reported_end = -1;
-  const uuid read = std::exchange(one->topic_id, {});
-  if (!read.is_zero()) one->known_topic_id = read;
+  one->known_topic_id = one->users_topic_id();
+  one->topic_id = is_offset ? one->known_topic_id : uuid{};
   one->stored_metadata.clear();
-  one->beyond = nullptr;
-  if (rest) {
-    one->topic_id = read;
-    one->beyond = *rest;
-  }
+  one->beyond = rest ? *rest : nullptr;
   return one;
 }
 
@@ -188,7 +185,7 @@ void partition_table::restart(partition_state& one) {
   fresh.course = one.course;
   fresh.polled_course = one.polled_course;
   fresh.tenure = one.tenure;
-  fresh.topic_id = one.topic_id;  // until a poll reports the new one
+  fresh.topic_id = one.users_topic_id();  // until a poll reports the new one
   fresh.store_first = config_.commit_first_position && !config_.group_id.empty();
   one = std::move(fresh);
 }

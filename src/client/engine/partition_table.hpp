@@ -52,7 +52,7 @@ struct partition_state {
   std::uint64_t tenure = 0;
   /// The id of the topic whose records were last returned. The topic may have been recreated since.
   uuid topic_id;
-  /// The id that was known before that: from the assignment, or from before a seek.
+  /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
   uuid known_topic_id;
   /// The metadata of `stored`, until the topic's id tells what it means, and what it then means.
   std::string stored_metadata;
@@ -63,6 +63,9 @@ struct partition_state {
   bool is_going = false;
   /// The group has given it to others, which no poll has reported yet.
   bool is_lost = false;
+
+  /// The topic that the user's offsets of this partition belong to; zero if that is not known.
+  [[nodiscard]] const uuid& users_topic_id() const noexcept { return topic_id.is_zero() ? known_topic_id : topic_id; }
 };
 
 /// The partitions that a consumer reads: who chose them, how far polls have read them, and what is stored of that.
@@ -147,8 +150,8 @@ class partition_table {
 
   /// A new poll means that the records of the last one are processed.
   void begin_poll() noexcept { ++polls_; }
-  /// Reading goes on elsewhere, by the user's decision. With `rest`, in the same topic, and behind the position only
-  /// what `rest` does not cover is to be handled. Null if the partition is not assigned.
+  /// Reading goes on elsewhere, by the user's decision. An offset is one of the topic that the user knows. With `rest`,
+  /// behind the position only what `rest` does not cover is to be handled. Null if the partition is not assigned.
   partition_state* seek(const topic_partition& where, position to, const beyond_ptr* rest);
   /// What was fetched under the present version is outdated from now on. Returns the new version.
   std::uint64_t renew(partition_state& one) noexcept { return one.version = next_version_++; }
