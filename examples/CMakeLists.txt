@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # One file per scenario. Each is built and runs as a test against a fake cluster: `NAME BOOTSTRAP_SERVERS`.
 
-# kafka_example(NAME EXPECT regex [LIBS lib ...]): EXPECT is what the output must contain.
+# kafka_example(NAME EXPECT regex | SERVICE class [LIBS lib ...]): EXPECT is what the output must contain. A service runs until
+# a signal; that class of tests/fake/services_test.py tests it.
 function(kafka_example name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "EXPECT" "LIBS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "EXPECT;SERVICE" "LIBS")
   add_executable(example_${name} ${name}.cpp)
   set_target_properties(example_${name} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(example_${name} PRIVATE asio_kafka::client ${arg_LIBS})
-  if(TARGET with_fake_cluster)
+  if(arg_SERVICE AND KAFKA_BUILD_TESTS AND TARGET kafka-cli)
+    add_test(NAME examples/${name} COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/services_test.py"
+      $<TARGET_FILE:kafka-cli> $<TARGET_FILE:example_${name}> ${arg_SERVICE})
+    set_tests_properties(examples/${name} PROPERTIES LABELS fake TIMEOUT 300 COST 50)
+  elseif(arg_EXPECT AND KAFKA_BUILD_TESTS)
     add_test(NAME examples/${name} COMMAND with_fake_cluster $<TARGET_FILE:example_${name}>)
     set_tests_properties(examples/${name} PROPERTIES LABELS fake TIMEOUT 120 PASS_REGULAR_EXPRESSION "${arg_EXPECT}"
                                                      FAIL_REGULAR_EXPRESSION "exited with [1-9]|killed by")
@@ -15,6 +20,7 @@ function(kafka_example name)
 endfunction()
 
 if(KAFKA_BUILD_TESTS)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
   add_executable(with_fake_cluster ${PROJECT_SOURCE_DIR}/tests/support/with_fake_cluster.cpp)
   set_target_properties(with_fake_cluster PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(with_fake_cluster PRIVATE asio_kafka::fake)
@@ -35,6 +41,7 @@ kafka_example(manage_topics EXPECT "orders: created.*not/a/topic: INVALID_TOPIC.
 kafka_example(manage_access EXPECT "allow User:billing from . to read topic orders.*read group billing-.*user billing: consumer_byte_rate=1e.07" LIBS asio_kafka::fake)
 kafka_example(coroutine_relay EXPECT "3 records relayed")
 kafka_example(gateway EXPECT "offset 0.*(producer: Success.*1000 answers|1000 answers.*producer: Success)")
+kafka_example(pipelined_gateway SERVICE Gateway)
 kafka_example(async_member EXPECT "delivered: parcel 0.*delivered: parcel 19.*stored: 20")
 kafka_example(time_limit EXPECT "sent: offset 0.*not sent: record_too_large.*before the time limit.*nothing new")
 kafka_example(any_token EXPECT "words created.*offset 0.*poll: Operation canceled")
@@ -47,7 +54,7 @@ kafka_example(order_per_key EXPECT "1000 bookings of 20 accounts, 0 out of order
 kafka_example(own_partition EXPECT "bread for shop 1.*milk for shop 1.*till closed.*salt for shop 1.*till closed.*bread for shop 2")
 find_package(SQLite3 QUIET)
 if(SQLite3_FOUND)
-  kafka_example(offsets_in_database EXPECT "booked: [34].*booked: 100.*too late, refused.*alice: 25" LIBS SQLite::SQLite3)
+  kafka_example(offsets_in_database SERVICE Ledger LIBS SQLite::SQLite3)
 endif()
 kafka_example(dead_letters EXPECT "booked 20.*booked 10.*failed: a sack of gold, not a sum")
 kafka_example(slow_and_fast EXPECT "90 pictures done before the first of 10 videos")

@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
-// A member of a group that keeps its offsets in its own database, in one transaction with its results: each payment is
-// booked exactly once, whatever fails. The group only distributes the partitions.
+// offsets_in_database [BROKERS [FILE]]: a member of a group that books the topic "payments" (key: account, value: sum)
+// until SIGTERM. It keeps its offsets in its own database, in one transaction with its results: each payment is booked
+// exactly once, whatever fails. Several members may share the file; the group only distributes the partitions.
 #include <sqlite3.h>
 
+#include <atomic>
+#include <charconv>
+#include <csignal>
 #include <iostream>
-#include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
-#include <kafka/producer.hpp>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 
 namespace {
+
+std::atomic<bool> stopping = false;
 
 class database {
  public:
@@ -21,98 +26,104 @@ class database {
     const int result = sqlite3_open(file.c_str(), &opened);
     connection_.reset(opened);
     if (result != SQLITE_OK) throw std::runtime_error(sqlite3_errmsg(opened));
-    sqlite3_busy_timeout(opened, 10'000);  // other members write, too
+    sqlite3_busy_timeout(opened, 60'000);  // other members write, too
   }
 
-  /// Executes a statement with these values for ?1, ?2 and ?3. Returns the first number of the result, or 0.
-  std::int64_t run(const char* text, std::int64_t first = 0, std::int64_t second = 0, std::string_view third = {}) {
+  /// Executes a statement with these values for ?1, ?2 and so on. Returns the first number of the result, if any.
+  std::optional<std::int64_t> run(const char* text, const auto&... values) {
     sqlite3_stmt* made = nullptr;
-    sqlite3_prepare_v2(connection_.get(), text, -1, &made, nullptr);
+    const int prepared = sqlite3_prepare_v2(connection_.get(), text, -1, &made, nullptr);
+    if (prepared != SQLITE_OK) throw std::runtime_error(sqlite3_errmsg(connection_.get()));
     const std::unique_ptr<sqlite3_stmt, int (*)(sqlite3_stmt*)> statement(made, sqlite3_finalize);
-    sqlite3_bind_int64(made, 1, first);
-    sqlite3_bind_int64(made, 2, second);
-    sqlite3_bind_text(made, 3, third.data(), static_cast<int>(third.size()), SQLITE_STATIC);
+    [[maybe_unused]] int number = 0;
+    (bind(made, ++number, values), ...);
     const int result = sqlite3_step(made);
-    if (result != SQLITE_ROW && result != SQLITE_DONE) throw std::runtime_error(sqlite3_errmsg(connection_.get()));
-    return result == SQLITE_ROW ? sqlite3_column_int64(made, 0) : 0;
+    if (result == SQLITE_ROW) return sqlite3_column_int64(made, 0);
+    if (result != SQLITE_DONE) throw std::runtime_error(sqlite3_errmsg(connection_.get()));
+    return std::nullopt;
   }
   /// The number of rows that the last statement changed.
   [[nodiscard]] int changed() const { return sqlite3_changes(connection_.get()); }
 
  private:
+  static void bind(sqlite3_stmt* to, int number, std::int64_t value) { sqlite3_bind_int64(to, number, value); }
+  static void bind(sqlite3_stmt* to, int number, std::string_view text) {
+    sqlite3_bind_text(to, number, text.data(), static_cast<int>(text.size()), SQLITE_STATIC);
+  }
+
   std::unique_ptr<sqlite3, int (*)(sqlite3*)> connection_{nullptr, sqlite3_close};
 };
 
+std::optional<std::int64_t> sum_of(std::string_view text) {
+  std::int64_t sum = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), sum);
+  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
+  return sum;
+}
+
 /// Books all of these payments, or none: false if another member has booked one of them.
-bool book(database& ledger, const kafka::records& payments) {
+bool book(database& ledger, const kafka::consumer& consumer, const kafka::records& payments) {
+  if (payments.empty()) return true;
   ledger.run("BEGIN IMMEDIATE");
   for (const kafka::record_view& payment : payments) {
-    ledger.run("INSERT OR IGNORE INTO progress VALUES (?1, 0)", payment.partition());
-    ledger.run("UPDATE progress SET next = ?2 + 1 WHERE part = ?1 AND next <= ?2", payment.partition(),
-               payment.offset());
+    const std::string topic = consumer.topic_id_of({std::string(payment.topic()), payment.partition()}).str();
+    ledger.run("INSERT INTO progress VALUES (?1, ?2, ?3 + 1) ON CONFLICT DO UPDATE SET next = ?3 + 1 WHERE next <= ?3",
+               topic, payment.partition(), payment.offset());
     if (ledger.changed() == 0) {
       ledger.run("ROLLBACK");
       return false;
     }
-    const std::int64_t sum = std::stoll(payment.value().str());
-    ledger.run("INSERT INTO balance VALUES (?3, ?1) ON CONFLICT DO UPDATE SET sum = sum + ?1", sum, 0,
-               payment.key().view());
+    const std::string_view account = payment.key().view();
+    if (const auto sum = sum_of(payment.value().view()); sum && !account.empty()) {
+      ledger.run("INSERT INTO balance VALUES (?1, ?2) ON CONFLICT DO UPDATE SET sum = sum + ?2", account, *sum);
+    } else {
+      ledger.run("INSERT INTO unreadable VALUES (?1, ?2)", account, payment.value().view());
+    }
   }
   ledger.run("COMMIT");
   return true;
 }
 
-/// Works as a member of the group until this much is booked.
-void work(const std::string& brokers, database& ledger, std::int64_t target) {
-  bool in_place = false;  // whether each partition is read from where the database says
-  kafka::consumer consumer({
-      .bootstrap_servers = brokers,
-      .group_id = "ledger",
-      .on_rebalance = {.on_assigned = [&](const std::vector<kafka::topic_partition>&) { in_place = false; }},
-      .poll_records_max = 4,
-      .offset_reset = kafka::offset_reset::earliest,
-      .log = kafka::log_to_stderr,
-  });
-  consumer.subscribe({"payments"});
-  while (ledger.run("SELECT total(sum) FROM balance") < target) {
-    const kafka::records payments = consumer.poll(std::chrono::seconds(1));
-    if (in_place) in_place = book(ledger, payments);
-    if (in_place) continue;
-    for (const kafka::topic_partition& one : consumer.assigned()) {
-      const std::int64_t next = ledger.run("SELECT next FROM progress WHERE part = ?1", one.partition);
-      consumer.seek(one, kafka::position::at(next));
-    }
-    in_place = true;
+void seek_to_progress(database& ledger, kafka::consumer& consumer) {
+  for (const kafka::topic_partition& one : consumer.assigned()) {
+    const std::string topic = consumer.topic_id_of(one).str();
+    const auto next = ledger.run("SELECT next FROM progress WHERE topic = ?1 AND part = ?2", topic, one.partition);
+    consumer.seek(one, next ? kafka::position::at(*next) : kafka::position::oldest());
   }
-  consumer.close();
 }
 
 }  // namespace
 
 int main(int argc, char** argv) try {
-  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "payments", .partitions = 2}});
-  kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
-  for (int number = 0; number < 20; ++number) {
-    producer.send(
-        {.topic = "payments", .key = number % 4 == 0 ? "alice" : "bob", .value = "5", .partition = number % 2});
+  for (const int signal : {SIGTERM, SIGINT}) std::signal(signal, [](int) { stopping = true; });
+  database ledger(argc > 2 ? argv[2] : "ledger.db");
+  ledger.run("CREATE TABLE IF NOT EXISTS progress (topic TEXT, part INTEGER, next INTEGER, PRIMARY KEY (topic, part))");
+  ledger.run("CREATE TABLE IF NOT EXISTS balance (account TEXT PRIMARY KEY, sum INTEGER)");
+  ledger.run("CREATE TABLE IF NOT EXISTS unreadable (key TEXT, value TEXT)");
+
+  bool in_place = true;  // whether each partition is read from where the database says
+  kafka::consumer consumer({
+      .bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
+      .group_id = "ledger",
+      .session_timeout = std::chrono::seconds(10),  // so long nobody reads the partitions of a member that crashed
+      .on_rebalance = {.on_assigned = [&](const std::vector<kafka::topic_partition>&) { in_place = false; }},
+      .offset_reset = kafka::offset_reset::none,
+      .read_committed = true,
+      .log = kafka::log_to_stderr,
+  });
+  consumer.subscribe({"payments"});
+  while (!stopping) {
+    try {
+      const kafka::records payments = consumer.poll(std::chrono::seconds(1));
+      if (in_place) in_place = book(ledger, consumer, payments);
+    } catch (const kafka::error& failure) {
+      if (in_place && failure != kafka::client_errc::topic_recreated) throw;
+      in_place = false;
+    }
+    if (!in_place) seek_to_progress(ledger, consumer);
+    in_place = true;
   }
-
-  database ledger(":memory:");
-  ledger.run("CREATE TABLE balance (account TEXT PRIMARY KEY, sum INTEGER)");
-  ledger.run("CREATE TABLE progress (part INTEGER PRIMARY KEY, next INTEGER)");
-
-  // Stands for a member that hangs with payments in its hands, and loses their partition meanwhile.
-  kafka::consumer hanging({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
-  hanging.assign({{.topic = "payments", .partition = 0, .from = kafka::position::oldest()}});
-  const kafka::records late = hanging.poll(std::chrono::seconds(10));
-
-  for (const std::int64_t target : {30, 100}) {  // as if the program was started twice
-    work(brokers, ledger, target);
-    std::cout << "booked: " << ledger.run("SELECT total(sum) FROM balance") << '\n';
-  }
-  std::cout << (book(ledger, late) ? "booked twice" : "too late, refused") << '\n';
-  std::cout << "alice: " << ledger.run("SELECT sum FROM balance WHERE account = 'alice'") << '\n';
+  if (const kafka::error late = consumer.close()) std::cerr << late.what() << '\n';
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';

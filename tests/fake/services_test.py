@@ -1,0 +1,233 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The examples that are services, as an operator treats them: with signals, and with brokers that go away.
+
+Usage: services_test.py KAFKA_CLI SERVICE [unittest's own arguments]
+"""
+
+import contextlib
+import itertools
+import json
+import os
+import socket
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+import unittest
+
+CLI = SERVICE = ""
+# Longer than any healthy step takes, shorter than ctest's own limit.
+PATIENCE = 60
+NODES = (1, 2, 3)
+
+
+class ServiceTest(unittest.TestCase):
+    topic = ""
+
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory())
+        self.fake = self.launch(CLI, "fake", "--port", "0", "--nodes", "3", "--commands", stdin=subprocess.PIPE)
+        self.brokers = self.fake.stdout.readline().strip()
+        self.create_topic()
+
+    def launch(self, *command, stdin=None):
+        process = self.enterContext(
+            subprocess.Popen(command, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, bufsize=1))
+        self.addCleanup(process.kill)
+        return process
+
+    def cli(self, *arguments, stdin=""):
+        return subprocess.run([CLI, *arguments, "-b", self.brokers], input=stdin, stdout=subprocess.PIPE, text=True,
+                              timeout=PATIENCE, check=True).stdout
+
+    def create_topic(self):
+        self.cli("topics", "create", self.topic, "--partitions", "3", "--replication-factor", "3")
+
+    def tell(self, command, *nodes):
+        for node in nodes:
+            self.fake.stdin.write(f"{command} {node}\n")
+            self.assertTrue(any(f"node {node} is" in line for line in self.fake.stderr))
+
+    def until(self, is_there):
+        end = time.monotonic() + PATIENCE
+        while not is_there():
+            self.assertLess(time.monotonic(), end)
+            time.sleep(0.02)
+
+    def end(self, service):
+        service.terminate()
+        self.assertEqual(service.wait(PATIENCE), 0, service.stderr.read())
+
+
+class Client:
+    """Sends numbered lines as fast as the gateway takes them, and collects the answers."""
+
+    def __init__(self, path, name):
+        self.name = name
+        self.answers = []
+        self.socket = socket.socket(socket.AF_UNIX)
+        self.socket.connect(path)
+        self.threads = [threading.Thread(target=work, daemon=True) for work in (self.send, self.receive)]
+        for thread in self.threads:
+            thread.start()
+
+    def send(self):
+        with contextlib.suppress(ConnectionError):
+            for number in itertools.count():
+                self.socket.sendall(f"{self.name} {number}\n".encode())
+
+    def receive(self):
+        with contextlib.suppress(ConnectionError), self.socket.makefile() as lines:
+            for line in lines:
+                if line.endswith("\n"):
+                    self.answers.append(line.strip())
+
+    def join(self):
+        for thread in self.threads:
+            thread.join(PATIENCE)
+        self.socket.close()
+
+
+class Gateway(ServiceTest):
+    topic = "lines"
+
+    def start(self):
+        self.path = os.path.join(self.folder, "socket")
+        gateway = self.launch(SERVICE, self.brokers, self.path)
+        self.assertIn("listening", gateway.stdout.readline())
+        return gateway
+
+    def until_more_answers(self, clients):
+        wanted = [len(one.answers) + 5000 for one in clients]  # more than are in flight
+        self.until(lambda: all(len(one.answers) >= count for one, count in zip(clients, wanted)))
+
+    def places(self, clients):
+        """For each of them, once it has ended: where its lines are, which must be the first ones, once and in order."""
+        found = {}
+        for one in clients:
+            one.join()
+            found[one.name] = []
+        for line in self.cli("consume", self.topic, "-e", "-f", "%p %o %s\n").splitlines():
+            partition, offset, name, number = line.split()
+            self.assertEqual(int(number), len(found[name]))
+            found[name].append(f"written {partition} {offset}")
+        return [found[one.name] for one in clients]
+
+    def test_every_line_is_written_once_and_answered_while_nodes_stop_and_until_sigterm(self):
+        gateway = self.start()
+        clients = [Client(self.path, name) for name in "abc"]
+        self.until_more_answers(clients)
+        for nodes in ((1,), (2,), (3,), NODES):
+            self.tell("stop", *nodes)
+            self.tell("start", *nodes)
+            self.until_more_answers(clients)
+        self.tell("stop", *NODES)
+        gateway.terminate()
+        self.tell("start", *NODES)
+        self.end(gateway)
+        for one, places in zip(clients, self.places(clients)):
+            self.assertTrue(one.answers == places, (len(one.answers), len(places), one.answers[-1]))
+
+    def test_what_was_answered_before_a_kill_is_written_and_the_next_start_serves(self):
+        clients = []
+        for name in "ab":
+            gateway = self.start()
+            clients.append(Client(self.path, name))
+            self.until_more_answers(clients[-1:])
+            gateway.kill()
+            gateway.wait()
+        for one, places in zip(clients, self.places(clients)):
+            self.assertTrue(one.answers == places[:len(one.answers)])
+
+    def test_a_line_that_is_too_long_is_answered_in_its_turn(self):
+        gateway = self.start()
+        with socket.socket(socket.AF_UNIX) as client, client.makefile() as answers:
+            client.connect(self.path)
+            client.sendall(b"short\n" + b"x" * 65536)
+            self.assertEqual([line.split()[0] for line in answers], ["written", "failed"])
+        self.end(gateway)
+
+
+class Ledger(ServiceTest):
+    topic = "payments"
+
+    def setUp(self):
+        super().setUp()
+        self.file = os.path.join(self.folder, "ledger.db")
+        self.sums = {}
+
+    def start(self):
+        return self.launch(SERVICE, self.brokers, self.file)
+
+    def sql(self, text):
+        with contextlib.closing(sqlite3.connect(self.file, timeout=PATIENCE, isolation_level=None)) as connection:
+            return connection.execute(text).fetchall()
+
+    def pay(self, count, *arguments):
+        payments = [(f"account{number % 17}", number + 1) for number in range(count)]
+        self.cli("produce", self.topic, "-K", ":", *arguments, stdin="".join(f"{key}:{value}\n" for key, value in payments))
+        for key, value in payments:
+            self.sums[key] = self.sums.get(key, 0) + value
+
+    def until_booked(self):
+        self.until(lambda: self.sql("SELECT 1 FROM sqlite_master WHERE name = 'balance'"))
+        self.until(lambda: self.sql("SELECT total(sum) FROM balance")[0][0] >= sum(self.sums.values()))
+        self.assertEqual(dict(self.sql("SELECT account, sum FROM balance")), self.sums)
+
+    def test_each_payment_is_booked_once_while_members_and_nodes_come_and_go(self):
+        first = self.start()
+        self.pay(3000)
+        self.until_booked()
+        second = self.start()
+        self.cli("produce", self.topic, "-K", ":", stdin="account0:a sack of gold\n")
+        self.pay(3000)
+        first.kill()
+        for node in NODES:
+            self.tell("stop", node)
+            self.tell("start", node)
+            self.pay(3000)
+        third = self.start()
+        self.until_booked()
+        self.end(second)
+        self.pay(3000)
+        self.until_booked()
+        self.end(third)
+        self.assertEqual(self.sql("SELECT value FROM unreadable"), [("a sack of gold",)])
+        self.assertEqual({json.loads(line)["lag"] for line in self.cli("groups", "lag", "ledger", "--json").splitlines()}, {0})
+
+    def test_payments_that_another_member_has_booked_are_not_booked_again(self):
+        member = self.start()
+        self.pay(5, "-p", "0")
+        self.until_booked()
+        self.sql("UPDATE progress SET next = 7")
+        self.cli("produce", self.topic, "-K", ":", "-p", "0", stdin="account0:1000\naccount0:1000\n")
+        self.pay(5, "-p", "0")
+        self.until_booked()
+        self.end(member)
+
+    def test_a_topic_that_was_made_again_is_booked_from_its_beginning(self):
+        member = self.start()
+        self.pay(100)
+        self.until_booked()
+        self.cli("topics", "delete", self.topic, "--yes")
+        self.create_topic()
+        self.pay(300)
+        self.until_booked()
+        self.end(member)
+
+    def test_a_database_that_is_ahead_of_the_log_ends_the_service(self):
+        member = self.start()
+        self.pay(5, "-p", "0")
+        self.until_booked()
+        self.end(member)
+        self.sql("UPDATE progress SET next = 100")
+        member = self.start()
+        self.assertEqual(member.wait(PATIENCE), 1)
+        self.assertIn("no_such_offset", member.stderr.read())
+
+
+if __name__ == "__main__":
+    CLI, SERVICE = sys.argv[1:3]
+    unittest.main(argv=[sys.argv[0], *sys.argv[3:]])
