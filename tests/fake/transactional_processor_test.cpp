@@ -217,6 +217,31 @@ TEST_CASE_METHOD(processing_fixture, "each record's result is seen once and in o
   REQUIRE(seen() == expected());
 }
 
+TEST_CASE_METHOD(processing_fixture, "nothing is skipped of a topic that was made again during a transaction") {
+  std::vector<std::string> values;
+  const auto append = [&](int count) {
+    for (int index = 0; index < count; ++index) {
+      values.push_back(std::to_string(values.size()));
+      cluster.append("in", 0, {{-1, 1000, std::nullopt, values.back(), {}}});
+    }
+  };
+  transactional_processor_config config = settings();
+  config.batch_time_max = 30s;
+  std::atomic<int> handled = 0;
+  append(26);  // one transaction of 20, and one that stays open
+  running one(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    ++handled;
+  });
+  REQUIRE(until([&] { return handled == 26; }));
+  cluster.delete_topic("in");
+  cluster.create_topic("in", partition_count);
+  append(34);
+  CHECK(until([&] { return stored() == 34; }));
+  REQUIRE_FALSE(one.stop());
+  CHECK(seen().front() == values);
+}
+
 TEST_CASE_METHOD(processing_fixture, "a transaction ends by its time when there are no more records") {
   write(0, 5);
   transactional_processor_config config = settings();

@@ -192,9 +192,9 @@ void transactional_loop::make_ready() {
 
 bool transactional_loop::ask_where_to_go_on() {
   std::vector<topic_partition> which;
-  for (const auto& [where, offset] : restart_) which.push_back(where);
+  for (const auto& [where, from] : restart_) which.push_back(where);
   try {
-    for (const group_offset& one : consumer_->committed(which, attempt)) restart_[one.partition] = one.offset;
+    for (const group_offset& one : consumer_->committed(which, attempt)) restart_[one.partition].offset = one.offset;
   } catch (const error& failure) {
     if (!failure.retriable()) throw;
     report(failure);
@@ -216,6 +216,15 @@ void transactional_loop::replace_producer() {
   fatal_ = {};
 }
 
+void transactional_loop::forget_replaced() {
+  const auto is_replaced = [this](const auto& one) {
+    const auto& [where, offset] = one;
+    return !offset.topic_id.is_zero() && offset.topic_id != consumer_->topic_id_of(where);
+  };
+  std::erase_if(restart_, is_replaced);
+  std::erase_if(done_, is_replaced);
+}
+
 void transactional_loop::read(const transactional_processor::record_handler& handler) {
   went_back_ = false;
   error failure;
@@ -223,13 +232,14 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   check_abandoned();
   if (failure) {
     if (failure == client_errc::closed || consumer_->is_refused()) throw error(failure);
+    if (failure == client_errc::topic_recreated) forget_replaced();
     report(failure);
   }
   topic_partition where;
   for (const record_view& record : found) {
     if (where.partition == record.partition() && where.topic == record.topic()) continue;
     where = {std::string(record.topic()), record.partition()};
-    restart_.try_emplace(where, record.offset());
+    if (!restart_.contains(where)) restart_[where] = {where, record.offset(), -1, {}, consumer_->topic_id_of(where)};
   }
   if (fatal_) return;  // the polled records are read again as well
   const raised_flag until_all_is_handled(in_the_middle_);
@@ -344,7 +354,7 @@ std::vector<group_offset> transactional_loop::positions(bool all_handled) const 
   for (const topic_partition& where : others) {
     if (done_.contains(where)) continue;
     const auto waiting = restart_.find(where);
-    const auto from = waiting == restart_.end() ? consumer_->position_of(where) : std::optional(waiting->second);
+    const auto from = waiting == restart_.end() ? consumer_->position_of(where) : std::optional(waiting->second.offset);
     if (from) out.push_back({where, *from, -1, {}, consumer_->topic_id_of(where)});
   }
   return out;
@@ -379,7 +389,7 @@ bool transactional_loop::end(bool all_handled) {
     return false;
   }
   for (const group_offset& one : stored) {
-    restart_[one.partition] = one.offset;
+    restart_[one.partition] = one;
     fresh_.erase(one.partition);
   }
   if (all_handled) restart_.clear();
@@ -410,9 +420,9 @@ void transactional_loop::give_up(const error& why) {
 
 void transactional_loop::go_back() {
   const std::vector<topic_partition> assigned = consumer_->assigned();
-  for (const auto& [where, offset] : std::exchange(restart_, {})) {
+  for (const auto& [where, from] : std::exchange(restart_, {})) {
     if (std::find(assigned.begin(), assigned.end(), where) != assigned.end()) {
-      consumer_->seek(where, position::at(offset));
+      consumer_->seek(where, position::at(from.offset));
     }
   }
 }

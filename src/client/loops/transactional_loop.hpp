@@ -56,6 +56,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void on_revoked(const std::vector<topic_partition>& partitions);
   void on_lost(const std::vector<topic_partition>& partitions);
   void forget(const std::vector<topic_partition>& partitions);
+  /// Offsets of a topic that was recreated are neither stored for the new one nor read again there. What was made of
+  /// its records stays in the transaction.
+  void forget_replaced();
 
   /// One round: makes the producer ready, polls, handles the records, and ends the transaction if that is due.
   void round(const transactional_processor::record_handler& handler);
@@ -108,7 +111,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// that fails now and then might never finish one.
   std::size_t records_max_;
   /// The offset from which each partition is read again if the transaction is aborted.
-  std::map<topic_partition, std::int64_t> restart_;
+  std::map<topic_partition, group_offset> restart_;
   /// Where the handled records of the transaction end.
   std::map<topic_partition, group_offset> done_;
   /// Assigned partitions for which no transaction has stored a position yet.
