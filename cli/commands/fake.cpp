@@ -72,7 +72,8 @@ fake_security security_of(const fake_options& options) {
 
 fake_cluster start(const fake_options& options, const fake_security& security) {
   fake_cluster_options wanted{.nodes = options.nodes, .port = options.port, .security = security};
-  // Clients that outlive a restart must see by the ids that its topics are new ones.
+  // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
+  wanted.cluster_id = "wVwCiewtSpGn7I5loY3rvg";
   wanted.seed = std::random_device()();
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");

@@ -49,6 +49,8 @@ struct fake_cluster_options {
   std::uint64_t seed = 1;
   /// Whether the listeners use TLS, and who may log in.
   fake_security security = {};
+  /// The id that brokers report for the cluster. Empty: the seed decides.
+  std::string cluster_id = {};
 };
 
 struct fake_topic_options {

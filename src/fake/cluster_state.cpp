@@ -80,7 +80,8 @@ cluster_state::cluster_state(const fake_cluster_options& options)
   if (needs_login(options.security) && options_.security.mechanisms.empty()) {
     throw std::invalid_argument("fake cluster: no SASL mechanism that is known here; SCRAM needs KAFKA_WITH_TLS=ON");
   }
-  cluster_id_ = random_uuid().str();
+  const uuid drawn = random_uuid();
+  cluster_id_ = options.cluster_id.empty() ? drawn.str() : options.cluster_id;
   for (std::int32_t id = 1; id <= options.nodes; ++id) {
     node_state& made = nodes_.emplace_back();
     made.id = id;

@@ -770,15 +770,21 @@ class FakeAndDemo(unittest.TestCase):
         fake = Fake()
         self.assertEqual(fake.end(signal.SIGTERM), 143)
 
-    def test_topics_of_a_fake_that_was_started_again_have_other_ids(self):
-        def first_id():
+    def test_a_fake_that_was_started_again_is_the_same_cluster_with_other_topics(self):
+        def ids():
             fake = Fake()
             self.addCleanup(fake.end)
-            subprocess.run([CLI, "topics", "create", "t", "-b", fake.brokers], timeout=PATIENCE, check=True)
-            return json.loads(subprocess.check_output([CLI, "topics", "describe", "t", "--json", "-b", fake.brokers],
-                                                      timeout=PATIENCE))["id"]
 
-        self.assertNotEqual(first_id(), first_id())
+            def out(*arguments):
+                return subprocess.check_output([CLI, *arguments, "-b", fake.brokers], timeout=PATIENCE)
+
+            out("topics", "create", "t")
+            return (json.loads(out("cluster", "describe", "--json"))["cluster_id"],
+                    json.loads(out("topics", "describe", "t", "--json"))["id"])
+
+        (cluster, topic), (next_cluster, next_topic) = ids(), ids()
+        self.assertEqual(cluster, next_cluster)
+        self.assertNotEqual(topic, next_topic)
 
     def stop_and_start(self, fake, type_in, told):
         """Tells a cluster of two nodes what to do, and connects to see whether it does."""
