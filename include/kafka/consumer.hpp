@@ -204,8 +204,9 @@ class consumer {
   void seek(const topic_partition& partition, position to);
   /// The offset of the next record that poll will return. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
-  /// The id of the topic that is read there. That of a recreated topic changes when a poll reports topic_recreated.
-  /// Zero if the partition is not assigned, or the id is not known yet; brokers before 2.8 have no ids.
+  /// The id of the topic that is read there. That of a recreated topic changes when a poll reports topic_recreated, or
+  /// after a seek to a position without an offset. Zero if the partition is not assigned, or the id is not known yet;
+  /// brokers before 2.8 have no ids.
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;
 
   /// Pauses and resumes partitions. Polls return no records of a paused partition; after resume they continue where

@@ -118,7 +118,7 @@ TEST_CASE("operations of consumers and admins that begin after their close fail 
   cluster.create_topic("t");
   const std::vector<std::string> topics{"t"};
   const std::vector<topic_partition> partitions{{"t", 0}};
-  const std::vector<group_offset> offsets{{"t", 0, 0}};
+  const std::vector<group_offset> offsets{{.partition = {"t", 0}, .offset = 0}};
   const auto is_closed = [](const auto& result) { return std::get<0>(result) == make_error_code(client_errc::closed); };
   std::vector<bool> closed;
   run([&](asio::io_context& context) -> asio::awaitable<void> {
