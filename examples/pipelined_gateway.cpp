@@ -132,10 +132,13 @@ class gateway {
       auto [code, socket] = co_await acceptor_.async_accept(as_result);
       if (!acceptor_.is_open()) break;
       if (code) {  // for example too many open files
+        std::cerr << "accept: " << code.message() << '\n';
         pause.expires_after(100ms);
         co_await pause.async_wait(as_result);
       } else if (sessions_.size() < clients_max) {
         serve(sessions_.emplace(sessions_.end(), std::move(socket), producer_, std::to_string(number)));
+      } else {
+        std::cerr << "a client is refused: " << clients_max << " are connected\n";
       }
     }
   }

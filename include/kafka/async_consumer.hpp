@@ -84,7 +84,7 @@ class consumer {
 
   void seek(const topic_partition& partition, position to);
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
-  /// The id of the topic that is read there. Zero if the partition is not assigned, or the id is not known yet.
+  /// As kafka::consumer::topic_id_of.
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const;
   [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition) const;

@@ -124,7 +124,7 @@ auto initiate(Token&& token, const std::shared_ptr<Client>& client, Start start,
 
 /// The asynchronous version of kafka::producer, with the same behaviour except that no call blocks.
 ///
-/// Two problems of g++ 12 affect coroutines that use these clients:
+/// Defects of g++ 12 affect coroutines that use these clients (docs/asynchronous.md lists all that are known):
 /// - It miscompiles a configuration written in the same expression as `co_await asio::this_coro::executor`; the program
 ///   then fails with `free(): invalid pointer`. Store the executor and the configuration in named variables first.
 /// - It cannot compile braced lists inside a `co_await` expression. Store the list in a named variable first.
@@ -156,7 +156,8 @@ class producer {
   /// The same with a callback for the outcome. It is called on the client's strand and must not block.
   bool try_send(const message& record, delivery_callback done);
   /// Completes when it is worth trying again: the topic that try_send asked for may be known now, or there is buffer
-  /// space. Ends with timed_out after max_block; `failure` then says what was missing, and why.
+  /// space. Ends with timed_out after max_block; `failure` then says what was missing, and why. Ends with closed if the
+  /// producer is closed.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_room(Token&& token = {}) {
     return initiate(std::forward<Token>(token), waiting_, start_room, nullptr);

@@ -376,6 +376,7 @@ TEST_CASE_METHOD(fixture, "a paused partition whose records were dropped skips n
   while (reader.metrics().prefetch_bytes_used < 8000 && std::chrono::steady_clock::now() < end) {
     std::this_thread::yield();
   }
+  REQUIRE(reader.metrics().prefetch_bytes_used >= 8000);
   reader.pause({first});
   write({"q"}, 1);
   REQUIRE(read(reader, 1) == strings{"q"});
