@@ -371,12 +371,12 @@ TEST_CASE_METHOD(fixture, "a paused partition whose records were dropped skips n
   config.poll_records_max = 1;
   consumer reader(config);
   reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
-  REQUIRE(read(reader, 3).size() == 3);
   const auto end = std::chrono::steady_clock::now() + 20s;
   while (reader.metrics().prefetch_bytes_used < 8000 && std::chrono::steady_clock::now() < end) {
     std::this_thread::yield();
   }
   REQUIRE(reader.metrics().prefetch_bytes_used >= 8000);
+  REQUIRE(read(reader, 3).size() == 3);  // the budget counts as full until half of it is free
   reader.pause({first});
   write({"q"}, 1);
   REQUIRE(read(reader, 1) == strings{"q"});
