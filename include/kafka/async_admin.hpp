@@ -7,8 +7,10 @@
 #include <boost/asio/execution_context.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/system/error_code.hpp>
+#include <chrono>
 #include <concepts>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -303,10 +305,16 @@ class admin {
     return call(client::admin_calls::request, std::forward<Token>(token), std::move(what));
   }
 
-  /// Ends the client, so that `io_context::run` can return. Calls that wait end with closed. Cannot be cancelled.
-  template <class Token = boost::asio::use_awaitable_t<>>
+  /// Ends the client at once, so that `io_context::run` can return. Calls that wait end with closed.
+  template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_close(Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close);
+    return initiate(std::forward<Token>(token), engine_, start_close, std::nullopt);
+  }
+  /// As kafka::admin::close: first waits for at most `timeout` for the calls that have begun. A terminal cancellation
+  /// ends that wait.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_close(std::chrono::milliseconds timeout, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_close, timeout);
   }
 
  private:
@@ -325,7 +333,7 @@ class admin {
     return initiate<Result>(std::forward<Token>(token), engine_, begin, std::forward<Arguments>(arguments)...);
   }
   static void start(const engine_ptr&, any_result_handler, std::shared_ptr<client::admin_operation>);
-  static void start_close(const engine_ptr&, plain_handler);
+  static void start_close(const engine_ptr&, plain_handler, std::optional<std::chrono::milliseconds> timeout);
 
   engine_ptr engine_;
 };

@@ -120,52 +120,51 @@ class consumer {
   void wakeup();
 
   /// Commits for the group: the positions after all records returned so far, or after the given records or record, or
-  /// the given offsets. The call itself determines the positions; later polls do not change them. Waits for the
-  /// coordinator without a time limit. Commits are executed in the order of the calls. A cancelled commit may still be
-  /// executed.
-  template <class Token = boost::asio::use_awaitable_t<>>
+  /// the given offsets. The call itself determines the positions; later polls do not change them. Commits are executed
+  /// in the order of the calls. Ends with timed_out after a minute, or after the timeout that follows the offsets. A
+  /// commit that timed out, or that was cancelled after its request was sent, may still be executed.
+  template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
     requires(!committable<Token>)
   auto async_commit(Token&& token = {}) {
-    return commit(positions(), nullptr, std::forward<Token>(token));
+    return commit(positions(), std::forward<Token>(token));
   }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
+  template <class Token = boost::asio::use_awaitable_t<>>
   auto async_commit(error& failure, Token&& token = {}) {
-    return commit(positions(), &failure, std::forward<Token>(token));
+    return commit(positions(), failure, std::forward<Token>(token));
   }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const records& processed, Token&& token = {}) {
-    return commit(ends_of(processed), nullptr, std::forward<Token>(token));
+  template <class... Rest>
+  auto async_commit(std::chrono::milliseconds timeout, Rest&&... rest) {
+    return commit(positions(), timeout, std::forward<Rest>(rest)...);
   }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const records& processed, error& failure, Token&& token = {}) {
-    return commit(ends_of(processed), &failure, std::forward<Token>(token));
+  template <class... Rest>
+  auto async_commit(const records& processed, Rest&&... rest) {
+    return commit(ends_of(processed), std::forward<Rest>(rest)...);
   }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const record_view& processed, Token&& token = {}) {
-    return commit(end_of(processed), nullptr, std::forward<Token>(token));
+  template <class... Rest>
+  auto async_commit(const record_view& processed, Rest&&... rest) {
+    return commit(end_of(processed), std::forward<Rest>(rest)...);
   }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const record_view& processed, error& failure, Token&& token = {}) {
-    return commit(end_of(processed), &failure, std::forward<Token>(token));
-  }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(std::vector<group_offset> offsets, Token&& token = {}) {
-    return commit(std::move(offsets), nullptr, std::forward<Token>(token));
-  }
-  template <completion_token Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(std::vector<group_offset> offsets, error& failure, Token&& token = {}) {
-    return commit(std::move(offsets), &failure, std::forward<Token>(token));
+  template <class... Rest>
+  auto async_commit(std::vector<group_offset> offsets, Rest&&... rest) {
+    return commit(std::move(offsets), std::forward<Rest>(rest)...);
   }
 
   /// The committed offsets of the group. Partitions without one are left out.
   template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_committed(std::vector<topic_partition> partitions, failure_target failure = {}, Token&& token = {}) {
+  auto async_committed(std::vector<topic_partition> partitions,
+                       std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
+                       Token&& token = {}) {
     return initiate<std::vector<group_offset>>(std::forward<Token>(token), engine_, start_committed,
-                                               std::move(partitions), failure);
+                                               std::move(partitions), timeout, failure);
   }
   template <other_than<failure_target> Token>
-  auto async_committed(std::vector<topic_partition> partitions, Token&& token) {
-    return async_committed(std::move(partitions), nullptr, std::forward<Token>(token));
+  auto async_committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout, Token&& token) {
+    return async_committed(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_committed(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
+    return async_committed(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
+                           std::forward<Rest>(rest)...);
   }
 
   /// The partitions that a topic has now. See kafka::consumer.
@@ -243,7 +242,7 @@ class consumer {
 
   /// As kafka::consumer::close: all records returned so far count as processed, so do not call it while some of them
   /// are being handled. Ends with timed_out if the consumer could not leave the group in time. A waiting poll ends with
-  /// closed. Cannot be cancelled.
+  /// closed. A terminal cancellation ends the consumer at once, as its destructor does.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
@@ -264,9 +263,18 @@ class consumer {
   auto poll(std::chrono::milliseconds timeout, error* failure, Token&& token) {
     return initiate<records>(std::forward<Token>(token), engine_, start_poll, timeout, failure);
   }
-  template <class Token>
-  auto commit(std::vector<group_offset> offsets, error* failure, Token&& token) {
-    return initiate(std::forward<Token>(token), engine_, start_commit, std::move(offsets), failure);
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto commit(std::vector<group_offset> offsets, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+              failure_target failure = {}, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_commit, std::move(offsets), timeout, failure);
+  }
+  template <other_than<failure_target> Token>
+  auto commit(std::vector<group_offset> offsets, std::chrono::milliseconds timeout, Token&& token) {
+    return commit(std::move(offsets), timeout, nullptr, std::forward<Token>(token));
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
+    return commit(std::move(offsets), std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
   [[nodiscard]] std::vector<group_offset> positions() const;
   [[nodiscard]] static std::vector<group_offset> ends_of(const records& processed);
@@ -274,9 +282,9 @@ class consumer {
   static void start_poll(const engine_ptr& engine, result_handler<records> handler, std::chrono::milliseconds timeout,
                          error* failure);
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
-                           error* failure);
+                           std::chrono::milliseconds timeout, error* failure);
   static void start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,
-                              const std::vector<topic_partition>& partitions, error* failure);
+                              const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout, error* failure);
   static void start_partitions_of(const engine_ptr& engine, result_handler<std::vector<topic_partition>> handler,
                                   const std::string& topic, std::chrono::milliseconds timeout, error* failure);
   static void start_offsets_for_times(const engine_ptr& engine,

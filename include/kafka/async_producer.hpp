@@ -28,7 +28,6 @@ namespace kafka::client {
 class admin_engine;
 class consumer_engine;
 class producer_engine;
-class send_queue;
 class share_engine;
 }  // namespace kafka::client
 
@@ -43,10 +42,13 @@ class share_engine;
 ///   deferred): the caller's data may change as soon as the call has returned.
 /// - The completion handler runs on its associated executor, by default the client's, and never inside the initiating
 ///   call.
-/// - Operations can be cancelled through their cancellation slot (terminal, partial or total). A record that was
-///   already accepted is sent anyway; its error then has the outcome `unknown`.
-/// - Destroying a client ends its operations with client_errc::closed. Several threads may use the client if several
-///   threads run its executor's context. That context must outlive the client.
+/// - Operations can be cancelled through their cancellation slot (terminal, partial or total; async_close only by
+///   terminal). A request that has not left the client by then is not sent. The exception is a record that is in a
+///   batch already: it is sent anyway, and its error has the outcome `unknown`.
+/// - An operation has the same default timeout as the blocking call.
+/// - Destroying a client, or assigning to it, ends its operations with client_errc::closed. Destroying the executor's
+///   context destroys their handlers. The context must outlive the client, unless such a handler owns the client.
+/// - Several threads may use the client if several threads run its executor's context.
 namespace kafka::async {
 
 template <class Result>
@@ -88,7 +90,7 @@ class record_argument {
 
 // Used by the clients.
 
-[[nodiscard]] boost::asio::any_io_executor executor_of(const client::send_queue& of) noexcept;
+[[nodiscard]] boost::asio::any_io_executor executor_of(const client::producer_engine& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::consumer_engine& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::admin_engine& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::share_engine& of) noexcept;
@@ -160,63 +162,71 @@ class producer {
   /// producer is closed.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_room(Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_room, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_room, nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_room(error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_room, &failure);
+    return initiate(std::forward<Token>(token), engine_, start_room, &failure);
   }
 
   /// Sends one record. Completes when the record is acknowledged or has failed; it waits at most max_block for the
   /// topic's metadata and for buffer space. Records of one topic are written in the order in which these operations
-  /// start, whatever they wait for.
+  /// start, whatever they wait for. While the records that wait occupy more than buffer_memory, further ones that would
+  /// have to wait fail with buffer_full.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, Token&& token = {}) {
-    return initiate<delivery>(std::forward<Token>(token), waiting_, start_send, record_argument(record), nullptr);
+    return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, error& failure, Token&& token = {}) {
-    return initiate<delivery>(std::forward<Token>(token), waiting_, start_send, record_argument(record), &failure);
+    return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), &failure);
   }
 
   /// Sends all open batches and completes when every record sent before has been acknowledged or has failed. Reports
   /// the first failure since the last flush among records that try_send accepted without a callback.
+  /// Ends with timed_out after `timeout`.
   template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_flush, nullptr);
+  auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(3), Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_flush, &failure);
+  auto async_flush(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_flush, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_flush(Next&& next, Rest&&... rest) {
+    return async_flush(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
   void purge(kafka::purge what);
   [[nodiscard]] producer_metrics metrics() const;
 
   /// As kafka::producer::close: delivers what was sent before, then ends the producer, so that `io_context::run` can
-  /// return. Records without an outcome after `timeout` fail, and the operation ends with timed_out. Cannot be
-  /// cancelled.
+  /// return. Records without an outcome after `timeout` fail, and the operation ends with timed_out. A terminal
+  /// cancellation ends the producer at once.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::minutes(3), Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_close, timeout, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_close, timeout, &failure);
+    return initiate(std::forward<Token>(token), engine_, start_close, timeout, &failure);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_close(Next&& next, Rest&&... rest) {
     return async_close(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// Transactions; see kafka::producer.
+  /// Transactions; see kafka::producer. A cancelled call can be repeated. If a commit is cancelled and the error has the
+  /// outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another commit is
+  /// accepted. A cancelled abort continues.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_init_transactions(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                                Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_init, timeout, failure);
+    return initiate(std::forward<Token>(token), engine_, start_init, timeout, failure);
   }
   template <other_than<failure_target> Token>
   auto async_init_transactions(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), waiting_, start_init, timeout, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_init, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_init_transactions(Next&& next, Rest&&... rest) {
@@ -224,23 +234,23 @@ class producer {
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_begin(failure_target failure = {}, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_begin, failure);
+    return initiate(std::forward<Token>(token), engine_, start_begin, failure);
   }
   template <other_than<failure_target> Token>
   auto async_begin(Token&& token) {
-    return initiate(std::forward<Token>(token), waiting_, start_begin, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_begin, nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group,
                           std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                           Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_send_offsets, std::move(offsets), std::move(group),
+    return initiate(std::forward<Token>(token), engine_, start_send_offsets, std::move(offsets), std::move(group),
                     timeout, failure);
   }
   template <other_than<failure_target> Token>
   auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group, std::chrono::milliseconds timeout,
                           Token&& token) {
-    return initiate(std::forward<Token>(token), waiting_, start_send_offsets, std::move(offsets), std::move(group),
+    return initiate(std::forward<Token>(token), engine_, start_send_offsets, std::move(offsets), std::move(group),
                     timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
@@ -251,11 +261,11 @@ class producer {
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_commit(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                     Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_end, true, timeout, failure);
+    return initiate(std::forward<Token>(token), engine_, start_end, true, timeout, failure);
   }
   template <other_than<failure_target> Token>
   auto async_commit(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), waiting_, start_end, true, timeout, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_end, true, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_commit(Next&& next, Rest&&... rest) {
@@ -264,11 +274,11 @@ class producer {
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_abort(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                    Token&& token = {}) {
-    return initiate(std::forward<Token>(token), waiting_, start_end, false, timeout, failure);
+    return initiate(std::forward<Token>(token), engine_, start_end, false, timeout, failure);
   }
   template <other_than<failure_target> Token>
   auto async_abort(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), waiting_, start_end, false, timeout, nullptr);
+    return initiate(std::forward<Token>(token), engine_, start_end, false, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_abort(Next&& next, Rest&&... rest) {
@@ -276,25 +286,23 @@ class producer {
   }
 
  private:
-  using queue_ptr = std::shared_ptr<client::send_queue>;
+  using engine_ptr = std::shared_ptr<client::producer_engine>;
 
-  std::size_t try_append(std::span<const message> records, delivery_callback* done);
-  static void start_init(const queue_ptr& waiting, plain_handler handler, std::chrono::milliseconds timeout,
+  static void start_init(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                          error* failure);
-  static void start_begin(const queue_ptr& waiting, plain_handler handler, error* failure);
-  static void start_send_offsets(const queue_ptr& waiting, plain_handler handler, std::vector<group_offset> offsets,
+  static void start_begin(const engine_ptr& engine, plain_handler handler, error* failure);
+  static void start_send_offsets(const engine_ptr& engine, plain_handler handler, std::vector<group_offset> offsets,
                                  group_metadata group, std::chrono::milliseconds timeout, error* failure);
-  static void start_end(const queue_ptr& waiting, plain_handler handler, bool commit, std::chrono::milliseconds timeout,
+  static void start_end(const engine_ptr& engine, plain_handler handler, bool commit, std::chrono::milliseconds timeout,
                         error* failure);
-  static void start_room(const queue_ptr& waiting, plain_handler handler, error* failure);
-  static void start_close(const queue_ptr& waiting, plain_handler handler, std::chrono::milliseconds timeout,
+  static void start_room(const engine_ptr& engine, plain_handler handler, error* failure);
+  static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
-  static void start_send(const queue_ptr& waiting, result_handler<delivery> handler, const record_argument& record,
+  static void start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                          error* failure);
-  static void start_flush(const queue_ptr& waiting, plain_handler handler, error* failure);
+  static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout, error* failure);
 
-  std::shared_ptr<client::producer_engine> engine_;
-  queue_ptr waiting_;
+  engine_ptr engine_;
 };
 
 }  // namespace kafka::async

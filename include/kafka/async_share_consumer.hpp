@@ -73,7 +73,7 @@ class share_consumer {
     return async_flush(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// A waiting poll ends with closed. Cannot be cancelled.
+  /// A waiting poll ends with closed. After a terminal cancellation, the consumer ends as in its destructor.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);

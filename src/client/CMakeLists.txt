@@ -17,6 +17,8 @@ target_sources(asio_kafka_client PRIVATE
   engine/consumer_engine.cpp
   engine/fetched_queue.cpp
   engine/producer_engine.cpp
+  engine/producer_engine_waiting.cpp
+  engine/waiting_records.cpp
   engine/unpacking.cpp
   facade/producer.cpp
   produce/accumulator.cpp
@@ -104,7 +106,8 @@ target_sources(asio_kafka_compact PRIVATE
   facade/async_admin.cpp
   facade/async_consumer.cpp
   facade/async_producer.cpp
-  async/async_send_queue.cpp
+  async/async_operation.cpp
+  engine/producer_engine_calls.cpp
   facade/consumer.cpp
   loops/consumer_loop.cpp
   loops/consumer_workers.cpp

@@ -66,9 +66,17 @@ void core::take(event::admin_call_started& event, steady_time now) {
 }
 
 void core::take(event::operation_cancelled& event, steady_time) {
-  admin_.cancel(event.operation);
-  if (transaction_) transaction_->cancel(event.operation);
+  for (const request_id id : admin_.cancel(event.operation)) (void)router_.take_back(id);
   std::erase_if(flushes_, [&](const flush& one) { return one.operation == event.operation; });
+}
+
+void core::take(event::transaction_cancelled& event, steady_time) {
+  if (transaction_) return transaction_->cancel(event.operation);
+  out_.transaction_calls.push_back({event.operation, {client_errc::cancelled, "the transaction call was cancelled"}});
+}
+
+void core::take(event::record_rejected& event, steady_time) {
+  if (transaction_) transaction_->on_batch_failed(event.why);
 }
 
 void core::take(event::topic_wanted& event, steady_time now) {

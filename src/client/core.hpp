@@ -49,9 +49,18 @@ struct admin_call_started {
   std::shared_ptr<admin_operation> call;
   steady_time deadline = never;
 };
-/// The caller no longer needs the result of a call or a flush.
+/// The caller no longer needs the result of a call or a flush. Requests of it that have not left are not sent.
 struct operation_cancelled {
   operation_id operation = 0;
+};
+/// The same for a transaction call, which the core need not have seen. It is completed with `cancelled`, and with the
+/// outcome of the transaction so far.
+struct transaction_cancelled {
+  operation_id operation = 0;
+};
+/// A record of the open transaction failed before it was in a batch.
+struct record_rejected {
+  error why;
 };
 /// A caller waits until `until` for the topic to become known. The answer is a change of the cluster_view.
 struct topic_wanted {
@@ -148,7 +157,7 @@ using event_types =
            event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
            event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
            event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
-           event::partition_stopped, event::closed>;
+           event::partition_stopped, event::transaction_cancelled, event::record_rejected, event::closed>;
 
 namespace action {
 /// The metadata of topics changed; for the threads that send. The view belongs to the core: whoever handles the action
@@ -308,6 +317,8 @@ class core {
   void take(event::bootstrap_changed& event, steady_time now);
   void take(event::admin_call_started& event, steady_time now);
   void take(event::operation_cancelled& event, steady_time now);
+  void take(event::transaction_cancelled& event, steady_time now);
+  void take(event::record_rejected& event, steady_time now);
   void take(event::topic_wanted& event, steady_time now);
   void take(event::flush_requested& event, steady_time now);
   void take(event::purge_requested& event, steady_time now);

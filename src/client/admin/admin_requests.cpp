@@ -15,6 +15,16 @@ void admin_requests::start(operation_id id, std::shared_ptr<admin_operation> cal
   made.deadline = deadline;
 }
 
+std::vector<request_id> admin_requests::cancel(operation_id id) {
+  std::vector<request_id> open;
+  if (running_.erase(id) == 0) return open;
+  for (const auto& [request, sent] : in_flight_) {
+    if (sent.operation == id) open.push_back(request);
+  }
+  for (const request_id request : open) in_flight_.erase(request);
+  return open;
+}
+
 void admin_requests::complete(operation_id id, running& call, const error& unfinished) {
   completed_call done;
   done.id = id;

@@ -36,8 +36,8 @@ class admin_requests {
   admin_requests(const connection_config& config, std::uint64_t seed) : config_(config), random_(seed) {}
 
   void start(operation_id id, std::shared_ptr<admin_operation> call, steady_time deadline);
-  /// Forgets a call; no completion follows.
-  void cancel(operation_id id) { running_.erase(id); }
+  /// Forgets a call; no completion follows. Returns its requests that have no reply yet.
+  [[nodiscard]] std::vector<request_id> cancel(operation_id id);
   /// Ends every call.
   void fail_all(const error& why);
 

@@ -94,6 +94,7 @@ void router::enqueue(outgoing&& request) {
 }
 
 bool router::take_back(request_id id) {
+  if (std::erase_if(held_, [id](const held_request& one) { return one.request.id == id; }) != 0) return true;
   for (auto& [where, waiting] : waiting_) {
     if (std::erase_if(waiting, [id](const outgoing& one) { return one.id == id; }) != 0) return true;
   }

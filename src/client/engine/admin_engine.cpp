@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/engine/admin_engine.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -25,22 +26,66 @@ void admin_engine::take(actions& step) {
     const auto done = calls_.take(over.id);
     if (done) guarded(config_.log, "an admin handler", [&] { done(std::move(over)); });
   }
+  continue_closing();
 }
 
-void admin_engine::call(std::shared_ptr<admin_operation> what, callback done,
-                        std::optional<std::chrono::milliseconds> timeout) {
+operation_id admin_engine::call(std::shared_ptr<admin_operation> what, callback done,
+                                std::optional<std::chrono::milliseconds> timeout, const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  if (closed_) {
+    lock.unlock();
+    done({0, nullptr, closed_by_user()});
+    return 0;
+  }
   const operation_id id = calls_.add(std::move(done));
-  runtime_->post(event::admin_call_started{id, std::move(what), after(timeout.value_or(config_.api_timeout))});
-  if (!closed_.load(std::memory_order_acquire)) return;
-  // After the end, no event reaches the core, so a late call is completed here.
-  if (const auto late = calls_.take(id)) late({id, nullptr, closed_by_user()});
+  lock.unlock();
+  runtime_->post(event::admin_call_started{id, std::move(what), after(timeout.value_or(config_.api_timeout))}, stop);
+  return id;
+}
+
+void admin_engine::cancel(operation_id id) {
+  const auto done = calls_.take(id);
+  if (!done) return;
+  runtime_->post(event::operation_cancelled{id});
+  done({id, nullptr, cancelled_by_user()});
+}
+
+void admin_engine::close(steady_time deadline, std::function<void(error)> done) {
+  std::unique_lock lock(mutex_);
+  if (is_ending_) {
+    lock.unlock();
+    return shut_down(closed_by_user(), [done = std::move(done)] { done({}); });
+  }
+  close_deadline_ = std::min(close_deadline_, deadline);
+  closed_ = true;
+  closes_.push_back(std::move(done));
+  runtime_->wake();
+}
+
+void admin_engine::continue_closing() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (closes_.empty() || is_ending_) return;
+    if (!calls_.empty()) {
+      if (std::chrono::steady_clock::now() < close_deadline_) return runtime_->wake_at(close_deadline_);
+      close_result_ = {client_errc::timed_out, "admin calls were still running"};
+    }
+  }
+  shut_down(closed_by_user(), nullptr);
 }
 
 void admin_engine::shut_down(error why, std::function<void()> done) {
-  closed_.store(true, std::memory_order_release);
-  runtime_->shut_down(why, [self = shared_from_this(), why, done = std::move(done)]() mutable {
+  std::unique_lock lock(mutex_);
+  closed_ = is_ending_ = true;
+  if (!close_result_ && !calls_.empty()) close_result_ = why;
+  auto last = [closes = std::exchange(closes_, {}), result = close_result_, done = std::move(done)] {
+    for (const auto& close : closes) close(result);
+    if (done) done();
+  };
+  lock.unlock();
+  runtime_->shut_down(why, [self = shared_from_this(), why, last = std::move(last)]() mutable {
     for (auto& [id, left] : self->calls_.take_all()) left({id, nullptr, why});
-    keeping_alive(std::move(self), std::move(done))();
+    keeping_alive(std::move(self), std::move(last))();
   });
 }
 

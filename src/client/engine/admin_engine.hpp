@@ -4,7 +4,9 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <optional>
+#include <stop_token>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -29,9 +31,15 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
   /// Throws kafka::error (invalid_config).
   static std::shared_ptr<admin_engine> make(admin_config config, std::shared_ptr<runtime> running);
 
-  /// `done` is called once, on the strand, after `timeout` at the latest; unset: api_timeout.
-  void call(std::shared_ptr<admin_operation> what, callback done,
-            std::optional<std::chrono::milliseconds> timeout = {});
+  /// `done` is called once, on the strand, after `timeout` at the latest; unset: api_timeout. The core does not see the
+  /// call if `stop` is requested first; cancel() must follow then.
+  operation_id call(std::shared_ptr<admin_operation> what, callback done,
+                    std::optional<std::chrono::milliseconds> timeout = {}, const std::stop_token& stop = {});
+  /// Calls its `done` now, with `cancelled`. Its requests that have not left are not sent.
+  void cancel(operation_id id);
+  /// Accepts no more calls, and ends when the running ones have finished, or at `deadline`. `done` is called on the strand
+  /// at the end, with timed_out if calls were left at that time.
+  void close(steady_time deadline, std::function<void(error)> done);
   /// Ends everything; unfinished calls fail with `why`. `done` is called on the strand.
   void shut_down(error why, std::function<void()> done);
 
@@ -44,11 +52,19 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
 
  private:
   void start(const core_config& settings);
+  /// On the strand: ends the client if a close is due.
+  void continue_closing();
 
   const admin_config config_;
   std::shared_ptr<runtime> runtime_;
   pending_calls<completed_call> calls_;
-  std::atomic<bool> closed_{false};
+
+  std::mutex mutex_;  // guards what follows
+  bool closed_ = false;
+  steady_time close_deadline_ = never;  // the earliest of all closes
+  error close_result_;
+  std::vector<std::function<void(error)>> closes_;
+  bool is_ending_ = false;
 };
 
 }  // namespace kafka::client

@@ -19,6 +19,11 @@ log_handler safe_log(log_handler log) {
   };
 }
 
+operation_id next_operation_id() noexcept {
+  static std::atomic<operation_id> last{0};
+  return last.fetch_add(1, std::memory_order_relaxed) + 1;
+}
+
 std::uint64_t random_seed() {
   std::random_device device;
   return (std::uint64_t{device()} << 32U) ^ device();

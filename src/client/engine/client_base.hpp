@@ -56,6 +56,13 @@ void guarded(const log_handler& log, std::string_view what, Function&& function)
   }
 }
 
+/// Never 0, and never the same again: the core cancels calls of all kinds by their ids.
+[[nodiscard]] operation_id next_operation_id() noexcept;
+
+[[nodiscard]] inline error cancelled_by_user() {
+  return {client_errc::cancelled, "the operation's cancellation slot was signalled"};
+}
+
 /// The callbacks of unfinished calls, by id. Thread-safe. Each callback is called at most once.
 template <class... Result>
 class pending_calls {
@@ -63,8 +70,8 @@ class pending_calls {
   using callback = std::function<void(Result...)>;
 
   operation_id add(callback done) {
+    const operation_id id = next_operation_id();
     const std::lock_guard lock(mutex_);
-    const operation_id id = ++last_;
     waiting_.emplace(id, std::move(done));
     return id;
   }
@@ -77,6 +84,10 @@ class pending_calls {
     waiting_.erase(found);
     return done;
   }
+  [[nodiscard]] bool empty() {
+    const std::lock_guard lock(mutex_);
+    return waiting_.empty();
+  }
   [[nodiscard]] std::unordered_map<operation_id, callback> take_all() {
     const std::lock_guard lock(mutex_);
     return std::exchange(waiting_, {});
@@ -84,7 +95,6 @@ class pending_calls {
 
  private:
   std::mutex mutex_;
-  operation_id last_ = 0;
   std::unordered_map<operation_id, callback> waiting_;
 };
 

@@ -221,10 +221,10 @@ consumer_metrics consumer_engine::metrics() const {
   return out;
 }
 
-void consumer_engine::list_offsets(std::vector<assignment> queries, steady_time deadline,
-                                   std::function<void(error, std::vector<offset_result>)> done) {
-  if (is_closed()) return done(end_of_use(), {});
-  if (queries.empty()) return done({}, {});
+operation_id consumer_engine::list_offsets(std::vector<assignment> queries, steady_time deadline,
+                                   std::function<void(error, std::vector<offset_result>)> done, const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  if (queries.empty()) return done({}, {}), 0;
   const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
     std::vector<offset_result> offsets = admin_call<std::vector<offset_result>>::take(call.result);
     for (const offset_result& one : offsets) {
@@ -233,13 +233,14 @@ void consumer_engine::list_offsets(std::vector<assignment> queries, steady_time 
     done(std::move(call.failure), std::move(offsets));
   });
   auto call = admin_calls::list_offsets(std::move(queries), config_.read_committed);
-  runtime_->post(event::admin_call_started{id, std::move(call.operation), deadline});
+  runtime_->post(event::admin_call_started{id, std::move(call.operation), deadline}, stop);
+  return id;
 }
 
-void consumer_engine::list_partitions(std::string topic, steady_time deadline,
-                                      std::function<void(error, std::vector<topic_partition>)> done) {
-  if (is_closed()) return done(end_of_use(), {});
-  if (error bad = check_topics({topic})) return done(std::move(bad), {});
+operation_id consumer_engine::list_partitions(std::string topic, steady_time deadline,
+                                      std::function<void(error, std::vector<topic_partition>)> done, const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  if (error bad = check_topics({topic})) return done(std::move(bad), {}), 0;
   const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
     std::vector<topic_partition> out;
     for (const topic_description& one : admin_call<std::vector<topic_description>>::take(call.result)) {
@@ -248,7 +249,15 @@ void consumer_engine::list_partitions(std::string topic, steady_time deadline,
     }
     done(std::move(call.failure), std::move(out));
   });
-  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline});
+  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline}, stop);
+  return id;
+}
+
+void consumer_engine::cancel(operation_id id) {
+  runtime_->post(event::operation_cancelled{id});
+  if (const auto done = calls_.take(id)) done({id, nullptr, cancelled_by_user()});
+  if (const auto done = commits_.take(id)) done(cancelled_by_user());
+  if (const auto done = look_ups_.take(id)) done(cancelled_by_user(), {});
 }
 
 // --- what the core reports, on the strand
@@ -436,7 +445,10 @@ void consumer_engine::shut_down(std::function<void()> done) {
   if (unpacker_) unpacker_->on_opened(nullptr);
   nudge();
   wake_waiter();
-  runtime_->shut_down(end_of_use(), keeping_alive(shared_from_this(), std::move(done)));
+  runtime_->shut_down(end_of_use(), [self = shared_from_this(), done = std::move(done)]() mutable {
+    if (const auto left = self->locked([&] { return std::exchange(self->left_, nullptr); })) left();
+    keeping_alive(std::move(self), std::move(done))();
+  });
 }
 
 }  // namespace kafka::client

@@ -64,22 +64,27 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   }
 }
 
-void consumer_engine::commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done) {
+operation_id consumer_engine::commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done, const std::stop_token& stop) {
   tenures heard = locked([&] {
     tenures out = partitions_.tenures_of(what);
     if (!on_offer_) return out;
     for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
     return out;
   });
-  request_commit(std::move(what), std::move(heard), deadline, std::move(done));
+  return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
 }
 
-void consumer_engine::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
-                                     std::function<void(error)> done) {
-  if (!is_closed()) return runtime_->post(commit_of(std::move(what), std::move(heard), deadline, std::move(done)));
-  if (!done) return;
+operation_id consumer_engine::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
+                                     std::function<void(error)> done, const std::stop_token& stop) {
+  if (!is_closed()) {
+    event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
+    const operation_id id = request.operation;
+    runtime_->post(std::move(request), stop);
+    return id;
+  }
   const auto self = shared_from_this();  // the callback may destroy the consumer
-  guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
+  if (done) guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
+  return 0;
 }
 
 event::commit_requested consumer_engine::commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
@@ -93,10 +98,12 @@ event::commit_requested consumer_engine::commit_of(group::offsets::positions wha
   return {id, std::move(what), deadline, std::move(heard)};
 }
 
-void consumer_engine::look_up(std::set<topic_partition> partitions, steady_time deadline,
-                              std::function<void(error, group::offsets::positions)> done) {
-  if (is_closed()) return done(end_of_use(), {});
-  runtime_->post(event::stored_offsets_wanted{look_ups_.add(std::move(done)), std::move(partitions), deadline});
+operation_id consumer_engine::look_up(std::set<topic_partition> partitions, steady_time deadline,
+                              std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  const operation_id id = look_ups_.add(std::move(done));
+  runtime_->post(event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
+  return id;
 }
 
 void consumer_engine::store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done) {

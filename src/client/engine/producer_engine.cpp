@@ -31,7 +31,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
       pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
       records_(
           config_, pool_,
-          {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { run_waiting(); }}),
+          {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { report_change(); }}),
       table_(std::make_shared<const route_table>()),
       may_append_(config_.transactional_id.empty()) {}
 
@@ -56,12 +56,11 @@ void producer_engine::take(actions& step) {
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
   for (completed_batch& batch : step.batches) complete(batch);
   for (error& why : step.transaction_failure) keep_transaction_failure(std::move(why));
-  for (completed_transaction_call& call : step.transaction_calls) {
-    if (const auto done = transactions_.take(call.operation)) done(std::move(call.failure));
-  }
+  for (completed_transaction_call& call : step.transaction_calls) finish_call(call.operation, std::move(call.failure));
   for (auto& [operation, failure] : step.flushes) {
-    if (const auto done = flushes_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
+    if (const auto done = calls_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
   }
+  if (has_waiting_) advance_waiting();
 }
 
 std::shared_ptr<const producer_engine::topic_route> producer_engine::make_route(const cluster_view& view,
@@ -133,18 +132,20 @@ void producer_engine::publish(const action::publish_view& reported) {
       return !known || index < known->second->queues.size();
     });
     table_ = std::move(table);
+    waiting_.retry_missing();
     version_.store(view.version, std::memory_order_release);
   }
   changed_.notify_all();
-  run_waiting();
+  report_change();
 }
 
-void producer_engine::run_waiting() {
-  if (!anyone_waiting_.exchange(false, std::memory_order_acq_rel)) return;
+void producer_engine::report_change() {
+  changes_.fetch_add(1);
+  if (!has_listeners_.exchange(false, std::memory_order_acq_rel)) return;
   std::vector<std::function<void()>> again;
   {
     const std::lock_guard lock(mutex_);
-    again.swap(waiting_);
+    again.swap(listeners_);
   }
   for (auto& one : again) one();
 }
@@ -152,10 +153,10 @@ void producer_engine::run_waiting() {
 void producer_engine::on_change(std::function<void()> again) {
   {
     const std::lock_guard lock(mutex_);
-    waiting_.push_back(std::move(again));
+    listeners_.push_back(std::move(again));
   }
-  // Either run_waiting() sees this, or the caller then sees what came before run_waiting().
-  anyone_waiting_.exchange(true, std::memory_order_acq_rel);
+  // Either report_change() sees this, or the caller then sees what came before report_change().
+  has_listeners_.exchange(true, std::memory_order_acq_rel);
 }
 
 producer_engine::last_send& producer_engine::last_sent() {
@@ -215,7 +216,7 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
   const auto look_up = [&]() -> destination {
     status = engine_status::failed;
     if (records_.is_closed()) {
-      failure = {client_errc::closed, "the producer was closed"};
+      failure = producer_closed();
     } else if (error impossible = why_impossible(records.front())) {
       failure = std::move(impossible);
     } else if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
@@ -242,7 +243,8 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
 }
 
 error producer_engine::why_refused(const accumulator::append_result& refused, const message& record) const {
-  if (refused.status == accumulator::append_status::closed) return {client_errc::closed, "the producer was closed"};
+  if (refused.status == accumulator::append_status::closed) return producer_closed();
+  if (refused.status == accumulator::append_status::paused) return why_not_admitted();
   if (refused.status == accumulator::append_status::impossible_time) {
     return {client_errc::invalid_argument, "timestamp " + std::to_string(record.timestamp) + " of a record for topic " +
                                                std::string(record.topic) +
@@ -260,13 +262,21 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
   return {client_errc::record_too_large, std::move(cause)};
 }
 
+error producer_engine::why_not_admitted() const {
+  if (closing_) return producer_closed();
+  return {client_errc::invalid_state, "a transactional producer sends between begin and commit or abort"};
+}
+
 producer_engine::taken producer_engine::try_append(std::span<const message> records, delivery_callback* done,
                                                    bool urgent, error& failure, steady_time since) {
+  if (may_append_.load(std::memory_order_acquire)) return append_admitted(records, done, urgent, failure, since);
+  failure = why_not_admitted();
+  return {engine_status::failed, 0};
+}
+
+producer_engine::taken producer_engine::append_admitted(std::span<const message> records, delivery_callback* done,
+                                                        bool urgent, error& failure, steady_time since) {
   taken out;
-  if (!may_append_.load(std::memory_order_relaxed)) {
-    failure = {client_errc::invalid_state, "a transactional producer sends between begin and commit or abort"};
-    return {engine_status::failed, 0};
-  }
   // For records that have no time of their own.
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
   const timestamp_ms now = needs_time ? wall_clock_ms() : records.front().timestamp;
@@ -319,40 +329,8 @@ error producer_engine::why_missing(const message& record) {
   return has_partitions ? no_partition(*route, record, record.partition.value_or(-1)) : route->failure;
 }
 
-void producer_engine::stop_accepting() {
-  records_.close();
-  {
-    const std::lock_guard lock(mutex_);
-  }  // now no thread is between its check and its wait
-  changed_.notify_all();
-  run_waiting();  // they try once more, and get the error `closed`
-}
-
-void producer_engine::shut_down(error why, std::function<void()> done) {
-  over_.store(true, std::memory_order_release);
-  {
-    const std::lock_guard lock(mutex_);
-    if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
-  }
-  runtime_->shut_down(why, [self = shared_from_this(), why, done = std::move(done)]() mutable {
-    for (pending_calls<error>* calls : {&self->flushes_, &self->transactions_}) {
-      for (auto& [id, left] : calls->take_all()) left(why);
-    }
-    keeping_alive(std::move(self), std::move(done))();
-  });
-}
-
-void producer_engine::complete_if_closed(pending_calls<error>& calls, operation_id id) {
-  if (!over_.load(std::memory_order_acquire)) return;
-  if (const auto late = calls.take(id)) late({client_errc::closed, "the producer was closed"});
-}
-
 void producer_engine::want(std::string_view topic, steady_time until) {
   runtime_->post(event::topic_wanted{std::string(topic), until});
-}
-
-error producer_engine::buffer_timed_out() const {
-  return {client_errc::buffer_full, "buffer.memory was used up for longer than max.block.ms"};
 }
 
 error producer_engine::topic_timed_out(const message& record) const {
@@ -366,53 +344,6 @@ error producer_engine::topic_timed_out(const message& record) const {
     if (unreachable_) cause += ": " + unreachable_.message();
   }
   return {client_errc::timed_out, std::move(cause)};
-}
-
-topic_partition producer_engine::lacking() const {
-  if (!remembered().misses_topic) return {};
-  const std::lock_guard lock(mutex_);
-  return last_missing_;
-}
-
-error producer_engine::wait_timed_out(const topic_partition& lacking) const {
-  message record{.topic = lacking.topic};
-  if (lacking.partition >= 0) record.partition = lacking.partition;
-  const error why = lacking.topic.empty() ? buffer_timed_out() : topic_timed_out(record);
-  return {client_errc::timed_out, why.cause()};
-}
-
-bool producer_engine::wait_for_view(std::uint64_t seen, steady_time since, steady_time until) {
-  std::unique_lock lock(mutex_);
-  return changed_.wait_until(lock, until, [&] {
-    return version_.load(std::memory_order_acquire) != seen || records_.is_closed() ||
-           transaction_failed_.load(std::memory_order_acquire) || (refused_at_ && *refused_at_ >= since);
-  });
-}
-
-bool producer_engine::append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure) {
-  steady_time until{};
-  steady_time since = never;
-  std::string_view wanted;
-  while (true) {
-    const std::uint64_t seen = view_version();
-    const taken now = try_append(records, done, urgent, failure, since);
-    records = records.subspan(now.count);
-    if (now.status == engine_status::accepted) return true;
-    if (now.status == engine_status::failed) return false;
-    if (runtime_->inside()) {
-      failure = {client_errc::would_deadlock, "a send from inside a callback would have to wait"};
-      return false;
-    }
-    if (until == steady_time{} || now.count > 0) until = std::chrono::steady_clock::now() + config_.max_block;
-    const std::string_view topic = records.front().topic;
-    if (now.status == engine_status::needs_topic) {
-      if (std::exchange(wanted, topic) != topic) since = std::chrono::steady_clock::now();
-      want(topic, until);
-      if (!wait_for_view(seen, since, until)) return failure = topic_timed_out(records.front()), false;
-    } else if (!records_.wait_for_room(now.wanted_bytes, until) && !records_.is_closed()) {
-      return failure = buffer_timed_out(), false;
-    }
-  }
 }
 
 void producer_engine::call_waiters(completed_batch& done) {
@@ -441,7 +372,7 @@ void producer_engine::complete(completed_batch& done) {
       keep_failure(done.failure);
     }
   }
-  run_waiting();
+  report_change();
 }
 
 void producer_engine::on_last_failure(const action::report_last_failure& reported) {
@@ -449,11 +380,12 @@ void producer_engine::on_last_failure(const action::report_last_failure& reporte
     const std::lock_guard lock(mutex_);
     unreachable_ = reported.why;
     refused_at_.reset();
-    if (reported.is_refusal) refused_at_ = std::chrono::steady_clock::now();
+    if (!reported.is_refusal) return;
+    refused_at_ = std::chrono::steady_clock::now();
+    waiting_.retry_missing();
   }
-  if (!reported.is_refusal) return;
   changed_.notify_all();
-  run_waiting();
+  report_change();
 }
 
 const topic_view* producer_engine::view_of(std::string_view topic) const {
@@ -471,9 +403,9 @@ void producer_engine::keep_transaction_failure(error why) {
     const std::lock_guard lock(mutex_);
     transaction_failure_ = std::move(why);
     transaction_failed_.store(true, std::memory_order_release);
+    discard_waiting(transaction_failure_);
   }
-  changed_.notify_all();
-  run_waiting();
+  report_change();
 }
 
 error producer_engine::transaction_failure() const {
@@ -486,62 +418,22 @@ void producer_engine::keep_failure(const error& failure) {
   if (!kept_failure_) kept_failure_ = failure;
 }
 
-void producer_engine::on_refusal(const error& failure) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (!kept_failure_) kept_failure_ = failure;
-    if (config_.transactional_id.empty()) return;
-    transaction_failure_ = failure;
-    transaction_failed_.store(true, std::memory_order_release);
-  }
-  changed_.notify_all();
-}
-
 error producer_engine::take_kept_failure() {
   const std::lock_guard lock(mutex_);
   return std::exchange(kept_failure_, {});
 }
 
-operation_id producer_engine::flush(steady_time deadline, std::function<void(error)> done) {
-  const operation_id id = flushes_.add(std::move(done));
-  runtime_->post(event::flush_requested{id, deadline});
-  complete_if_closed(flushes_, id);
-  return id;
-}
-
-void producer_engine::transact(transaction_call::any call, steady_time deadline, std::function<void(error)> done) {
-  // Records sent from here on cannot belong to the transaction that ends.
-  const bool begins = std::holds_alternative<transaction_call::begin>(call);
-  const bool ends = std::holds_alternative<transaction_call::end>(call);
-  if (ends && std::get<transaction_call::end>(call).commit && transaction_failed_.load(std::memory_order_acquire)) {
-    return done(transaction_failure());
-  }
-  if (ends) may_append_.store(false, std::memory_order_relaxed);
-  const operation_id id = transactions_.add([this, begins, ends, done = std::move(done)](error failure) {
-    if (begins && !failure) {
-      transaction_failed_.store(false, std::memory_order_release);
-      may_append_.store(true, std::memory_order_relaxed);
-    }
-    // The outcome of its records is decided, so the next transaction's flush must not report their failures.
-    if (ends && !failure) (void)take_kept_failure();
-    done(std::move(failure));
-  });
-  runtime_->post(event::transaction_asked{id, std::move(call), deadline});
-  complete_if_closed(transactions_, id);
-}
-
 producer_metrics producer_engine::metrics() const {
   producer_metrics out = metrics_.snapshot(std::chrono::steady_clock::now());
-  // Counted after the outcomes, so that there are never fewer.
-  out.records_pending = records_.appended() - out.total.records_delivered - out.total.records_failed;
+  // Counted after the outcomes, and the batches after the waiting records, so that there are never fewer.
+  {
+    const std::lock_guard lock(mutex_);
+    out.records_pending = waiting_.size();
+  }
+  out.records_pending += records_.appended() - out.total.records_delivered - out.total.records_failed;
   out.buffer_bytes_used = records_.buffered_bytes();
   out.buffer_bytes_max = config_.buffer_memory;
   return out;
-}
-
-void producer_engine::cancel_flush(operation_id id) {
-  (void)flushes_.take(id);
-  runtime_->post(event::operation_cancelled{id});
 }
 
 }  // namespace kafka::client

@@ -9,8 +9,10 @@
 #include <memory>
 #include <mutex>
 #include <span>
+#include <stop_token>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -19,6 +21,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/engine/client_base.hpp"
+#include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
 #include "client/produce/produce_metrics.hpp"
@@ -35,6 +38,9 @@ enum class engine_status : std::uint8_t {
 
 /// The common part of the blocking and the asynchronous producer: puts records into batches, and calls the callbacks of
 /// completed batches. Thread-safe.
+///
+/// A record that has to wait for its topic or for room waits here, whichever call sent it: as a copy, or with its
+/// blocked caller. So flush, purge, close and the end of a transaction cover every record that was sent before them.
 class producer_engine : public std::enable_shared_from_this<producer_engine> {
  public:
   /// Throws kafka::error (invalid_config).
@@ -59,19 +65,18 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// appended. Throws if the first one cannot be sent, as far as is known now.
   std::size_t try_send(std::span<const message> records, delivery_callback* done);
 
+  /// Never blocks and never throws for the record: `done` gets its outcome on the strand, or the next flush does if
+  /// `done` is null. A record that has to wait is copied, and its turn is returned; otherwise 0.
+  std::uint64_t enqueue(const message& record, delivery_callback done);
+  /// Removes the record with this turn, if it still waits. True: it is certainly not written, and its callback is not
+  /// called. Its transaction fails.
+  bool withdraw(std::uint64_t turn);
+
   /// Requests a look-up of the topic until `until`.
   void want(std::string_view topic, steady_time until);
   /// Calls `again` once: on the strand when the view changes or memory is released, or on the thread that ends the
   /// sending of records. All of that may have happened before this call, so the caller must try once more after it.
   void on_change(std::function<void()> again);
-  /// The error for a record whose topic or partition did not appear in time.
-  [[nodiscard]] error topic_timed_out(const message& record) const;
-  [[nodiscard]] error buffer_timed_out() const;
-  /// What the record lacks that try_send refused last on this thread: its topic or partition (-1: any), or, without a
-  /// name, room.
-  [[nodiscard]] topic_partition lacking() const;
-  /// The error for whoever waited for that in vain.
-  [[nodiscard]] error wait_timed_out(const topic_partition& lacking) const;
   /// Where the records of one topic go.
   struct topic_route {
     std::vector<accumulator::queue*> queues;
@@ -92,33 +97,38 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   }
   /// Why brokers refuse this client, if that was found out at `since` or later.
   [[nodiscard]] error refusal_since(steady_time since) const;
-  /// Makes the next flush report the failure of a record for which nobody else waits.
-  void keep_failure(const error& failure);
-  /// The same for a record that was not accepted. In a transaction, its commit fails too. Calls nobody who waits.
-  void on_refusal(const error& failure);
   /// Increases with each published version of the cluster view.
   [[nodiscard]] std::uint64_t view_version() const noexcept { return version_.load(std::memory_order_acquire); }
 
-  /// Whether the record that this thread could not send last might be accepted now.
-  [[nodiscard]] bool may_send() const { return !remembered().misses_topic && records_.may_have_room(); }
+  // --- calls with a result (producer_engine_calls.cpp). `done` is called once: on the strand, or inside a call of the
+  // engine if the producer is closed or the call is cancelled.
 
-  /// `done` is called on the strand when all records that were sent before have their results. It gets the first
-  /// failure, since the last flush, of a record that has no other way to report it; or timed_out at `deadline`.
-  operation_id flush(steady_time deadline, std::function<void(error)> done);
-  void cancel_flush(operation_id id);
-  void purge(kafka::purge what) { runtime_->post(event::purge_requested{what}); }
+  using result_callback = std::function<void(error)>;
+  /// Ends when the record that try_send refused last on this thread might be accepted; after max_block with timed_out.
+  operation_id await_room(result_callback done);
+  /// Ends when all records that were sent before have their results. `done` gets the first failure, since the last
+  /// flush, of a record that has no other way to report it; or timed_out at `deadline`.
+  operation_id flush(steady_time deadline, result_callback done);
+  /// Ends one of these two with `cancelled`.
+  void cancel(operation_id id);
+  /// The core does not see the call if `stop` is requested first; cancel_transaction_call() must follow then.
+  operation_id transact(transaction_call::any call, steady_time deadline, result_callback done,
+                        const std::stop_token& stop = {});
+  /// See transaction::cancel.
+  void cancel_transaction_call(operation_id id);
+  /// Accepts no more records, flushes until `deadline`, and ends the producer. A later close only waits for that end.
+  void close(steady_time deadline, result_callback done);
+  void purge(kafka::purge what);
 
-  /// `done` is called on the strand.
-  void transact(transaction_call::any call, steady_time deadline, std::function<void(error)> done);
   [[nodiscard]] producer_metrics metrics() const;
 
-  /// Accepts no more records, and releases callers that wait to send one. Records that were accepted are still sent.
+  /// Accepts no more records, and fails those that wait for their topic or for room. Those in batches are still sent.
   void stop_accepting();
   /// Ends everything; unfinished records fail with `why` and with what kept them waiting. `done` is called on the
   /// strand.
   void shut_down(error why, std::function<void()> done);
 
-  [[nodiscard]] runtime& running() noexcept { return *runtime_; }
+  [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   [[nodiscard]] const producer_config& config() const noexcept { return config_; }
   [[nodiscard]] const accumulator& records() const noexcept { return records_; }
   [[nodiscard]] accumulator& records() noexcept { return records_; }
@@ -170,18 +180,79 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     std::size_t known_partitions = 0;
   };
 
+  /// A thread that waits inside append().
+  struct blocked_sender {
+    std::uint64_t turn = 0;
+    std::atomic<bool> is_interrupted{false};
+    error interruption;  // guarded by mutex_
+  };
+  /// A call that waits in the engine, and not yet in the core.
+  struct deferred_call {
+    steady_time deadline = never;
+    /// Called with the lock held.
+    std::function<bool()> is_due;
+    /// Called once, without the lock; with false if the deadline or the end of the producer came first.
+    std::function<void(bool is_due)> then;
+  };
+  using lock_type = std::unique_lock<std::mutex>;
+
   void start(const core_config& settings);
   void publish(const action::publish_view& reported);
   [[nodiscard]] std::shared_ptr<const topic_route> make_route(const cluster_view& view, const topic_view& topic);
   void complete(completed_batch& done);
   void call_waiters(completed_batch& done);
-  /// After the end, no event reaches the core, so a late call is completed here.
-  void complete_if_closed(pending_calls<error>& calls, operation_id id);
+  /// Makes the next flush report the failure of a record for which nobody else waits.
+  void keep_failure(const error& failure);
   [[nodiscard]] error take_kept_failure();
   void on_last_failure(const action::report_last_failure& reported);
   void keep_transaction_failure(error why);
   [[nodiscard]] error transaction_failure() const;
-  void run_waiting();
+  /// Something has changed that may let a record be appended.
+  void report_change();
+  /// try_append for records whose call has been admitted.
+  taken append_admitted(std::span<const message> records, delivery_callback* done, bool urgent, error& failure,
+                        steady_time since);
+  /// Why calls may not send records now. With or without the lock.
+  [[nodiscard]] error why_not_admitted() const;
+  /// The error for a record whose topic or partition did not appear in time.
+  [[nodiscard]] error topic_timed_out(const message& record) const;
+
+  // Records that wait (producer_engine_waiting.cpp)
+  /// Waits and tries again until all records are appended. `last`: the result of the first attempt.
+  bool append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done, bool urgent,
+                       taken last, std::uint64_t seen, error& failure);
+  bool wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since, steady_time until);
+  [[nodiscard]] bool must_wait(std::string_view topic) const;
+  /// append_admitted for a caller that cannot take an exception of the user's partitioner.
+  [[nodiscard]] engine_status append_enqueued(const message& record, delivery_callback& done, steady_time since,
+                                              error& failure);
+  /// On the strand, after each step: appends and fails what can be, and continues the deferred calls.
+  void advance_waiting();
+  void append_waiting(lock_type& lock);
+  void expire_waiting(lock_type& lock, steady_time now);
+  // The following functions need the lock.
+  /// A record that was admitted will not be written: neither will its transaction.
+  void fail_transaction(const error& why);
+  /// The same, and reports that on the strand for records whose calls have returned.
+  void fail_records(std::vector<delivery_callback> callbacks, const error& why);
+  void report_failed(std::vector<delivery_callback> callbacks, const error& why);
+  void interrupt_blocked(const error& why);
+  /// Fails all records that wait, and all blocked senders.
+  void discard_waiting(const error& why);
+  /// The lowest turn that still waits.
+  [[nodiscard]] std::uint64_t oldest_turn() const;
+
+  // Calls with a result (producer_engine_calls.cpp)
+  /// Runs the call now if it is due, otherwise on the strand. Releases the lock.
+  void defer(lock_type lock, operation_id id, deferred_call call);
+  /// The same for a call that is due when no record waits any more that waits now.
+  void after_waiting(lock_type lock, operation_id id, steady_time deadline, std::function<void(bool is_due)> then);
+  void finish_call(operation_id id, error result);
+  /// After the end, no event reaches the core, so a late call is completed here.
+  void post_call(operation_id id, any_event call, const std::stop_token& stop = {});
+  void on_begun();
+  void on_ended();
+
   /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
   /// outdated table.
   [[nodiscard]] static last_send& last_sent();
@@ -200,33 +271,56 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] error why_missing(const message& record);
   [[nodiscard]] error no_partition(const topic_route& route, const message& record, std::int32_t partition) const;
   [[nodiscard]] error why_refused(const accumulator::append_result& refused, const message& record) const;
-  bool wait_for_view(std::uint64_t seen, steady_time since, steady_time until);
 
   const producer_config config_;
   const std::uint64_t identity_;
   std::shared_ptr<runtime> runtime_;
   buffer_pool pool_;
   accumulator records_;
-  pending_calls<error> flushes_;
-  pending_calls<error> transactions_;
+  pending_calls<error> calls_;
   produce_metrics metrics_;
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const route_table> table_;
-  std::vector<std::function<void()>> waiting_;
+  std::vector<std::function<void()>> listeners_;
   std::map<topic_partition, missing_partition> missing_;
+  topic_partition last_missing_;  // what try_send was asked for last, of all that is not known
   error kept_failure_;
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
+  waiting_records waiting_;
+  waiting_records::record_ptr in_hand_;  // the one that the strand is trying to append, without the lock
+  bool lacks_room_ = false;              // the next of waiting_ does
+  std::vector<blocked_sender*> blocked_;  // oldest first
+  std::uint64_t next_turn_ = 1;
+  std::map<operation_id, deferred_call> deferred_;
+  error transaction_failure_;
+  /// The first record that the caller of an asynchronous begin sent before that had completed. It was meant for the
+  /// transaction.
+  error early_failure_;
+  std::thread::id beginner_;
+  bool has_rejected_ = false;  // the core was told of a rejected record of this transaction
+
+  // Changed with the lock held.
   std::atomic<std::uint64_t> version_{0};
-  std::atomic<bool> anyone_waiting_{false};
-  std::atomic<bool> over_{false};
-  /// Always true without transactions.
+  /// Whether calls may send records: not after close, and only between begin and the end of a transaction.
   std::atomic<bool> may_append_;
+  std::atomic<bool> closing_{false};
+  std::atomic<bool> over_{false};
   std::atomic<bool> transaction_failed_{false};
-  error transaction_failure_;     // guarded by mutex_
-  topic_partition last_missing_;  // what try_send was asked for last, of all that is not known; guarded by mutex_
+  /// Set whenever waiting_ or deferred_ has something; the strand clears it.
+  std::atomic<bool> has_waiting_{false};
+
+  std::atomic<bool> has_listeners_{false};
+  std::atomic<std::uint64_t> changes_{0};  // counts report_change()
 };
+
+[[nodiscard]] inline error producer_closed() {
+  return {client_errc::closed, "the producer was closed"};
+}
+[[nodiscard]] inline error buffer_timed_out() {
+  return {client_errc::buffer_full, "buffer.memory was used up for longer than max.block.ms"};
+}
 
 }  // namespace kafka::client

@@ -41,9 +41,11 @@ std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> opera
   return std::move(over.result);
 }
 
-error admin::close(std::chrono::milliseconds) {
-  client::shut_down_and_wait(*engine_, client::closed_by_user());
-  return {};
+error admin::close(std::chrono::milliseconds timeout) {
+  const auto over = std::make_shared<client::promised<error>>();
+  const bool may_wait = !engine_->running().inside();
+  engine_->close(client::after(timeout), [over](error result) { over->set(std::move(result)); });
+  return may_wait ? over->get() : error();
 }
 
 }  // namespace kafka

@@ -3,27 +3,29 @@
 #include <kafka/async.hpp>
 #include <utility>
 
-#include "client/async/async_completion.hpp"
+#include "client/async/async_operation.hpp"
 #include "client/engine/admin_engine.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 
 namespace kafka::async {
 
 namespace {
 
-using client::async_completion;
+using client::admin_engine;
 
-std::shared_ptr<client::admin_engine> make_engine(const boost::asio::any_io_executor& executor, admin_config config) {
-  client::runtime_options options = client::runtime_options_of(config);
-  return client::admin_engine::make(std::move(config), client::make_runtime_on(executor, std::move(options)));
+void end_admin(admin_engine& engine) {
+  engine.shut_down(client::closed_by_user(), nullptr);
 }
 
 }  // namespace
 
 admin::admin(const boost::asio::any_io_executor& executor, admin_config config)
-    : engine_(make_engine(executor, std::move(config))) {}
+    : engine_(client::make_engine_on<admin_engine>(executor, std::move(config))) {}
 admin::admin(admin&&) noexcept = default;
-admin& admin::operator=(admin&&) noexcept = default;
+admin& admin::operator=(admin&& other) noexcept {
+  admin ending(std::move(other));
+  engine_.swap(ending.engine_);
+  return *this;
+}
 admin::~admin() {
   if (engine_) engine_->shut_down({client_errc::closed, "the admin client was destroyed"}, nullptr);
 }
@@ -37,19 +39,17 @@ admin::executor_type admin::get_executor() const noexcept {
 
 void admin::start(const engine_ptr& engine, any_result_handler handler,
                   std::shared_ptr<client::admin_operation> operation) {
-  const auto done = std::make_shared<async_completion<std::shared_ptr<void>>>(std::move(handler), nullptr,
-                                                                              client::executor_of(engine->running()));
-  done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(client::cancelled_by_user(), nullptr);
-  });
-  engine->call(std::move(operation), [done](client::completed_call over) {
-    done->complete(std::move(over.failure), std::move(over.result));
-  });
+  client::start_call<std::shared_ptr<void>>(
+      engine, std::move(handler), nullptr, &admin_engine::cancel, [&](const auto& done, const std::stop_token& stop) {
+        const auto report = [done](client::completed_call over) { done(std::move(over.failure), std::move(over.result)); };
+        return engine->call(std::move(operation), report, {}, stop);
+      });
 }
-void admin::start_close(const engine_ptr& engine, plain_handler handler) {
-  const auto done =
-      std::make_shared<async_completion<>>(std::move(handler), nullptr, client::executor_of(engine->running()));
-  engine->shut_down(client::closed_by_user(), [done] { done->complete({}); });
+
+void admin::start_close(const engine_ptr& engine, plain_handler handler, std::optional<std::chrono::milliseconds> timeout) {
+  const auto operation = client::open_close(engine, std::move(handler), nullptr, end_admin);
+  if (!timeout) return engine->shut_down(client::closed_by_user(), [operation] { operation->complete({}); });
+  engine->close(client::after(*timeout), [operation](error result) { operation->complete(std::move(result)); });
 }
 
 }  // namespace kafka::async

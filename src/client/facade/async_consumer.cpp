@@ -9,7 +9,7 @@
 #include <map>
 #include <utility>
 
-#include "client/async/async_completion.hpp"
+#include "client/async/async_operation.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
@@ -21,15 +21,14 @@ namespace kafka::async {
 namespace {
 
 namespace asio = boost::asio;
-using client::async_completion;
+using client::async_operation;
+using client::consumer_engine;
 using engine_ptr = std::shared_ptr<client::consumer_engine>;
-
-const error cancelled = client::cancelled_by_user();
 
 /// One async_poll. Everything except cancel() runs on the client's strand.
 class poll_operation : public std::enable_shared_from_this<poll_operation> {
  public:
-  using completion = async_completion<records>;
+  using completion = async_operation<records>;
   using hearing = client::consumer_engine::hearing;
 
   poll_operation(engine_ptr engine, std::shared_ptr<completion> done, hearing hears, steady_time until)
@@ -47,7 +46,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
   void cancel() {
     state now = state::waiting;
     if (state_.compare_exchange_strong(now, state::over)) {
-      done_->complete(cancelled, records{});
+      done_->fail(client::cancelled_by_user());
       asio::post(timer_.get_executor(), [self = shared_from_this()] { self->timer_.cancel(); });
     } else if (now == state::polling) {
       // If the running poll gets records, they are taken back before the handler would see them.
@@ -74,7 +73,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     }
     if (moment >= std::min(until_, fails_at_)) return finish(std::move(ended), {});
     now = state::polling;
-    if (!state_.compare_exchange_strong(now, state::waiting)) return finish(cancelled, {});
+    if (!state_.compare_exchange_strong(now, state::waiting)) return finish(client::cancelled_by_user(), {});
     // The group must see that somebody polls.
     const auto pause = engine_->sign_interval();
     const steady_time next =
@@ -120,10 +119,11 @@ bool take_back(client::consumer_engine& engine, const records& polled) {
   return true;
 }
 
-/// One async_close, on the client's strand: leaves the group within its timeout, and then ends the engine.
+/// One async_close, on the client's strand: leaves the group within its timeout, and then ends the engine. Its timer keeps
+/// it alive.
 class close_operation : public std::enable_shared_from_this<close_operation> {
  public:
-  close_operation(engine_ptr engine, std::shared_ptr<async_completion<>> done)
+  close_operation(engine_ptr engine, std::shared_ptr<async_operation<>> done)
       : engine_(std::move(engine)), done_(std::move(done)), timer_(client::strand_of(engine_->running())) {}
 
   void start(std::chrono::milliseconds timeout) {
@@ -136,9 +136,10 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
         const bool is_member = !self->engine_->config().group_id.empty();
         self->end(is_member ? error(client_errc::timed_out, "the group could not be left in time") : error());
       });
-      self->engine_->leave(until, [self] {
-        self->timer_.cancel();
-        self->end({});
+      self->engine_->leave(until, [weak = std::weak_ptr(self)] {
+        const auto alive = weak.lock();
+        if (!alive || alive->ended_) return;
+        alive->end(alive->engine_->is_closed() ? error(client_errc::closed, "the consumer ended before it had left its group") : error());
       });
     });
   }
@@ -146,6 +147,7 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
  private:
   void end(error result) {
     if (std::exchange(ended_, true)) return;
+    timer_.cancel();
     engine_->shut_down([self = shared_from_this(), result = std::move(result)]() mutable {
       self->done_->complete(std::move(result));
     });
@@ -153,10 +155,14 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
   }
 
   engine_ptr engine_;
-  std::shared_ptr<async_completion<>> done_;
+  std::shared_ptr<async_operation<>> done_;
   asio::steady_timer timer_;
   bool ended_ = false;
 };
+
+void end_consumer(consumer_engine& engine) {
+  engine.shut_down(nullptr);
+}
 
 consumer_config unpacking_on(consumer_config config, const asio::any_io_executor& where) {
   config.unpack_on = [where](std::function<void()> work) { asio::post(where, std::move(work)); };
@@ -173,44 +179,35 @@ std::vector<group_offset> offsets_of(const group::offsets::positions& positions)
   return out;
 }
 
-template <class Result>
-std::shared_ptr<async_completion<Result>> completion_of(const engine_ptr& engine, error* failure,
-                                                        result_handler<Result> handler) {
-  return std::make_shared<async_completion<Result>>(std::move(handler), failure,
-                                                    client::executor_of(engine->running()));
-}
-
 /// Asks the leaders; `read` converts their answers into the user's result.
 template <class Result>
 void start_queries(const engine_ptr& engine, std::vector<assignment> queries, error refused,
                    std::chrono::milliseconds timeout, error* failure, result_handler<Result> handler,
                    Result (*read)(std::vector<offset_result>)) {
-  const auto done = completion_of(engine, failure, std::move(handler));
-  if (refused) {
-    done->complete(std::move(refused), Result{});
-    return;
-  }
-  done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(cancelled, Result{});
-  });
-  engine->list_offsets(std::move(queries), client::after(timeout),
-                       [done, read](error why, std::vector<offset_result> offsets) {
-                         done->complete(std::move(why), read(std::move(offsets)));
-                       });
+  client::start_call<Result>(
+      engine, std::move(handler), failure, &consumer_engine::cancel,
+      [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
+        if (refused) return done(std::move(refused), {}), 0;
+        const auto report = [done, read](error why, std::vector<offset_result> offsets) {
+          done(std::move(why), read(std::move(offsets)));
+        };
+        return engine->list_offsets(std::move(queries), client::after(timeout), report, stop);
+      });
 }
 
 }  // namespace
 
-consumer::consumer(const asio::any_io_executor& executor, consumer_config config) {
-  client::runtime_options options = client::runtime_options_of(config);
-  engine_ =
-      client::consumer_engine::make(std::move(config), client::make_runtime_on(executor, std::move(options)), false);
-}
+consumer::consumer(const asio::any_io_executor& executor, consumer_config config)
+    : engine_(client::make_engine_on<consumer_engine>(executor, std::move(config), false)) {}
 consumer::consumer(const asio::any_io_executor& executor, consumer_config config,
                    const asio::any_io_executor& unpack_on)
     : consumer(executor, unpacking_on(std::move(config), unpack_on)) {}
 consumer::consumer(consumer&&) noexcept = default;
-consumer& consumer::operator=(consumer&&) noexcept = default;
+consumer& consumer::operator=(consumer&& other) noexcept {
+  consumer ending(std::move(other));
+  engine_.swap(ending.engine_);
+  return *this;
+}
 consumer::~consumer() {
   if (!engine_) return;
   engine_->abandon();
@@ -289,60 +286,51 @@ std::vector<group_offset> consumer::end_of(const record_view& processed) {
 
 void consumer::start_poll(const engine_ptr& engine, result_handler<records> handler, std::chrono::milliseconds timeout,
                           error* failure) {
-  const auto done = completion_of(engine, failure, std::move(handler));
+  const auto done = async_operation<records>::open(*engine, std::move(handler), failure);
   const auto operation = std::make_shared<poll_operation>(
       engine, done, failure ? poll_operation::hearing::everything : poll_operation::hearing::what_is_thrown,
       client::after(timeout));
-  const auto unwanted = std::make_shared<std::atomic<bool>>(false);
-  done->cancellable(
-      [operation = std::weak_ptr(operation), unwanted] {
-        *unwanted = true;
-        if (const auto alive = operation.lock()) alive->cancel();
-      },
-      [engine, unwanted](const records& polled) { return *unwanted && take_back(*engine, polled); });
+  if (done->may_be_cancelled()) {
+    const auto unwanted = std::make_shared<std::atomic<bool>>(false);
+    done->on_cancel([operation = std::weak_ptr(operation), unwanted] {
+      *unwanted = true;
+      if (const auto alive = operation.lock()) alive->cancel();
+    });
+    done->on_result([engine, unwanted](const records& polled) { return *unwanted && take_back(*engine, polled); });
+  }
   operation->start();
 }
 
 void consumer::start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
-                            error* failure) {
-  const auto done =
-      std::make_shared<async_completion<>>(std::move(handler), failure, client::executor_of(engine->running()));
-  done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(cancelled);
-  });
-  group::offsets::positions what;
-  if (error bad = client::positions_of(offsets, what)) {
-    done->complete(std::move(bad));
-    return;
-  }
-  engine->commit(std::move(what), never, [done](error result) { done->complete(std::move(result)); });
+                            std::chrono::milliseconds timeout, error* failure) {
+  client::start_call<>(engine, std::move(handler), failure, &consumer_engine::cancel,
+                       [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
+                         group::offsets::positions what;
+                         if (error bad = client::positions_of(offsets, what)) return done(std::move(bad)), 0;
+                         return engine->commit(std::move(what), client::after(timeout), done, stop);
+                       });
 }
 
 void consumer::start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,
-                               const std::vector<topic_partition>& partitions, error* failure) {
-  const auto done = completion_of(engine, failure, std::move(handler));
-  done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(cancelled, {});
-  });
-  if (error bad = client::check_partitions(partitions)) {
-    done->complete(std::move(bad), {});
-    return;
-  }
-  engine->look_up({partitions.begin(), partitions.end()}, never, [done](error why, group::offsets::positions found) {
-    std::erase_if(found, [](const auto& one) { return one.second.offset < 0; });
-    done->complete(std::move(why), offsets_of(found));
-  });
+                               const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout, error* failure) {
+  client::start_call<std::vector<group_offset>>(
+      engine, std::move(handler), failure, &consumer_engine::cancel,
+      [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
+        if (error bad = client::check_partitions(partitions)) return done(std::move(bad), {}), 0;
+        const auto report = [done](error why, group::offsets::positions found) {
+          std::erase_if(found, [](const auto& one) { return one.second.offset < 0; });
+          done(std::move(why), offsets_of(found));
+        };
+        return engine->look_up({partitions.begin(), partitions.end()}, client::after(timeout), report, stop);
+      });
 }
 
 void consumer::start_partitions_of(const engine_ptr& engine, result_handler<std::vector<topic_partition>> handler,
                                    const std::string& topic, std::chrono::milliseconds timeout, error* failure) {
-  const auto done = completion_of(engine, failure, std::move(handler));
-  done->cancellable([done = std::weak_ptr(done)] {
-    if (const auto alive = done.lock()) alive->complete(cancelled, {});
-  });
-  engine->list_partitions(topic, client::after(timeout), [done](error why, std::vector<topic_partition> found) {
-    done->complete(std::move(why), std::move(found));
-  });
+  client::start_call<std::vector<topic_partition>>(
+      engine, std::move(handler), failure, &consumer_engine::cancel, [&](const auto& done, const std::stop_token& stop) {
+        return engine->list_partitions(topic, client::after(timeout), done, stop);
+      });
 }
 
 void consumer::start_offsets_for_times(const engine_ptr& engine,
@@ -364,9 +352,8 @@ void consumer::start_offsets_at(const engine_ptr& engine,
 
 void consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                            error* failure) {
-  const auto done =
-      std::make_shared<async_completion<>>(std::move(handler), failure, client::executor_of(engine->running()));
-  std::make_shared<close_operation>(engine, done)->start(timeout);
+  std::make_shared<close_operation>(engine, client::open_close(engine, std::move(handler), failure, end_consumer))
+      ->start(timeout);
 }
 
 }  // namespace kafka::async

@@ -4,7 +4,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
 
-#include "client/async/async_completion.hpp"
+#include "client/async/async_operation.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
 
@@ -19,16 +19,16 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
  public:
   share_poll(std::shared_ptr<share_engine> engine, result_handler<acquired_records> handler, error* failure)
       : engine_(std::move(engine)),
-        done_(std::move(handler), failure, executor_of(*engine_)),
+        done_(client::async_operation<acquired_records>::open(*engine_, std::move(handler), failure)),
         hears_problems_(failure != nullptr),
         timer_(client::strand_of(engine_->running())) {}
 
   void start(steady_time until) {
-    if (!engine_->begin_poll()) return done_.refuse({client_errc::invalid_state, "another poll waits"});
-    done_.cancellable(on_strand(&share_poll::cancel));
+    if (!engine_->begin_poll()) return void(done_->fail({client_errc::invalid_state, "another poll waits"}));
+    done_->on_cancel(on_strand(&share_poll::cancel));
     boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {
       self->attempt();
-      if (self->done_.over()) return;
+      if (self->done_->over()) return;
       self->timer_.expires_at(until);
       self->timer_.async_wait([self](const boost::system::error_code&) { self->finish({}); });
     });
@@ -42,7 +42,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
     };
   }
   void attempt() {
-    if (done_.over()) return;
+    if (done_->over()) return;
     if (engine_->take_wakeup()) return finish({});
     auto polled = engine_->poll_now({engine_->usual_demand(), hears_problems_});
     if (!polled.records.empty() || polled.failure) return finish(std::move(polled));
@@ -50,21 +50,21 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   }
   void cancel() { finish({.failure = client::cancelled_by_user()}); }
   void finish(share_engine::poll_result polled) {
-    if (done_.over()) return;
+    if (done_->over()) return;
     timer_.cancel();
     engine_->end_poll();
-    done_.complete(std::move(polled.failure), std::move(polled.records));
+    done_->complete(std::move(polled.failure), std::move(polled.records));
   }
 
   std::shared_ptr<share_engine> engine_;
-  client::async_completion<acquired_records> done_;
+  std::shared_ptr<client::async_operation<acquired_records>> done_;
   bool hears_problems_;
   boost::asio::steady_timer timer_;
 };
 
 /// A wait on the executor owns the engine meanwhile, so that both end if nobody runs the executor any more.
 void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::milliseconds timeout,
-                     std::shared_ptr<client::async_completion<>> done) {
+                     std::shared_ptr<client::async_operation<>> done) {
   const auto strand = client::strand_of(engine->running());
   const auto timer = std::make_shared<boost::asio::steady_timer>(strand, never);
   const auto outcome = std::make_shared<error>();
@@ -122,23 +122,25 @@ void share_consumer::start_poll(const engine_ptr& engine, result_handler<acquire
 
 void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
                                  std::chrono::milliseconds timeout, error* failure) {
-  const auto done = std::make_shared<client::async_completion<std::vector<decided_range>>>(std::move(handler), failure,
-                                                                                           executor_of(*engine));
+  const auto done = client::async_operation<std::vector<decided_range>>::open(*engine, std::move(handler), failure);
   // On the strand, so that failed decisions are taken only for a handler that gets them.
-  done->cancellable([weak = std::weak_ptr(done), strand = client::strand_of(engine->running())] {
+  done->on_cancel([weak = std::weak_ptr(done), strand = client::strand_of(engine->running())] {
     if (const auto alive = weak.lock())
-      boost::asio::post(strand, [alive] { alive->refuse(client::cancelled_by_user()); });
+      boost::asio::post(strand, [alive] { alive->fail(client::cancelled_by_user()); });
   });
   engine->flush(client::after(timeout), [done, caller = engine.get()](error why) {
-    if (why || done->over()) return done->refuse(std::move(why));
+    if (why || done->over()) return void(done->fail(std::move(why)));
     done->complete({}, caller->take_failed());
   });
 }
 
 void share_consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                                  error* failure) {
-  close_on_strand(engine, timeout,
-                  std::make_shared<client::async_completion<>>(std::move(handler), failure, executor_of(*engine)));
+  // The member goes on leaving for as long as after its destructor.
+  const auto shorten = [](share_engine& closing) {
+    close_on_strand(closing.shared_from_this(), share_engine::ending_patience, nullptr);
+  };
+  close_on_strand(engine, timeout, client::open_close<share_engine>(engine, std::move(handler), failure, shorten));
 }
 
 }  // namespace kafka::async

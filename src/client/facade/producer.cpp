@@ -2,7 +2,6 @@
 // The blocking interface of producer_engine. It only waits.
 #include <kafka/producer.hpp>
 
-#include "client/async/async_send_queue.hpp"
 #include "client/engine/producer_engine.hpp"
 #include "client/produce/batch_division.hpp"
 
@@ -10,54 +9,15 @@ namespace kafka {
 
 namespace client {
 
-namespace {
-
-/// The callback of an enqueued record. It runs where all callbacks run, never inside enqueue.
-class reported_outcome final : public completion<delivery>, public std::enable_shared_from_this<reported_outcome> {
- public:
-  reported_outcome(producer_engine& engine, delivery_callback done) : engine_(engine), done_(std::move(done)) {}
-
-  /// Called where callbacks run.
-  bool complete(error why, delivery result) override {
-    if (over_.exchange(true)) return false;
-    call_back(why ? delivery_result(why) : delivery_result(result));
-    return true;
-  }
-  void refuse(error why) override {
-    if (over_.exchange(true)) return;
-    if (!done_) return engine_.on_refusal(why);
-    engine_.running().call(
-        [self = shared_from_this(), why = std::move(why)] { self->call_back(delivery_result(why)); });
-  }
-  [[nodiscard]] bool over() const noexcept override { return over_.load(); }
-  [[nodiscard]] bool wants_result() const noexcept override { return done_ != nullptr; }
-
- private:
-  /// May run while the engine is being destroyed: of its members, only the configuration outlives the IO thread.
-  void call_back(const delivery_result& result) {
-    guarded(engine_.config().log, "a delivery callback", [&] { done_(result); });
-  }
-
-  producer_engine& engine_;
-  delivery_callback done_;
-  std::atomic<bool> over_{false};
-};
-
-}  // namespace
-
 class producer_facade {
  public:
   explicit producer_facade(producer_config config) {
     runtime_options options = runtime_options_of(config);
     engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)));
-    waiting_ = std::make_shared<send_queue>(engine_);
   }
   producer_facade(const producer_facade&) = delete;
   producer_facade& operator=(const producer_facade&) = delete;
-  ~producer_facade() {
-    engine_->stop_accepting();
-    shut_down_and_wait(*engine_, {client_errc::closed, "the producer was destroyed"});
-  }
+  ~producer_facade() { shut_down_and_wait(*engine_, {client_errc::closed, "the producer was destroyed"}); }
 
   delivery send(const message& record, error& failure) {
     failure = {};
@@ -91,100 +51,47 @@ class producer_facade {
     (void)engine_->append({&record, 1}, done, false, failure);
   }
 
-  void enqueue(const message& record, delivery_callback done) {
-    error failure;
-    if (!waiting_->must_wait(record.topic) &&
-        engine_->try_append({&record, 1}, &done, false, failure).status == engine_status::accepted) {
-      return;
-    }
-    waiting_->send(record, std::make_shared<reported_outcome>(*engine_, std::move(done)),
-                   engine_->config().buffer_memory);
-  }
+  void enqueue(const message& record, delivery_callback done) { engine_->enqueue(record, std::move(done)); }
 
   std::size_t try_send(std::span<const message> records, delivery_callback* done) {
     return engine_->try_send(records, done);
   }
 
-  error flush(std::chrono::milliseconds timeout) { return flush_until(after(timeout)); }
-  error flush_until(steady_time until) {
+  error flush(std::chrono::milliseconds timeout) {
     if (engine_->running().inside()) return {client_errc::would_deadlock, "flush from inside a callback"};
-    const error late(client_errc::timed_out, "records are still unacknowledged");
-    if (!wait_for_enqueued(until)) return late;
-    // Shared, because the result of a flush that timed out may still come.
+    // Keeps its own time, because a callback of the user may hold up the strand.
+    const steady_time until = after(timeout);
     const auto over = std::make_shared<promised<error>>();
     const operation_id id = engine_->flush(never, [over](error result) { over->set(std::move(result)); });
     if (over->wait_until(until)) return over->get();
-    engine_->cancel_flush(id);
-    return late;
+    engine_->cancel(id);
+    error result = over->get();
+    return result == cancelled_by_user() ? error(client_errc::timed_out, "records are still unacknowledged") : result;
   }
 
-  void purge(kafka::purge what) { purge_with(*waiting_, what); }
+  void purge(kafka::purge what) { engine_->purge(what); }
 
   error close(std::chrono::milliseconds timeout) {
-    const steady_time until = after(timeout);
-    if (!engine_->running().inside()) (void)wait_for_enqueued(until);
-    engine_->stop_accepting();
-    const error why(client_errc::closed, "the producer was closed");
-    const bool first = !closed_.exchange(true);
-    if (engine_->running().inside()) {
-      if (first)
-        engine_->flush(after(timeout), [engine = engine_, why](const error&) { engine->shut_down(why, nullptr); });
-      return {};
-    }
-    // A second thread that closes waits for the first one. Otherwise it would end the engine, and records that the
-    // first one still sends would be lost. Not a timed_mutex, because gcc 12's thread sanitizer does not know how that
-    // is locked.
-    std::unique_lock lock(mutex_);
-    if (!turn_.wait_until(lock, after(timeout), [this] { return !closing_; })) {
-      return {client_errc::timed_out, "another thread is closing the producer"};
-    }
-    closing_ = true;
-    lock.unlock();
-    error result;
-    if (first) result = flush_until(until);
-    shut_down_and_wait(*engine_, why);
-    lock.lock();
-    closing_ = false;
-    turn_.notify_all();
-    return result;
+    const auto over = std::make_shared<promised<error>>();
+    const bool may_wait = !engine_->running().inside();
+    engine_->close(after(timeout), [over](error result) { over->set(std::move(result)); });
+    return may_wait ? over->get() : error();
   }
 
   void transact(transaction_call::any call, std::chrono::milliseconds timeout, error& failure) {
-    failure = {};
     if (engine_->running().inside()) {
       failure = {client_errc::would_deadlock, "a transaction call from inside a callback"};
       return;
     }
-    const steady_time until = after(timeout);
-    if (const auto* end = std::get_if<transaction_call::end>(&call)) {
-      // Records that wait for their topic or for room belong to this transaction too.
-      if (!end->commit) waiting_->discard(transaction_aborted());
-      if (!wait_for_enqueued(until)) {
-        failure = {client_errc::timed_out, "enqueued records still wait for their topics or for room"};
-        return;
-      }
-    }
     const auto over = std::make_shared<promised<error>>();
-    engine_->transact(std::move(call), until, [over](error result) { over->set(std::move(result)); });
+    engine_->transact(std::move(call), after(timeout), [over](error result) { over->set(std::move(result)); });
     failure = over->get();
   }
 
-  [[nodiscard]] producer_metrics metrics() const { return metrics_of(*waiting_); }
+  [[nodiscard]] producer_metrics metrics() const { return engine_->metrics(); }
 
  private:
-  /// Records that wait for their topic or for room were sent before a flush too.
-  bool wait_for_enqueued(steady_time until) {
-    const auto taken = std::make_shared<promised<bool>>();
-    waiting_->when_taken([taken] { taken->set(true); });
-    return taken->wait_until(until);
-  }
-
   std::shared_ptr<producer_engine> engine_;
-  std::shared_ptr<send_queue> waiting_;
-  std::atomic<bool> closed_{false};
-  std::mutex mutex_;
-  std::condition_variable turn_;
-  bool closing_ = false;
 };
 
 }  // namespace client

@@ -13,6 +13,11 @@ namespace {
 constexpr std::size_t first_capacity = 16U << 10U;
 /// How much longer a batch may linger while its broker is busy: seven times as long, and at most this.
 constexpr auto busy_linger_max = std::chrono::milliseconds(35);
+/// How long beyond its linger time a batch that is held up accepts records: this part of the delivery timeout, within
+/// these limits.
+constexpr int open_fraction = 50;
+constexpr std::chrono::milliseconds open_min = busy_linger_max + std::chrono::milliseconds(5);
+constexpr std::chrono::milliseconds open_max = std::chrono::seconds(2);
 /// For a partition whose batches are not known to be larger, once a quarter of the memory is used: with many
 /// partitions, the unused ends of their buffers would fill it.
 constexpr std::size_t crowded_capacity = 1U << 10U;
@@ -130,8 +135,9 @@ bool accumulator::append_to_open(producer_batch& batch, const message& record, t
   return true;
 }
 
-void accumulator::close_open(queue& in) {
+void accumulator::close_open(queue& in, steady_time now) {
   if (!in.open_) return;
+  in.open_->closed_at = now;
   in.backlog_.fetch_add(1, std::memory_order_relaxed);
   in.closed_.push_back(std::exchange(in.open_, nullptr));
   open_batches_.fetch_sub(1, std::memory_order_relaxed);
@@ -160,11 +166,11 @@ accumulator::append_status accumulator::append_one(queue& to, const message& rec
     return append_status::too_large;
   }
   if (to.open_) full.push_back(to.open_);
-  close_open(to);
+  close_open(to, fresh->opened_at);
   to.open_ = std::move(fresh);
   if (alone) {
     full.push_back(to.open_);
-    close_open(to);
+    close_open(to, to.open_->opened_at);
   }
   return append_status::appended;
 }
@@ -177,6 +183,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
   {
     const std::lock_guard lock(to.mutex_);
     if (is_closed()) return {append_status::closed, 0};
+    if (is_paused()) return {append_status::paused, 0};
     const producer_batch* before = to.open_.get();
     for (const message& record : run) {
       result.status = append_one(to, record, now, done, full, result);
@@ -185,7 +192,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
     }
     if (to.open_ && to.open_->writer.record_count() >= records_max_) [[unlikely]] {
       full.push_back(to.open_);
-      close_open(to);
+      close_open(to, hooks_.clock());
     }
     to.appended_ += result.count;
     changed = to.open_.get() != before || !full.empty();
@@ -235,10 +242,11 @@ bool accumulator::hurry_if_stuck() {
   return true;
 }
 
-bool accumulator::wait_for_room(std::size_t bytes, steady_time until) {
+bool accumulator::wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted) {
   std::unique_lock lock(mutex_);
   waiting_for_room_.fetch_add(1, std::memory_order_relaxed);
-  const auto is_there = [&] { return is_closed() || fits(bytes, charged_.load(std::memory_order_relaxed)); };
+  const auto is_over = [&] { return is_closed() || (interrupted && *interrupted); };
+  const auto is_there = [&] { return is_over() || fits(bytes, charged_.load(std::memory_order_relaxed)); };
   bool room = is_there();
   for (bool late = false; !room && !late; room = is_there()) {
     if (hurry_if_stuck()) {
@@ -250,7 +258,19 @@ bool accumulator::wait_for_room(std::size_t bytes, steady_time until) {
     }
   }
   waiting_for_room_.fetch_sub(1, std::memory_order_relaxed);
-  return room && !is_closed();
+  return room && !is_over();
+}
+
+void accumulator::wake_waiters() {
+  {
+    const std::lock_guard lock(mutex_);
+  }  // now no thread is between its check and its wait
+  room_.notify_all();
+}
+
+void accumulator::pause() {
+  paused_.store(true, std::memory_order_relaxed);
+  for (queue* const one : all_queues()) const std::lock_guard lock(one->mutex_);
 }
 
 void accumulator::close() {
@@ -289,10 +309,27 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     }
     from.last_size_ = from.open_->writer.size();
     out.ready = std::exchange(from.open_, nullptr);
+    out.ready->closed_at = now;
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
   seal(*out.ready, config_.compression, config_);
   return out;
+}
+
+steady_time accumulator::close_if_old(queue& of, steady_time now) {
+  batch_ptr old;
+  {
+    const std::lock_guard lock(of.mutex_);
+    if (!of.open_) return never;
+    const steady_time due =
+        of.open_->opened_at + config_.linger + std::clamp(config_.delivery_timeout / open_fraction, open_min, open_max);
+    if (now < due) return due;
+    old = of.open_;
+    of.last_size_ = old->writer.size();
+    close_open(of, now);
+  }
+  seal(*old, config_.compression, config_);
+  return never;
 }
 
 std::vector<batch_ptr> accumulator::take_all(queue& from) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
@@ -51,6 +52,9 @@ struct producer_batch {
   /// A record was sent without a callback.
   bool has_detached = false;
   steady_time opened_at{};
+  /// When a batch of several records stopped accepting more. Their delivery timeout counts from then, so that none
+  /// fails early although no clock is read per record.
+  steady_time closed_at{};
   /// The accumulator whose memory limit its buffer counts against, and how many bytes of it.
   accumulator* charged_to = nullptr;
   std::size_t charged_bytes = 0;
@@ -82,6 +86,10 @@ struct producer_batch {
   [[nodiscard]] std::int32_t record_count() const noexcept {
     return sealed_bytes ? sealed_bytes.header().record_count : writer.record_count();
   }
+  /// No record was appended later than this.
+  [[nodiscard]] steady_time last_record_at() const noexcept {
+    return record_count() > 1 ? std::max(opened_at, closed_at) : opened_at;
+  }
   [[nodiscard]] bool stamped() const noexcept { return stamp.producer_id >= 0; }
 };
 
@@ -96,7 +104,7 @@ using batch_ptr = std::shared_ptr<producer_batch>;
 /// Thread-safe. The clock is read when a batch is opened.
 class accumulator {
  public:
-  enum class append_status : std::uint8_t { appended, no_room, too_large, impossible_time, closed };
+  enum class append_status : std::uint8_t { appended, no_room, too_large, impossible_time, closed, paused };
   struct append_result {
     append_status status = append_status::appended;
     /// How many records were appended.
@@ -148,7 +156,7 @@ class accumulator {
   [[gnu::always_inline]] bool append_if_open(queue& to, const message& record) {
     const std::lock_guard lock(to.mutex_);
     producer_batch* const batch = to.open_.get();
-    if (!batch || is_closed() || batch->writer.size() >= to.bytes_limit_ ||
+    if (!batch || is_closed() || is_paused() || batch->writer.size() >= to.bytes_limit_ ||
         batch->writer.record_count() + 1 >= records_max_ ||
         !batch->writer.append(record.timestamp, record.key, record.value, record.headers))
       return false;
@@ -169,8 +177,10 @@ class accumulator {
   void forgive_stale_metadata() noexcept { forgives_stale_metadata_ = true; }
   [[nodiscard]] bool forgives_stale_metadata() const noexcept { return forgives_stale_metadata_; }
 
-  /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed.
-  bool wait_for_room(std::size_t bytes, steady_time until);
+  /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed,
+  /// and after wake_waiters() if `interrupted` is set.
+  bool wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted = nullptr);
+  void wake_waiters();
   /// Whether the record that was last refused for lack of memory might fit now.
   [[nodiscard]] bool may_have_room() const noexcept {
     return fits(refused_bytes_.load(std::memory_order_relaxed), charged_.load(std::memory_order_relaxed));
@@ -179,6 +189,11 @@ class accumulator {
   /// Accepts no more records, and wakes threads that wait for room.
   void close();
   [[nodiscard]] bool is_closed() const noexcept { return closed_.load(std::memory_order_acquire); }
+
+  /// Accepts no records until resume(). When it returns, no thread is in the middle of appending one.
+  void pause();
+  void resume() noexcept { paused_.store(false, std::memory_order_relaxed); }
+  [[nodiscard]] bool is_paused() const noexcept { return paused_.load(std::memory_order_relaxed); }
 
   // --- for the strand
 
@@ -197,6 +212,9 @@ class accumulator {
   /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand.
   /// `is_busy`: the broker has enough to do, so that the open batch may linger longer.
   [[nodiscard]] head take_head(queue& from, std::uint64_t flush_before, steady_time now, bool is_busy = false);
+  /// For a queue whose earlier batches are held up. Closes the open batch once it is so old that further records would
+  /// delay the timeout of its first ones noticeably. Returns when to call it again.
+  [[nodiscard]] steady_time close_if_old(queue& of, steady_time now);
   /// Takes all batches of a queue, so that they can be given up. The open batch is sealed without compression. Stops at
   /// a batch that an appending thread is still sealing; that thread announces the queue again.
   [[nodiscard]] std::vector<batch_ptr> take_all(queue& from);
@@ -228,7 +246,7 @@ class accumulator {
   bool append_to_open(producer_batch& batch, const message& record, timestamp_ms now, delivery_callback* done);
   append_status append_one(queue& to, const message& record, timestamp_ms now, delivery_callback* done,
                            std::vector<batch_ptr>& full, append_result& result);
-  void close_open(queue& in);
+  void close_open(queue& in, steady_time now);
   void uncharge(producer_batch& batch);
   [[nodiscard]] bool fits(std::size_t more, std::size_t charged) const noexcept {
     return charged <= config_.buffer_memory && more <= config_.buffer_memory - charged;
@@ -257,6 +275,7 @@ class accumulator {
 
   std::atomic<std::size_t> charged_{0};
   std::atomic<bool> closed_{false};
+  std::atomic<bool> paused_{false};
   std::atomic<std::size_t> waiting_for_room_{0};
   std::atomic<std::size_t> refused_bytes_{1};
   std::atomic<std::size_t> open_batches_{0};

@@ -29,7 +29,7 @@ batch_ptr part_of(const producer_batch& whole, const producer_config& config, bu
   auto part = std::make_shared<producer_batch>();
   part->id = whole.id;
   part->partition = whole.partition;
-  part->opened_at = whole.opened_at;
+  part->opened_at = whole.last_record_at();
   part->attempts = whole.attempts;
   part->last_error = whole.last_error;
   part->first_sent_at = whole.first_sent_at;

@@ -247,6 +247,7 @@ bool produce_machine::advance(partition_state& state, metadata& cluster, steady_
   end_failed_batches(state, now);
   const producer_batch* oldest = state.line.oldest_unreported();
   if (oldest) state.wake_at = std::min(state.wake_at, expiry(*oldest));
+  if (!state.line.empty()) state.wake_at = std::min(state.wake_at, records_.close_if_old(state.queue, now));
   return !state.line.empty() || state.wake_at != never;
 }
 

@@ -159,7 +159,8 @@ class produce_machine {
   void on_failed_request(sent_request& request, const reply& answer, metadata& cluster, steady_time now);
   void on_answer(sent_batch& sent, const protocol::produce_response::partition& answer, const reply& whole,
                  metadata& cluster, steady_time now);
-  void on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now);
+  void on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now,
+ bool was_sent = true);
   void on_out_of_order(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now);
   void split(sent_batch& sent, const error& why, steady_time now);
   void drop_bad_records(sent_batch& sent, const protocol::produce_response::partition& answer, const error& why,
@@ -169,7 +170,7 @@ class produce_machine {
   void release(const std::vector<batch_ptr>& batches);
   [[nodiscard]] error why_stalled(const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
   [[nodiscard]] steady_time expiry(const producer_batch& batch) const noexcept {
-    return batch.opened_at + config_.delivery_timeout;
+    return batch.last_record_at() + config_.delivery_timeout;
   }
 
   producer_config config_;

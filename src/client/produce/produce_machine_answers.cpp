@@ -43,16 +43,17 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
 }
 
 void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster,
-                               steady_time now) {
+                               steady_time now, bool was_sent) {
   partition_state& state = *sent.state;
   producer_batch& batch = *sent.batch;
   verdict == produce_verdict::unknown ? state.line.maybe_written(batch) : state.line.not_written(batch);
   batch.last_error = why;
+  if (!was_sent) --batch.attempts;
   if (batch.reported) return;
   const bool is_forgiven = records_.forgives_stale_metadata() && verdict == produce_verdict::again &&
                            why.code().category() == broker_category() &&
                            means_stale_metadata(static_cast<broker_errc>(why.code().value()));
-  if (!is_forgiven && batch.attempts > static_cast<std::uint64_t>(config_.retries))
+  if (was_sent && !is_forgiven && batch.attempts > static_cast<std::uint64_t>(config_.retries))
     return give_up(state, sent.batch, std::move(why), now);
   // The broker finishes writing the markers of the last transaction in a moment. A full back-off would take up most of
   // this transaction's time.
@@ -176,7 +177,7 @@ void produce_machine::on_failed_request(sent_request& request, const reply& answ
   for (sent_batch& sent : request.batches) {
     const bool clean = answer.outcome == write_outcome::not_written;
     if (may_pass(answer.failure) || !clean) {
-      on_again(sent, clean ? produce_verdict::again : produce_verdict::unknown, answer.failure, cluster, now);
+      on_again(sent, clean ? produce_verdict::again : produce_verdict::unknown, answer.failure, cluster, now, !clean);
     } else {
       sent.state->line.not_written(*sent.batch);
       if (!sent.batch->reported) give_up(*sent.state, sent.batch, answer.failure, now);

@@ -31,8 +31,29 @@ bool transaction::claim(unclaimed what) {
   return true;
 }
 
+bool transaction::withdraw(asked what) {
+  if (asked_ == what && take_back_ && take_back_(request_)) asked_ = asked::nothing;
+  return asked_ != what;
+}
+
 void transaction::cancel(operation_id operation) {
-  if (call_ && call_->operation == operation) call_.reset();
+  const bool is_committed = unclaimed_ == unclaimed::commit || (state_ == state::renewing && commit_);
+  const write_outcome outcome = is_committed ? write_outcome::unknown : outcome_so_far();
+  completed_.push_back(
+      {operation, error(client_errc::cancelled, "the transaction call was cancelled").with_outcome(outcome)});
+  if (!call_ || call_->operation != operation) return;
+  call_.reset();
+  if (state_ == state::initializing && withdraw(asked::producer_id)) {
+    state_ = state::fresh;
+    asked_ = asked::nothing;
+  } else if (state_ == state::committing && outcome == write_outcome::not_written) {
+    state_ = state::open;
+    ending_ = false;
+  } else if (state_ == state::open && offsets_) {
+    offsets_cancelled_ = true;
+    withdraw(asked::offsets_added);
+    withdraw(asked::offsets);
+  }
 }
 
 void transaction::start(operation_id operation, transaction_call::any call, steady_time deadline, steady_time now) {
@@ -104,6 +125,7 @@ void transaction::start_offsets(transaction_call::send_offsets&& call) {
                            to_string(one.partition) + ", got no answer; should it come late, it would undo this one"});
   }
   offsets_ = std::move(call);
+  offsets_cancelled_ = false;
 }
 
 void transaction::start_end(const transaction_call::end& call) {
@@ -153,8 +175,7 @@ void transaction::must_abort(error why) {
 
 write_outcome transaction::outcome_so_far() {
   if (state_ != state::committing) return write_outcome::not_written;
-  if (asked_ == asked::end && take_back_ && take_back_(request_)) asked_ = asked::nothing;
-  return asked_ == asked::end || may_be_ended_ ? write_outcome::unknown : write_outcome::not_written;
+  return !withdraw(asked::end) || may_be_ended_ ? write_outcome::unknown : write_outcome::not_written;
 }
 
 void transaction::fail_all(const error& why) {
@@ -312,7 +333,7 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
       return;
     case state::open:
     case state::committing:
-      if (to_add_.empty() && !offsets_) break;
+      if (to_add_.empty() && (!offsets_ || offsets_cancelled_)) break;
       if (ask_for_coordinator(next_id, now, out)) return;
       return to_add_.empty() ? ask_for_offsets(next_id, now, out) : ask_to_add(next_id, now, out);
     case state::aborting:

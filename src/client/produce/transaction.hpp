@@ -62,6 +62,8 @@ class transaction {
   void take_back_with(std::function<bool(request_id)> take_back) { take_back_ = std::move(take_back); }
 
   void start(operation_id operation, transaction_call::any call, steady_time deadline, steady_time now);
+  /// Completes the call with `cancelled`. What it has not sent yet is not sent: the transaction stays open, and must get
+  /// its offsets again before a commit. Only an abort, and a commit that may have been applied, continue.
   void cancel(operation_id operation);
   /// `oldest_batch`: the results of all batches with lower ids are known. `idle`: no batch is in flight.
   struct progress {
@@ -127,6 +129,8 @@ class transaction {
   /// Whether the transaction may have been committed by now. If the request for that has not left this client yet, it
   /// is taken back, and step() sends it anew.
   [[nodiscard]] write_outcome outcome_so_far();
+  /// Whether no request of this kind is in flight, if necessary because it could be taken back.
+  bool withdraw(asked what);
   void finish_end();
   void fail_fatally(error why, write_outcome committed = write_outcome::not_written);
   void must_abort(error why);
@@ -182,6 +186,7 @@ class transaction {
   std::vector<topic_partition> adding_;
   std::set<std::string> groups_added_;
   std::optional<transaction_call::send_offsets> offsets_;
+  bool offsets_cancelled_ = false;
   /// Offsets of this transaction, by group, from requests without a response. Such a request may be applied after a
   /// later one with other offsets. The transaction can then only be aborted.
   std::map<std::pair<std::string, topic_partition>, std::int64_t> offsets_unheard_;

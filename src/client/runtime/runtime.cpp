@@ -47,7 +47,7 @@ class driver final : public runtime, public net::connection_observer, public std
     sink_ = std::move(sink);
     if (connecting_.tokens) {
       connecting_.tokens->on_wait([running = weak_from_this()](const error& why, bool has_failed) {
-        if (const auto alive = running.lock()) alive->post(event::login_awaited{why, has_failed});
+        if (const auto alive = running.lock()) alive->post(event::login_awaited{why, has_failed}, {});
       });
     }
     asio::dispatch(strand_, [self = shared_from_this()] {
@@ -56,10 +56,13 @@ class driver final : public runtime, public net::connection_observer, public std
     });
   }
 
-  void post(any_event event) override {
-    asio::post(strand_,
-               [self = shared_from_this(), event = std::move(event)]() mutable { self->begin(std::move(event)); });
+  void post(any_event event, std::stop_token stop) override {
+    asio::post(strand_, [self = shared_from_this(), event = std::move(event), stop = std::move(stop)]() mutable {
+      if (!stop.stop_requested()) self->begin(std::move(event));
+    });
   }
+
+  void wake_at(steady_time when) override { sink_due_ = std::min(sink_due_, when); }
 
   void call(std::function<void()> what) override {
     asio::post(strand_, [self = shared_from_this(), what = std::move(what)] { what(); });
@@ -82,7 +85,7 @@ class driver final : public runtime, public net::connection_observer, public std
   /// Whether nothing is in flight, nor due within this time. Only for the thread that runs the strand, also between two
   /// handlers.
   [[nodiscard]] bool is_quiet(std::chrono::milliseconds within) const {
-    return pool_ && core_ && pool_->is_idle() && core_->deadline() > std::chrono::steady_clock::now() + within;
+    return pool_ && core_ && pool_->is_idle() && deadline() > std::chrono::steady_clock::now() + within;
   }
 
   void shut_down(error why, std::function<void()> done) override {
@@ -131,14 +134,17 @@ class driver final : public runtime, public net::connection_observer, public std
     }
     for (const auto& [connection, by] : wanted.postpone) pool_->postpone(connection, by);
     for (auto& [connection, request] : wanted.send) pool_->send(connection, std::move(request));
+    sink_due_ = never;
     if (sink_) sink_(wanted);
     wanted.clear();
     arm_timer();
   }
 
-  /// Waits for the core's deadline. A timer that ends earlier anyway is left alone.
+  [[nodiscard]] steady_time deadline() const { return std::min(core_->deadline(), sink_due_); }
+
+  /// Waits for the deadline. A timer that ends earlier anyway is left alone.
   void arm_timer() {
-    const steady_time wanted = core_->deadline();
+    const steady_time wanted = deadline();
     if (wanted == never || wanted >= armed_for_) return;
     armed_for_ = wanted;
     timer_.expires_at(wanted);
@@ -156,6 +162,7 @@ class driver final : public runtime, public net::connection_observer, public std
   connection_supply connecting_;  // the options until start
   asio::steady_timer timer_;
   steady_time armed_for_ = never;
+  steady_time sink_due_ = never;
   std::unique_ptr<core> core_;
   action_sink sink_;
   std::unique_ptr<net::connection_pool> pool_;
@@ -195,11 +202,12 @@ class threaded_runtime final : public runtime {
   void start(std::unique_ptr<core> machine, action_sink sink) override {
     driver_->start(std::move(machine), std::move(sink));
   }
-  void post(any_event event) override {
+  void post(any_event event, std::stop_token stop) override {
     const auto loop = loop_;
-    driver_->post(std::move(event));
+    driver_->post(std::move(event), std::move(stop));
     loop->attend();
   }
+  void wake_at(steady_time when) override { driver_->wake_at(when); }
   void call(std::function<void()> what) override {
     const auto loop = loop_;
     driver_->call(std::move(what));

@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string>
 
 #include <kafka/config.hpp>
@@ -52,10 +53,14 @@ class runtime {
 
   /// Starts to run `machine`, which nobody else may access from then on.
   virtual void start(std::unique_ptr<core> machine, action_sink sink) = 0;
-  /// Passes an event to the core. Any thread. Ignored after shut_down.
-  virtual void post(any_event event) = 0;
+  /// Passes an event to the core. Any thread. Ignored after shut_down, and if a stop is requested before the strand gets
+  /// to it.
+  virtual void post(any_event event, std::stop_token stop) = 0;
+  void post(any_event event) { post(std::move(event), {}); }
   /// Passes a tick to the core soon. Any thread. Several calls may become one tick.
   virtual void wake() = 0;
+  /// Only inside the sink: its next call comes at this time at the latest.
+  virtual void wake_at(steady_time when) = 0;
   /// Calls the function on the strand, never inside this call. Any thread. Dropped with the runtime.
   virtual void call(std::function<void()> what) = 0;
   /// Whether the caller runs on the strand, where blocking would wait for itself.

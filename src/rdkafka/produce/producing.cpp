@@ -58,7 +58,7 @@ sent_records records_in(const client::completed_batch& done) {
 }
 
 void end_linger(client::producer_engine& engine) {
-  engine.cancel_flush(engine.flush(never, [](const error&) {}));
+  engine.cancel(engine.flush(never, [](const error&) {}));
 }
 
 }  // namespace

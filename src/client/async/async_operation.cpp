@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/async/async_operation.hpp"
+
+#include <boost/asio/execution/context.hpp>
+#include <boost/asio/execution_context.hpp>
+#include <boost/asio/query.hpp>
+#include <mutex>
+
+namespace kafka::client {
+
+/// The open operations of one execution context.
+class operation_service final : public boost::asio::execution_context::service {
+ public:
+  // Asio finds a service by the address of this member.
+  static inline boost::asio::execution_context::id id;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+
+  explicit operation_service(boost::asio::execution_context& context) : service(context) {}
+
+  void add(const std::shared_ptr<open_operation>& operation) {
+    const std::lock_guard lock(mutex_);
+    operation->service_ = this;
+    operation->place_ = open_.insert(open_.end(), operation);
+  }
+
+  std::shared_ptr<open_operation> remove(open_operation& operation) {
+    const std::lock_guard lock(mutex_);
+    std::shared_ptr<open_operation> removed = std::move(*operation.place_);
+    open_.erase(operation.place_);
+    return removed;
+  }
+
+ private:
+  [[nodiscard]] std::list<std::shared_ptr<open_operation>> all() {
+    const std::lock_guard lock(mutex_);
+    return open_;
+  }
+
+  /// Destroying a handler may complete other operations, and begin new ones.
+  void shutdown() override {
+    for (auto left = all(); !left.empty(); left = all()) {
+      for (const auto& operation : left) {
+        if (operation->claim()) operation->drop_handler();
+      }
+    }
+  }
+
+  std::mutex mutex_;
+  std::list<std::shared_ptr<open_operation>> open_;
+};
+
+void open_operation::open(const std::shared_ptr<open_operation>& operation,
+                          const boost::asio::any_io_executor& executor) {
+  boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context))
+      .add(operation);
+}
+
+std::shared_ptr<open_operation> open_operation::claim() {
+  return over_.exchange(true) ? nullptr : service_->remove(*this);
+}
+
+}  // namespace kafka::client

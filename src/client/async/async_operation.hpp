@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+// What all asynchronous operations are made of. Completion handlers are Asio types, so this includes Asio.
+#pragma once
+
+#include <atomic>
+#include <boost/asio/any_completion_executor.hpp>
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/associated_cancellation_slot.hpp>
+#include <boost/asio/associated_executor.hpp>
+#include <boost/asio/cancellation_type.hpp>
+#include <boost/asio/dispatch.hpp>
+#include <boost/asio/error.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <functional>
+#include <list>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <utility>
+
+#include <kafka/async.hpp>
+#include <kafka/error.hpp>
+
+#include "client/engine/client_base.hpp"
+#include "client/runtime/runtime_on_executor.hpp"
+
+namespace kafka::client {
+
+class operation_service;
+
+/// An operation whose handler has not been posted yet. A handler may own the client that it waits for, as a coroutine
+/// does. So the client's execution context owns these operations, as it owns those of sockets, and destroys their
+/// handlers when it is destroyed.
+class open_operation {
+ public:
+  open_operation(const open_operation&) = delete;
+  open_operation& operator=(const open_operation&) = delete;
+
+  [[nodiscard]] bool over() const noexcept { return over_.load(std::memory_order_acquire); }
+
+ protected:
+  open_operation() = default;
+  ~open_operation() = default;
+
+  static void open(const std::shared_ptr<open_operation>& operation, const boost::asio::any_io_executor& executor);
+  /// Returns this operation to the one caller who may take its handler, and null to all others.
+  [[nodiscard]] std::shared_ptr<open_operation> claim();
+
+ private:
+  friend class operation_service;
+  /// Destroys the handler without calling it.
+  virtual void drop_handler() = 0;
+
+  operation_service* service_ = nullptr;
+  std::list<std::shared_ptr<open_operation>>::iterator place_;
+  std::atomic<bool> over_{false};
+};
+
+/// Calls a user's completion handler exactly once, on the handler's own executor, and never inside the call that
+/// completes it. Keeps that executor's context running until then.
+template <class... Result>
+class async_operation final : public open_operation {
+ public:
+  using handler = boost::asio::any_completion_handler<void(boost::system::error_code, Result...)>;
+
+  /// `failure` may be null.
+  template <class Engine>
+  [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
+    auto made = std::make_shared<async_operation>(std::move(done), failure, executor_of(client.running()));
+    open_operation::open(made, made->client_executor_);
+    return made;
+  }
+  async_operation(handler done, error* failure, boost::asio::any_io_executor executor)
+      : client_executor_(std::move(executor)), waiter_(std::in_place, std::move(done), failure, client_executor_) {}
+
+  [[nodiscard]] bool may_be_cancelled() const {
+    return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
+  }
+  /// Call it before anything can complete the operation. `cancel` runs where the user signals one of `types`, and must
+  /// lead to complete(). It must own neither the operation nor the client.
+  void on_cancel(std::function<void()> cancel,
+                 boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
+    auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
+    if (!slot.is_connected()) return;
+    slot.assign([cancel = std::move(cancel), types](boost::asio::cancellation_type type) {
+      if ((type & types) != boost::asio::cancellation_type::none) cancel();
+    });
+  }
+  /// Likewise before. `take_back` is asked directly before the handler gets a result without an error. If it returns
+  /// true, the handler gets operation_aborted instead.
+  void on_result(std::function<bool(const Result&...)> take_back) { waiter_->take_back = std::move(take_back); }
+
+  /// False if the operation was over already; the result is then dropped. Any thread.
+  bool complete(error why, Result... result) {
+    const auto self = claim();
+    if (!self) return false;
+    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
+    // the same, the dispatch runs at once.
+    boost::asio::post(client_executor_,
+                      [to = take_waiter(), why = std::move(why), ... values = std::move(result)]() mutable {
+                        const auto executor = to.work.get_executor();
+                        boost::asio::dispatch(executor, [to = std::move(to), why = std::move(why),
+                                                         ... last = std::move(values)]() mutable {
+                          to.deliver(std::move(why), std::move(last)...);
+                        });
+                      });
+    return true;
+  }
+  bool fail(error why) { return complete(std::move(why), Result{}...); }
+
+ private:
+  struct waiter {
+    waiter(handler to, error* whole, const boost::asio::any_io_executor& fallback)
+        : work(boost::asio::any_completion_executor(boost::asio::get_associated_executor(to, fallback))),
+          done(std::move(to)),
+          failure(whole) {}
+
+    void deliver(error why, Result... result) {
+      work.reset();
+      // Not earlier: a slot belongs to the handler's executor, where the user signals it.
+      boost::asio::get_associated_cancellation_slot(done).clear();
+      if (!why && take_back && take_back(result...)) {
+        why = cancelled_by_user();
+        ((result = Result{}), ...);
+      }
+      boost::system::error_code code;
+      if (why == client_errc::cancelled) {
+        code = boost::asio::error::operation_aborted;
+      } else if (why) {
+        code = why.code();
+      }
+      if (failure != nullptr) *failure = std::move(why);
+      std::move(done)(code, std::move(result)...);
+    }
+
+    boost::asio::executor_work_guard<boost::asio::any_completion_executor> work;
+    handler done;
+    error* failure;
+    std::function<bool(const Result&...)> take_back;
+  };
+
+  [[nodiscard]] waiter take_waiter() {
+    waiter taken = std::move(*waiter_);
+    waiter_.reset();
+    return taken;
+  }
+  void drop_handler() override { (void)take_waiter(); }
+
+  boost::asio::any_io_executor client_executor_;
+  std::optional<waiter> waiter_;
+};
+
+/// Runs a call of an engine as an operation. `begin(done, stop)` makes the call, with `done` as its callback, and returns
+/// its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must lead to that callback.
+template <class... Result, class Engine, class Cancel, class Begin>
+void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<Result...>::handler handler,
+                error* failure, Cancel cancel, const Begin& begin) {
+  const auto operation = async_operation<Result...>::open(*engine, std::move(handler), failure);
+  const auto done = [operation](error why, Result... result) {
+    operation->complete(std::move(why), std::move(result)...);
+  };
+  if (!operation->may_be_cancelled()) return void(begin(done, std::stop_token()));
+  struct begun {
+    std::stop_source stop;
+    std::atomic<operation_id> id{0};
+  };
+  const auto call = std::make_shared<begun>();
+  operation->on_cancel([weak = std::weak_ptr(engine), call, cancel] {
+    const auto alive = weak.lock();
+    if (alive && call->stop.request_stop()) std::invoke(cancel, *alive, call->id.load());
+  });
+  call->id = begin(done, call->stop.get_token());
+}
+
+/// The operation of an async_close, which the caller completes. A terminal cancellation calls `end_now(engine)`, which
+/// must end the client as its destructor does; the operation ends with operation_aborted.
+template <class Engine>
+[[nodiscard]] std::shared_ptr<async_operation<>> open_close(const std::shared_ptr<Engine>& engine,
+                                                            async_operation<>::handler handler, error* failure,
+                                                            void (*end_now)(Engine&)) {
+  auto operation = async_operation<>::open(*engine, std::move(handler), failure);
+  operation->on_cancel(
+      [weak = std::weak_ptr(engine), closing = std::weak_ptr(operation), end_now] {
+        const auto alive = weak.lock();
+        const auto waiting = closing.lock();
+        if (alive && waiting && waiting->fail(cancelled_by_user())) end_now(*alive);
+      },
+      boost::asio::cancellation_type::terminal);
+  return operation;
+}
+
+/// Makes an engine on the user's executor; `rest` follows the runtime in Engine::make.
+template <class Engine, class Config, class... Rest>
+[[nodiscard]] std::shared_ptr<Engine> make_engine_on(const boost::asio::any_io_executor& executor, Config config,
+                                                     Rest... rest) {
+  runtime_options options = runtime_options_of(config);
+  return Engine::make(std::move(config), make_runtime_on(executor, std::move(options)), rest...);
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: Apache-2.0
+// The calls that concern many records: flush, purge, transactions and close. Each first deals with the records that
+// wait in the engine, and then with those that the core has.
+#include <utility>
+
+#include "client/engine/producer_engine.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+error still_waiting() {
+  return {client_errc::timed_out, "records still wait for their topics or for room"};
+}
+
+}  // namespace
+
+void producer_engine::finish_call(operation_id id, error result) {
+  if (const auto done = calls_.take(id)) done(std::move(result));
+}
+
+void producer_engine::post_call(operation_id id, any_event call, const std::stop_token& stop) {
+  runtime_->post(std::move(call), stop);
+  if (over_) finish_call(id, producer_closed());
+}
+
+void producer_engine::defer(lock_type lock, operation_id id, deferred_call call) {
+  // Announced before the check: either the strand looks after the next change, or the check sees that change.
+  const bool had_waiting = has_waiting_.exchange(true);
+  const bool is_due = call.is_due();
+  if (!is_due && !over_) {
+    deferred_.emplace(id, std::move(call));
+    return runtime_->wake();
+  }
+  has_waiting_ = had_waiting;
+  lock.unlock();
+  if (!is_due) finish_call(id, producer_closed());
+  call.then(is_due);
+}
+
+void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time deadline,
+                                    std::function<void(bool)> then) {
+  const auto is_due = [this, turn = next_turn_] { return oldest_turn() >= turn; };
+  defer(std::move(lock), id, {deadline, is_due, std::move(then)});
+}
+
+operation_id producer_engine::await_room(result_callback done) {
+  const operation_id id = calls_.add(std::move(done));
+  const std::uint64_t seen = changes_;
+  const bool misses_topic = remembered().misses_topic;
+  const bool may_fit = !misses_topic && records_.may_have_room();
+  lock_type lock(mutex_);
+  const auto is_due = [this, seen, may_fit] { return may_fit || closing_ || changes_ != seen; };
+  const auto then = [this, id, missing = misses_topic ? last_missing_ : topic_partition()](bool has_changed) {
+    if (closing_ || has_changed) return finish_call(id, closing_ ? producer_closed() : error());
+    message record{.topic = missing.topic};
+    if (missing.partition >= 0) record.partition = missing.partition;
+    const error why = missing.topic.empty() ? buffer_timed_out() : topic_timed_out(record);
+    finish_call(id, {client_errc::timed_out, why.cause()});
+  };
+  defer(std::move(lock), id, {after(config_.max_block), is_due, then});
+  return id;
+}
+
+operation_id producer_engine::flush(steady_time deadline, result_callback done) {
+  const operation_id id = calls_.add(std::move(done));
+  lock_type lock(mutex_);
+  // The open batches do not linger meanwhile. Nobody waits for this flush.
+  if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
+  after_waiting(std::move(lock), id, deadline, [this, id, deadline](bool is_due) {
+    if (!is_due) return finish_call(id, still_waiting());
+    post_call(id, event::flush_requested{id, deadline});
+  });
+  return id;
+}
+
+void producer_engine::cancel(operation_id id) {
+  {
+    const std::lock_guard lock(mutex_);
+    deferred_.erase(id);
+  }
+  finish_call(id, cancelled_by_user());
+  runtime_->post(event::operation_cancelled{id});
+}
+
+void producer_engine::purge(kafka::purge what) {
+  if ((static_cast<unsigned>(what) & static_cast<unsigned>(purge::queued)) != 0) {
+    const std::lock_guard lock(mutex_);
+    discard_waiting({client_errc::cancelled, "purged"});
+  }
+  runtime_->post(event::purge_requested{what});
+}
+
+// --- transactions
+
+void producer_engine::on_begun() {
+  const std::lock_guard lock(mutex_);
+  transaction_failed_ = has_rejected_ = false;
+  if (early_failure_) fail_transaction(std::exchange(early_failure_, {}));
+  records_.resume();
+  may_append_ = !closing_;
+}
+
+void producer_engine::on_ended() {
+  const std::lock_guard lock(mutex_);
+  may_append_ = false;  // begin may have completed after the end was called
+  kept_failure_ = {};   // the outcome of these records is decided: the next transaction's flush must not report it
+}
+
+operation_id producer_engine::transact(transaction_call::any call, steady_time deadline, result_callback done,
+                                       const std::stop_token& stop) {
+  const bool begins = std::holds_alternative<transaction_call::begin>(call);
+  const auto* const end = std::get_if<transaction_call::end>(&call);
+  const bool ends = end != nullptr && !config_.transactional_id.empty();
+  const operation_id id = calls_.add([this, begins, ends, done = std::move(done)](error failure) {
+    if (begins && !failure) on_begun();
+    if (ends && !failure) on_ended();
+    done(std::move(failure));
+  });
+  lock_type lock(mutex_);
+  if (begins) {
+    early_failure_ = {};
+    beginner_ = std::this_thread::get_id();
+  }
+  if (!ends) {
+    lock.unlock();
+    post_call(id, event::transaction_asked{id, std::move(call), deadline}, stop);
+    return id;
+  }
+  may_append_ = false;  // records sent from here on cannot belong to the transaction that ends
+  if (!end->commit) discard_waiting({client_errc::cancelled, "the transaction was aborted"});
+  after_waiting(std::move(lock), id, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
+    if (!is_due) return finish_call(id, still_waiting());
+    records_.pause();  // for a thread that was admitted just before, and has not appended yet
+    post_call(id, event::transaction_asked{id, call, deadline}, stop);
+  });
+  return id;
+}
+
+void producer_engine::cancel_transaction_call(operation_id id) {
+  {
+    const std::lock_guard lock(mutex_);
+    deferred_.erase(id);
+  }
+  post_call(id, event::transaction_cancelled{id});
+}
+
+// --- the end
+
+void producer_engine::close(steady_time deadline, result_callback done) {
+  lock_type lock(mutex_);
+  may_append_ = false;
+  if (closing_.exchange(true)) {
+    // The first close may have more time than this one, and still sends records.
+    const auto then = [this, done = std::move(done)](bool /*is_due*/) {
+      if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
+      shut_down(producer_closed(), [done] { done({}); });
+    };
+    return defer(std::move(lock), next_operation_id(), {deadline, [] { return false; }, then});
+  }
+  interrupt_blocked(producer_closed());
+  after_waiting(std::move(lock), next_operation_id(), deadline, [this, deadline, done = std::move(done)](bool is_due) {
+    stop_accepting();
+    flush(deadline, [this, is_due, done](error result) {
+      if (!is_due && result != client_errc::closed) result = still_waiting();
+      shut_down(producer_closed(), [done, result = std::move(result)] { done(result); });
+    });
+  });
+}
+
+void producer_engine::stop_accepting() {
+  {
+    const std::lock_guard lock(mutex_);
+    closing_ = true;
+    may_append_ = false;
+    records_.close();
+    discard_waiting(producer_closed());
+    if (!deferred_.empty()) runtime_->wake();
+  }
+  report_change();
+}
+
+void producer_engine::shut_down(error why, std::function<void()> done) {
+  stop_accepting();
+  {
+    const std::lock_guard lock(mutex_);
+    over_ = true;
+    if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
+  }
+  runtime_->shut_down(why, [self = shared_from_this(), why, done = std::move(done)]() mutable {
+    for (auto& [id, left] : self->calls_.take_all()) left(why);
+    lock_type lock(self->mutex_);
+    const auto deferred = std::exchange(self->deferred_, {});
+    lock.unlock();
+    for (const auto& [id, call] : deferred) call.then(false);
+    keeping_alive(std::move(self), std::move(done))();
+  });
+}
+
+}  // namespace kafka::client

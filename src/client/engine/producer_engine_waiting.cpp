@@ -1,0 +1,295 @@
+// SPDX-License-Identifier: Apache-2.0
+// Records that wait for their topic or for room. A blocked sender appends its records itself, and the strand appends
+// the copies of all others.
+#include <algorithm>
+#include <exception>
+#include <utility>
+
+#include "client/engine/producer_engine.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+std::vector<delivery_callback> only(delivery_callback done) {
+  std::vector<delivery_callback> out;
+  out.push_back(std::move(done));
+  return out;
+}
+
+}  // namespace
+
+// --- blocked senders
+
+bool producer_engine::append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure) {
+  const std::uint64_t seen = view_version();
+  const taken first = try_append(records, done, urgent, failure);
+  if (first.status == engine_status::accepted) return true;
+  if (first.status == engine_status::failed) return false;
+  if (runtime_->inside()) {
+    failure = {client_errc::would_deadlock, "a send from inside a callback would have to wait"};
+    return false;
+  }
+  blocked_sender sender;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!may_append_ || transaction_failed_) {
+      failure = may_append_ ? transaction_failure_ : why_not_admitted();
+      return false;
+    }
+    sender.turn = next_turn_++;
+    blocked_.push_back(&sender);
+  }
+  const auto leave = [&](const error& why) {
+    const std::lock_guard lock(mutex_);
+    // The caller learns of the failure too late to prevent a commit that already waits for this record.
+    if (why && !may_append_) fail_transaction(why);
+    std::erase(blocked_, &sender);
+    if (!deferred_.empty()) runtime_->wake();
+  };
+  bool is_appended = false;
+  try {
+    is_appended = append_blocking(sender, records, done, urgent, first, seen, failure);
+  } catch (...) {
+    leave({client_errc::invalid_argument, "a send ended with an exception"});
+    throw;
+  }
+  leave(is_appended ? error() : failure);
+  return is_appended;
+}
+
+bool producer_engine::append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done,
+                                      bool urgent, taken last, std::uint64_t seen, error& failure) {
+  steady_time until{};
+  steady_time since = never;
+  std::string_view wanted;
+  while (last.status == engine_status::needs_topic || last.status == engine_status::needs_room) {
+    records = records.subspan(last.count);
+    if (until == steady_time{} || last.count > 0) until = after(config_.max_block);
+    bool may_succeed = false;
+    if (last.status == engine_status::needs_topic) {
+      const std::string_view topic = records.front().topic;
+      if (std::exchange(wanted, topic) != topic) since = std::chrono::steady_clock::now();
+      want(topic, until);
+      may_succeed = wait_for_view(sender, seen, since, until);
+    } else {
+      may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted) || records_.is_closed();
+    }
+    if (sender.is_interrupted) {
+      const std::lock_guard lock(mutex_);
+      failure = sender.interruption;
+      return false;
+    }
+    if (!may_succeed) {
+      failure = last.status == engine_status::needs_topic ? topic_timed_out(records.front()) : buffer_timed_out();
+      return false;
+    }
+    seen = view_version();
+    last = append_admitted(records, done, urgent, failure, since);
+  }
+  return last.status == engine_status::accepted;
+}
+
+bool producer_engine::wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since,
+                                    steady_time until) {
+  std::unique_lock lock(mutex_);
+  return changed_.wait_until(lock, until, [&] {
+    return view_version() != seen || sender.is_interrupted || (refused_at_ && *refused_at_ >= since);
+  });
+}
+
+void producer_engine::interrupt_blocked(const error& why) {
+  if (blocked_.empty()) return;
+  for (blocked_sender* const sender : blocked_) {
+    if (!sender->interruption) sender->interruption = why;
+    sender->is_interrupted = true;
+  }
+  changed_.notify_all();
+  records_.wake_waiters();
+}
+
+// --- copies
+
+bool producer_engine::must_wait(std::string_view topic) const {
+  if (!has_waiting_) return false;
+  const std::lock_guard lock(mutex_);
+  return (lacks_room_ && !waiting_.empty()) || waiting_.has_topic(topic);
+}
+
+engine_status producer_engine::append_enqueued(const message& record, delivery_callback& done, steady_time since,
+                                               error& failure) {
+  try {
+    return append_admitted({&record, 1}, &done, false, failure, since).status;
+  } catch (const std::exception& thrown) {
+    failure = {client_errc::handler_failed, std::string("choosing the partition of a record threw: ") + thrown.what()};
+  } catch (...) {
+    failure = {client_errc::handler_failed, "choosing the partition of a record threw"};
+  }
+  return engine_status::failed;
+}
+
+std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done) {
+  error failure;
+  if (!may_append_.load(std::memory_order_acquire)) {
+    failure = why_not_admitted();
+  } else if (!must_wait(record.topic) && append_enqueued(record, done, never, failure) == engine_status::accepted) {
+    return 0;
+  }
+  waiting_records::record_ptr copy;
+  if (!failure) {
+    copy = std::make_shared<waiting_record>(record, std::move(done));
+    if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
+  }
+  const std::lock_guard lock(mutex_);
+  if (copy && may_append_ && !transaction_failed_ && waiting_.bytes() <= config_.buffer_memory) {
+    copy->since = std::chrono::steady_clock::now();
+    copy->turn = next_turn_++;
+    const bool is_first_of_topic = !waiting_.has_topic(record.topic);
+    waiting_.add(copy);
+    has_waiting_ = true;
+    if (is_first_of_topic) runtime_->wake();
+    return copy->turn;
+  }
+  std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
+  if (!may_append_) {
+    if (!failure) failure = why_not_admitted();
+    if (!early_failure_ && std::this_thread::get_id() == beginner_) early_failure_ = failure;
+    report_failed(std::move(callback), failure);
+    return 0;
+  }
+  if (!failure && transaction_failed_) failure = transaction_failure_;
+  if (!failure) {
+    failure = {client_errc::buffer_full, "records with more than buffer.memory wait for their topics or for room"};
+  }
+  fail_records(std::move(callback), failure);
+  return 0;
+}
+
+bool producer_engine::withdraw(std::uint64_t turn) {
+  waiting_records::record_ptr record;  // its callback is destroyed without the lock
+  const std::lock_guard lock(mutex_);
+  record = waiting_.remove(turn);
+  if (!record) return false;
+  runtime_->wake();  // for the records and calls after it
+  fail_transaction(cancelled_by_user());
+  if (record != in_hand_) return true;
+  record->removed_for = cancelled_by_user();
+  return false;
+}
+
+void producer_engine::fail_transaction(const error& why) {
+  // Posted with the lock held, so that the core has it before any commit that follows.
+  if (!config_.transactional_id.empty() && !std::exchange(has_rejected_, true)) {
+    runtime_->post(event::record_rejected{why});
+  }
+}
+
+void producer_engine::fail_records(std::vector<delivery_callback> callbacks, const error& why) {
+  if (callbacks.empty()) return;
+  report_failed(std::move(callbacks), why);
+  fail_transaction(why);
+}
+
+void producer_engine::report_failed(std::vector<delivery_callback> callbacks, const error& why) {
+  if (std::erase(callbacks, nullptr) > 0 && !kept_failure_) kept_failure_ = why;
+  if (callbacks.empty()) return;
+  // May run after the engine's end.
+  runtime_->call([callbacks = std::move(callbacks), result = delivery_result(why), log = config_.log] {
+    for (const delivery_callback& done : callbacks) guarded(log, "a delivery callback", [&] { done(result); });
+  });
+}
+
+void producer_engine::discard_waiting(const error& why) {
+  interrupt_blocked(why);
+  if (waiting_.empty()) return;
+  std::vector<delivery_callback> callbacks;
+  for (const waiting_records::record_ptr& record : waiting_.remove_all()) {
+    if (record == in_hand_) {
+      record->removed_for = why;
+    } else {
+      callbacks.push_back(std::move(record->done));
+    }
+  }
+  fail_records(std::move(callbacks), why);
+  runtime_->wake();
+}
+
+std::uint64_t producer_engine::oldest_turn() const {
+  std::uint64_t oldest = next_turn_;
+  if (in_hand_) oldest = in_hand_->turn;
+  if (!waiting_.empty()) oldest = std::min(oldest, waiting_.oldest()->turn);
+  return blocked_.empty() ? oldest : std::min(oldest, blocked_.front()->turn);
+}
+
+// --- on the strand
+
+void producer_engine::append_waiting(lock_type& lock) {
+  lacks_room_ = false;
+  // Not those that come meanwhile: a fast sender would keep the strand from its connections.
+  const std::uint64_t end = next_turn_;
+  while (const waiting_records::record_ptr record = waiting_.next()) {
+    if (record->turn >= end) return runtime_->wake();
+    in_hand_ = record;
+    lock.unlock();  // the partitioner is the user's
+    error failure;
+    const engine_status status = append_enqueued(record->kept.record, record->done, record->since, failure);
+    lock.lock();
+    in_hand_.reset();
+    if (status != engine_status::accepted && record->removed_for) failure = record->removed_for;
+    if (status == engine_status::accepted || failure) {
+      waiting_.remove(record->turn);
+      if (failure) fail_records(only(std::move(record->done)), failure);
+    } else if (status == engine_status::needs_topic) {
+      waiting_.set_missing(*record);
+      want(record->kept.record.topic, deadline_after(record->since, config_.max_block));
+    } else {
+      lacks_room_ = true;
+      return;
+    }
+  }
+}
+
+void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
+  bool has_expired = false;
+  std::map<std::string, bool, std::less<>> missing;  // as it was before the first record of the topic expired
+  while (const waiting_records::record_ptr record = waiting_.oldest()) {
+    if (const steady_time until = deadline_after(record->since, config_.max_block); until > now) {
+      runtime_->wake_at(until);
+      break;
+    }
+    const std::string_view topic = record->kept.record.topic;
+    const bool is_missing = missing.try_emplace(std::string(topic), waiting_.is_missing(topic)).first->second;
+    in_hand_ = waiting_.remove(record->turn);
+    lock.unlock();
+    const error why = is_missing ? topic_timed_out(record->kept.record) : buffer_timed_out();
+    lock.lock();
+    in_hand_.reset();
+    fail_records(only(std::move(record->done)), why);
+    has_expired = true;
+  }
+  if (has_expired && !waiting_.empty()) runtime_->wake();
+}
+
+void producer_engine::advance_waiting() {
+  lock_type lock(mutex_);
+  const steady_time now = std::chrono::steady_clock::now();
+  append_waiting(lock);
+  expire_waiting(lock, now);
+  std::vector<std::pair<std::function<void(bool)>, bool>> ready;
+  for (auto next = deferred_.begin(); next != deferred_.end();) {
+    deferred_call& call = next->second;
+    const bool is_due = call.is_due();
+    if (is_due || call.deadline <= now) {
+      ready.emplace_back(std::move(call.then), is_due);
+      next = deferred_.erase(next);
+    } else {
+      runtime_->wake_at(call.deadline);
+      ++next;
+    }
+  }
+  has_waiting_ = !waiting_.empty() || !deferred_.empty();
+  lock.unlock();
+  for (const auto& [then, is_due] : ready) then(is_due);
+}
+
+}  // namespace kafka::client
