@@ -331,8 +331,8 @@ class admin {
   std::vector<std::byte> request(const raw_request& what);
   std::vector<std::byte> request(const raw_request& what, error& failure);
 
-  /// Waits for at most `timeout` for the calls that other threads have begun, then ends the client. Returns timed_out if
-  /// some were still running; these, and all later calls, fail with closed.
+  /// Waits for at most `timeout` for the calls that other threads have begun, then ends the client. Returns timed_out
+  /// if some were still running; these, and all later calls, fail with closed.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

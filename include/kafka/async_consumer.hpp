@@ -284,7 +284,8 @@ class consumer {
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
                            std::chrono::milliseconds timeout, error* failure);
   static void start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,
-                              const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout, error* failure);
+                              const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
+                              error* failure);
   static void start_partitions_of(const engine_ptr& engine, result_handler<std::vector<topic_partition>> handler,
                                   const std::string& topic, std::chrono::milliseconds timeout, error* failure);
   static void start_offsets_for_times(const engine_ptr& engine,

@@ -216,9 +216,9 @@ class producer {
     return async_close(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// Transactions; see kafka::producer. A cancelled call can be repeated. If a commit is cancelled and the error has the
-  /// outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another commit is
-  /// accepted. A cancelled abort continues.
+  /// Transactions; see kafka::producer. A cancelled call can be repeated. If a commit is cancelled and the error has
+  /// the outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another
+  /// commit is accepted. A cancelled abort continues.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_init_transactions(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                                Token&& token = {}) {
@@ -300,7 +300,8 @@ class producer {
                           error* failure);
   static void start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                          error* failure);
-  static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout, error* failure);
+  static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
+                          error* failure);
 
   engine_ptr engine_;
 };

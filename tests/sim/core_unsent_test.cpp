@@ -139,5 +139,46 @@ TEST_CASE("an aborted transaction leaves nothing of what waits for a connection"
   REQUIRE(self.values("t").empty());
 }
 
+TEST_CASE("records whose requests never leave use up no retries") {
+  producer_config config = brief(acks::leader);
+  config.delivery_timeout = 60s;
+  config.retries = 0;
+  producer_fixture self(config, 2);
+  self.create_topic("t");
+  self.cluster.state().set_leader(self.partition("t"), 2);
+  self.cluster.control(api_key::api_versions, [&self, until = self.client.now().steady + 5s](fake::call& one) {
+    const bool is_away = one.node() == 2 && self.client.now().steady < until;
+    return fake_verdict{is_away ? fake_verdict::kind::drop_connection : fake_verdict::kind::pass, {}, {}};
+  });
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  REQUIRE_FALSE(self.done[0].failure);
+  REQUIRE(self.values("t") == strings{"a"});
+}
+
+TEST_CASE("each record of a partition that is held up times out shortly after its own delivery timeout") {
+  producer_fixture self(brief(), 2);
+  self.create_topic("t");
+  self.cluster.state().set_leader(self.partition("t"), 2);
+  keep_silent(self, 2);
+  std::vector<steady_time> sent_at;
+  for (int count = 0; count < 300; ++count) {
+    sent_at.push_back(self.client.now().steady);
+    self.send("t", "a");
+    self.client.run_for(7ms);
+  }
+  self.client.run_for(3s);
+  std::size_t next = 0;
+  for (const completed_batch& one : self.completed()) {
+    REQUIRE(one.failure == client_errc::timed_out);
+    for (std::int32_t index = 0; index < one.batch->record_count(); ++index) {
+      const auto waited = one.completed_at - sent_at.at(next++);
+      REQUIRE(waited >= 2s);
+      REQUIRE(waited <= 2s + 40ms);
+    }
+  }
+  REQUIRE(next == sent_at.size());
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -97,14 +97,14 @@ class async_operation final : public open_operation {
     if (!self) return false;
     // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
     // the same, the dispatch runs at once.
-    boost::asio::post(client_executor_,
-                      [to = take_waiter(), why = std::move(why), ... values = std::move(result)]() mutable {
-                        const auto executor = to.work.get_executor();
-                        boost::asio::dispatch(executor, [to = std::move(to), why = std::move(why),
-                                                         ... last = std::move(values)]() mutable {
-                          to.deliver(std::move(why), std::move(last)...);
-                        });
-                      });
+    boost::asio::post(
+        client_executor_, [to = take_waiter(), why = std::move(why), ... values = std::move(result)]() mutable {
+          const auto executor = to.work.get_executor();
+          boost::asio::dispatch(executor,
+                                [to = std::move(to), why = std::move(why), ... last = std::move(values)]() mutable {
+                                  to.deliver(std::move(why), std::move(last)...);
+                                });
+        });
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
@@ -151,8 +151,8 @@ class async_operation final : public open_operation {
   std::optional<waiter> waiter_;
 };
 
-/// Runs a call of an engine as an operation. `begin(done, stop)` makes the call, with `done` as its callback, and returns
-/// its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must lead to that callback.
+/// Runs a call of an engine as an operation. `begin(done, stop)` makes the call, with `done` as its callback, and
+/// returns its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must lead to that callback.
 template <class... Result, class Engine, class Cancel, class Begin>
 void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<Result...>::handler handler,
                 error* failure, Cancel cancel, const Begin& begin) {

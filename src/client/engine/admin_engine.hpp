@@ -37,8 +37,8 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
                     std::optional<std::chrono::milliseconds> timeout = {}, const std::stop_token& stop = {});
   /// Calls its `done` now, with `cancelled`. Its requests that have not left are not sent.
   void cancel(operation_id id);
-  /// Accepts no more calls, and ends when the running ones have finished, or at `deadline`. `done` is called on the strand
-  /// at the end, with timed_out if calls were left at that time.
+  /// Accepts no more calls, and ends when the running ones have finished, or at `deadline`. `done` is called on the
+  /// strand at the end, with timed_out if calls were left at that time.
   void close(steady_time deadline, std::function<void(error)> done);
   /// Ends everything; unfinished calls fail with `why`. `done` is called on the strand.
   void shut_down(error why, std::function<void()> done);

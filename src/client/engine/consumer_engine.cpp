@@ -222,7 +222,8 @@ consumer_metrics consumer_engine::metrics() const {
 }
 
 operation_id consumer_engine::list_offsets(std::vector<assignment> queries, steady_time deadline,
-                                   std::function<void(error, std::vector<offset_result>)> done, const std::stop_token& stop) {
+                                           std::function<void(error, std::vector<offset_result>)> done,
+                                           const std::stop_token& stop) {
   if (is_closed()) return done(end_of_use(), {}), 0;
   if (queries.empty()) return done({}, {}), 0;
   const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
@@ -238,7 +239,8 @@ operation_id consumer_engine::list_offsets(std::vector<assignment> queries, stea
 }
 
 operation_id consumer_engine::list_partitions(std::string topic, steady_time deadline,
-                                      std::function<void(error, std::vector<topic_partition>)> done, const std::stop_token& stop) {
+                                              std::function<void(error, std::vector<topic_partition>)> done,
+                                              const std::stop_token& stop) {
   if (is_closed()) return done(end_of_use(), {}), 0;
   if (error bad = check_topics({topic})) return done(std::move(bad), {}), 0;
   const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
@@ -249,7 +251,8 @@ operation_id consumer_engine::list_partitions(std::string topic, steady_time dea
     }
     done(std::move(call.failure), std::move(out));
   });
-  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline}, stop);
+  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline},
+                 stop);
   return id;
 }
 

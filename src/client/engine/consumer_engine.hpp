@@ -108,10 +108,12 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] std::size_t bytes_waiting() const noexcept { return budget_->used(); }
   /// Asks the leaders. `done` is called on the strand, with the error of any partition that failed.
   operation_id list_offsets(std::vector<assignment> queries, steady_time deadline,
-                    std::function<void(error, std::vector<offset_result>)> done, const std::stop_token& stop = {});
+                            std::function<void(error, std::vector<offset_result>)> done,
+                            const std::stop_token& stop = {});
   /// Asks a broker for the partitions of a topic. `done` is called on the strand.
   operation_id list_partitions(std::string topic, steady_time deadline,
-                       std::function<void(error, std::vector<topic_partition>)> done, const std::stop_token& stop = {});
+                               std::function<void(error, std::vector<topic_partition>)> done,
+                               const std::stop_token& stop = {});
   /// Ends one of these two, a commit or a look-up now, with `cancelled`. Its requests that have not left are not sent.
   /// The core does not even see a call whose `stop` is requested first. Any thread.
   void cancel(operation_id id);
@@ -147,11 +149,12 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   }
   /// Commits by the assignment that the last poll reported: offsets of partitions that were lost since are refused,
   /// even if they were assigned again. `done` is called on the strand.
-  operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done, const std::stop_token& stop = {});
+  operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done,
+                      const std::stop_token& stop = {});
   /// Adds to these positions what the group has handled beyond them, so that it is stored with them.
   void add_own_metadata(group::offsets::positions& what) const;
   operation_id look_up(std::set<topic_partition> partitions, steady_time deadline,
-               std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop = {});
+                       std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop = {});
   /// The generation that the polling thread knows, not the newest one. The member may have joined again before a poll
   /// reports its loss. With the newer generation, a transaction with records of the lost partitions would be accepted.
   [[nodiscard]] group_metadata metadata_of_group() const;
@@ -292,7 +295,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
                                                   std::function<void(error)> done);
   operation_id request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
-                      std::function<void(error)> done, const std::stop_token& stop = {});
+                              std::function<void(error)> done, const std::stop_token& stop = {});
 
   const consumer_config config_;
   const bool helps_;

@@ -64,7 +64,8 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   }
 }
 
-operation_id consumer_engine::commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done, const std::stop_token& stop) {
+operation_id consumer_engine::commit(group::offsets::positions what, steady_time deadline,
+                                     std::function<void(error)> done, const std::stop_token& stop) {
   tenures heard = locked([&] {
     tenures out = partitions_.tenures_of(what);
     if (!on_offer_) return out;
@@ -75,7 +76,7 @@ operation_id consumer_engine::commit(group::offsets::positions what, steady_time
 }
 
 operation_id consumer_engine::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
-                                     std::function<void(error)> done, const std::stop_token& stop) {
+                                             std::function<void(error)> done, const std::stop_token& stop) {
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
     const operation_id id = request.operation;
@@ -99,7 +100,8 @@ event::commit_requested consumer_engine::commit_of(group::offsets::positions wha
 }
 
 operation_id consumer_engine::look_up(std::set<topic_partition> partitions, steady_time deadline,
-                              std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop) {
+                                      std::function<void(error, group::offsets::positions)> done,
+                                      const std::stop_token& stop) {
   if (is_closed()) return done(end_of_use(), {}), 0;
   const operation_id id = look_ups_.add(std::move(done));
   runtime_->post(event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);

@@ -290,8 +290,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
   waiting_records waiting_;
-  waiting_records::record_ptr in_hand_;  // the one that the strand is trying to append, without the lock
-  bool lacks_room_ = false;              // the next of waiting_ does
+  waiting_records::record_ptr in_hand_;   // the one that the strand is trying to append, without the lock
+  bool lacks_room_ = false;               // the next of waiting_ does
   std::vector<blocked_sender*> blocked_;  // oldest first
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;

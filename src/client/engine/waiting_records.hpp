@@ -84,7 +84,7 @@ class waiting_records {
  private:
   std::map<std::uint64_t, record_ptr> by_turn_;
   std::map<std::string, std::set<std::uint64_t>, std::less<>> topics_;  // the turns of each; never none
-  std::set<std::uint64_t> ready_;                                       // the first turns of topics that are not missing
+  std::set<std::uint64_t> ready_;  // the first turns of topics that are not missing
   std::size_t bytes_ = 0;
 };
 

@@ -39,14 +39,17 @@ admin::executor_type admin::get_executor() const noexcept {
 
 void admin::start(const engine_ptr& engine, any_result_handler handler,
                   std::shared_ptr<client::admin_operation> operation) {
-  client::start_call<std::shared_ptr<void>>(
-      engine, std::move(handler), nullptr, &admin_engine::cancel, [&](const auto& done, const std::stop_token& stop) {
-        const auto report = [done](client::completed_call over) { done(std::move(over.failure), std::move(over.result)); };
-        return engine->call(std::move(operation), report, {}, stop);
-      });
+  client::start_call<std::shared_ptr<void>>(engine, std::move(handler), nullptr, &admin_engine::cancel,
+                                            [&](const auto& done, const std::stop_token& stop) {
+                                              const auto report = [done](client::completed_call over) {
+                                                done(std::move(over.failure), std::move(over.result));
+                                              };
+                                              return engine->call(std::move(operation), report, {}, stop);
+                                            });
 }
 
-void admin::start_close(const engine_ptr& engine, plain_handler handler, std::optional<std::chrono::milliseconds> timeout) {
+void admin::start_close(const engine_ptr& engine, plain_handler handler,
+                        std::optional<std::chrono::milliseconds> timeout) {
   const auto operation = client::open_close(engine, std::move(handler), nullptr, end_admin);
   if (!timeout) return engine->shut_down(client::closed_by_user(), [operation] { operation->complete({}); });
   engine->close(client::after(*timeout), [operation](error result) { operation->complete(std::move(result)); });

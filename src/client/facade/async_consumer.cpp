@@ -119,8 +119,8 @@ bool take_back(client::consumer_engine& engine, const records& polled) {
   return true;
 }
 
-/// One async_close, on the client's strand: leaves the group within its timeout, and then ends the engine. Its timer keeps
-/// it alive.
+/// One async_close, on the client's strand: leaves the group within its timeout, and then ends the engine. Its timer
+/// keeps it alive.
 class close_operation : public std::enable_shared_from_this<close_operation> {
  public:
   close_operation(engine_ptr engine, std::shared_ptr<async_operation<>> done)
@@ -139,7 +139,9 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
       self->engine_->leave(until, [weak = std::weak_ptr(self)] {
         const auto alive = weak.lock();
         if (!alive || alive->ended_) return;
-        alive->end(alive->engine_->is_closed() ? error(client_errc::closed, "the consumer ended before it had left its group") : error());
+        alive->end(alive->engine_->is_closed()
+                       ? error(client_errc::closed, "the consumer ended before it had left its group")
+                       : error());
       });
     });
   }
@@ -184,15 +186,14 @@ template <class Result>
 void start_queries(const engine_ptr& engine, std::vector<assignment> queries, error refused,
                    std::chrono::milliseconds timeout, error* failure, result_handler<Result> handler,
                    Result (*read)(std::vector<offset_result>)) {
-  client::start_call<Result>(
-      engine, std::move(handler), failure, &consumer_engine::cancel,
-      [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
-        if (refused) return done(std::move(refused), {}), 0;
-        const auto report = [done, read](error why, std::vector<offset_result> offsets) {
-          done(std::move(why), read(std::move(offsets)));
-        };
-        return engine->list_offsets(std::move(queries), client::after(timeout), report, stop);
-      });
+  client::start_call<Result>(engine, std::move(handler), failure, &consumer_engine::cancel,
+                             [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
+                               if (refused) return done(std::move(refused), {}), 0;
+                               const auto report = [done, read](error why, std::vector<offset_result> offsets) {
+                                 done(std::move(why), read(std::move(offsets)));
+                               };
+                               return engine->list_offsets(std::move(queries), client::after(timeout), report, stop);
+                             });
 }
 
 }  // namespace
@@ -312,7 +313,8 @@ void consumer::start_commit(const engine_ptr& engine, plain_handler handler, con
 }
 
 void consumer::start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,
-                               const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout, error* failure) {
+                               const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
+                               error* failure) {
   client::start_call<std::vector<group_offset>>(
       engine, std::move(handler), failure, &consumer_engine::cancel,
       [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
@@ -327,10 +329,11 @@ void consumer::start_committed(const engine_ptr& engine, result_handler<std::vec
 
 void consumer::start_partitions_of(const engine_ptr& engine, result_handler<std::vector<topic_partition>> handler,
                                    const std::string& topic, std::chrono::milliseconds timeout, error* failure) {
-  client::start_call<std::vector<topic_partition>>(
-      engine, std::move(handler), failure, &consumer_engine::cancel, [&](const auto& done, const std::stop_token& stop) {
-        return engine->list_partitions(topic, client::after(timeout), done, stop);
-      });
+  client::start_call<std::vector<topic_partition>>(engine, std::move(handler), failure, &consumer_engine::cancel,
+                                                   [&](const auto& done, const std::stop_token& stop) {
+                                                     return engine->list_partitions(topic, client::after(timeout), done,
+                                                                                    stop);
+                                                   });
 }
 
 void consumer::start_offsets_for_times(const engine_ptr& engine,

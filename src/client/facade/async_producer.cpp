@@ -73,8 +73,9 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
                           error* failure) {
   const auto operation = client::async_operation<delivery>::open(*engine, std::move(handler), failure);
   const auto enqueue = [&] {
-    return engine->enqueue(
-        record.get(), [operation](const delivery_result& result) { operation->complete(result.error(), result.delivery()); });
+    return engine->enqueue(record.get(), [operation](const delivery_result& result) {
+      operation->complete(result.error(), result.delivery());
+    });
   };
   if (!operation->may_be_cancelled()) return void(enqueue());
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);

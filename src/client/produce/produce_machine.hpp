@@ -160,7 +160,7 @@ class produce_machine {
   void on_answer(sent_batch& sent, const protocol::produce_response::partition& answer, const reply& whole,
                  metadata& cluster, steady_time now);
   void on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now,
- bool was_sent = true);
+                bool was_sent = true);
   void on_out_of_order(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now);
   void split(sent_batch& sent, const error& why, steady_time now);
   void drop_bad_records(sent_batch& sent, const protocol::produce_response::partition& answer, const error& why,

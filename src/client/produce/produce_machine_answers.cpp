@@ -42,8 +42,8 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
   completed_.push_back({sent.batch, {}, base_offset, log_append_time, now});
 }
 
-void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster,
-                               steady_time now, bool was_sent) {
+void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now,
+                               bool was_sent) {
   partition_state& state = *sent.state;
   producer_batch& batch = *sent.batch;
   verdict == produce_verdict::unknown ? state.line.maybe_written(batch) : state.line.not_written(batch);

@@ -62,8 +62,8 @@ class transaction {
   void take_back_with(std::function<bool(request_id)> take_back) { take_back_ = std::move(take_back); }
 
   void start(operation_id operation, transaction_call::any call, steady_time deadline, steady_time now);
-  /// Completes the call with `cancelled`. What it has not sent yet is not sent: the transaction stays open, and must get
-  /// its offsets again before a commit. Only an abort, and a commit that may have been applied, continue.
+  /// Completes the call with `cancelled`. What it has not sent yet is not sent: the transaction stays open, and must
+  /// get its offsets again before a commit. Only an abort, and a commit that may have been applied, continue.
   void cancel(operation_id operation);
   /// `oldest_batch`: the results of all batches with lower ids are known. `idle`: no batch is in flight.
   struct progress {

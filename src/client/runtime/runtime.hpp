@@ -53,8 +53,8 @@ class runtime {
 
   /// Starts to run `machine`, which nobody else may access from then on.
   virtual void start(std::unique_ptr<core> machine, action_sink sink) = 0;
-  /// Passes an event to the core. Any thread. Ignored after shut_down, and if a stop is requested before the strand gets
-  /// to it.
+  /// Passes an event to the core. Any thread. Ignored after shut_down, and if a stop is requested before the strand
+  /// gets to it.
   virtual void post(any_event event, std::stop_token stop) = 0;
   void post(any_event event) { post(std::move(event), {}); }
   /// Passes a tick to the core soon. Any thread. Several calls may become one tick.
