@@ -31,7 +31,7 @@ struct clients {
         transactional(context, {.bootstrap_servers = brokers, .transactional_id = "id"}),
         consumer(context, {.bootstrap_servers = brokers, .group_id = "g"}),
         share(context, {.bootstrap_servers = brokers, .group_id = "s"}),
-        admin(context, {.bootstrap_servers = brokers, .api_timeout = limit}) {}
+        admin(context, {.bootstrap_servers = brokers, .client_id = "admin", .api_timeout = limit}) {}
 
   async::producer producer;
   async::producer transactional;
@@ -284,6 +284,7 @@ struct waiting_operation {
       while (all->consumer.assigned().empty()) {
         succeed(*context, [&](const any_handler& done) { all->consumer.async_poll(10ms, done); });
       }
+      return swallow({api_key::offset_commit, api_key::leave_group, api_key::consumer_group_heartbeat});
     } else if (before == needs::acquired) {
       return acquire();
     }
@@ -293,7 +294,10 @@ struct waiting_operation {
   }
   [[nodiscard]] bool is_connected() const {
     const producer_metrics now = all->transactional.metrics();
-    return std::ranges::any_of(now.brokers, [](const auto& one) { return one.connected; });
+    return std::ranges::any_of(now.brokers, [](const auto& one) { return one.second.connected; });
+  }
+  void swallow(std::initializer_list<api_key> keys) {
+    for (const api_key key : keys) cluster.control(key, [](fake_request& request) { return request.swallow(); });
   }
   void acquire() {
     cluster.append("t", 0, {{.value = "job"}});
@@ -302,9 +306,7 @@ struct waiting_operation {
     all->share.subscribe({"t"});
     succeed(*context, [&](const any_handler& done) {
       all->share.async_poll([this, done](error_code code, const acquired_records& jobs) {
-        for (const api_key key : {api_key::share_fetch, api_key::share_acknowledge}) {
-          cluster.control(key, [](fake_request& request) { return request.swallow(); });
-        }
+        swallow({api_key::share_fetch, api_key::share_acknowledge});
         jobs.accept_all();
         done(code);
       });
@@ -369,8 +371,8 @@ TEST_CASE("each asynchronous operation that is cancelled ends with operation_abo
       if (!is_admin) waiting.context->run_for(500ms);  // other clients connect after their back-off
       for (const recorded_request& sent : waiting.cluster.requests()) {
         INFO(to_string(sent.key));
-        REQUIRE((is_admin ? sent.key == api_key::api_versions || sent.key == api_key::metadata
-                          : !one.sends.contains(sent.key)));
+        REQUIRE_FALSE(one.sends.contains(sent.key));
+        if (sent.client_id == "admin") REQUIRE((sent.key == api_key::api_versions || sent.key == api_key::metadata));
       }
     }
     waiting.require_nothing_left();
