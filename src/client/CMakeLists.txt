@@ -124,6 +124,7 @@ target_sources(asio_kafka_compact PRIVATE
   runtime/runtime_probe.cpp
   runtime/token_source.cpp
   consume/handled_beyond.cpp
+  consume/skip_filter.cpp
   admin/share_offsets.cpp
   engine/share_engine.cpp
   facade/async_share_consumer.cpp

@@ -40,11 +40,6 @@ bool is_unknown(const error& why) noexcept {
 /// the topic counts as deleted. A group that revokes its partitions must not be kept waiting.
 constexpr unsigned unknown_max = 8;
 
-/// Whether a commit without metadata may succeed after this error.
-bool is_about_size(broker_errc code) noexcept {
-  return code == broker_errc::offset_metadata_too_large || code == broker_errc::invalid_commit_offset_size;
-}
-
 /// Whether a commit with this error was refused because of the membership.
 bool concerns_membership(broker_errc code) noexcept {
   return code == broker_errc::unknown_member_id || code == broker_errc::illegal_generation ||
@@ -134,6 +129,7 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
   for (auto& [where, one] : sent_) {
     if (one.topic.is_zero()) one.topic = id_of(ids, where.topic);
     if (one.topic.is_zero()) out.version_max = topics_by_name;
+    if (one.metadata.size() > own_metadata_bytes_max_ && is_own_metadata(one.metadata)) one.metadata.clear();
     if (topics.empty() || topics.back().name != where.topic) {
       topics.emplace_back().name = where.topic;
       topics.back().topic_id = one.topic;
@@ -167,7 +163,11 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
                                  bool still_member, answered& out) {
   verdicts said;
   std::set<topic_partition> silent;
-  for (const auto& [where, one] : sent_) silent.insert(where);
+  std::size_t longest_own_metadata = 0;
+  for (const auto& [where, one] : sent_) {
+    silent.insert(where);
+    if (is_own_metadata(one.metadata)) longest_own_metadata = std::max(longest_own_metadata, one.metadata.size());
+  }
   for (const auto& topic : answer.topics) {
     const std::string name = topic.name.empty() ? sent_topic(topic.topic_id) : topic.name;
     for (const auto& partition : topic.partitions) {
@@ -181,8 +181,14 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
       if (moved(code)) out.coordinator_moved = true;
       if (code == broker_errc::unknown_topic_id) out.topics_changed = true;
       const auto sent = sent_.find(where);
-      const bool is_for_metadata = is_about_size(code) && sent != sent_.end() && is_own_metadata(sent->second.metadata);
-      if (is_for_metadata) sent->second.metadata.clear();
+      std::size_t rejected_bytes = 0;
+      if (code == broker_errc::invalid_commit_offset_size) rejected_bytes = longest_own_metadata;  // the whole request
+      if (code == broker_errc::offset_metadata_too_large && sent != sent_.end() &&
+          is_own_metadata(sent->second.metadata)) {
+        rejected_bytes = sent->second.metadata.size();
+      }
+      const bool is_for_metadata = rejected_bytes > 0;
+      if (is_for_metadata) own_metadata_bytes_max_ = std::min(own_metadata_bytes_max_, rejected_bytes / 2);
       // A rebalance and an outdated epoch are temporary. Offsets of partitions that are still owned can be stored
       // afterwards.
       const bool passes = of_membership ? !still_member || code == broker_errc::rebalance_in_progress ||

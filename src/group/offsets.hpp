@@ -195,6 +195,9 @@ class offsets {
   bool commit_in_flight_ = false;
   unsigned commit_failures_ = 0;
   steady_time commit_at_{};
+  /// The client's own metadata is left out if it is longer. Falls to half of what a broker has rejected, so that few
+  /// commits are rejected however the size changes.
+  std::size_t own_metadata_bytes_max_ = SIZE_MAX;
 
   std::set<topic_partition> wanted_;
   std::set<topic_partition> asked_;

@@ -14,7 +14,8 @@ namespace kafka::client {
 namespace {
 
 constexpr std::string_view mark = group::own_metadata_mark;
-constexpr std::string_view version = "1:";
+constexpr std::string_view version_1 = "1:";
+constexpr std::string_view version_2 = "2:";
 constexpr std::size_t check_bytes = 8;
 /// Of the content before it becomes base64, so that the text takes less than 1400 bytes. Brokers refuse more than
 /// offset.metadata.max.bytes, which is 4096 by default.
@@ -39,8 +40,9 @@ class checksum {
   std::uint64_t sum_ = 0xcbf29ce484222325U;
 };
 
-std::string check_of(std::string_view content, const progress_place& where) {
+std::string check_of(std::string_view version, std::string_view content, const progress_place& where) {
   checksum out;
+  if (version != version_1) out.add(version);
   out.add(content);
   for (const std::uint8_t byte : where.topic.bytes) out.add(byte, 1);
   out.add(static_cast<std::uint32_t>(where.partition), 4);
@@ -52,31 +54,6 @@ void append(std::string& out, std::uint64_t value) {
   std::byte bytes[protocol::varlong_bytes_max];
   const std::byte* end = protocol::write_varint(bytes, value);
   out.append(reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(end - bytes));
-}
-
-std::string content_of(const std::vector<offset_range>& ranges, std::int32_t leader_epoch, std::int64_t offset) {
-  std::string out;
-  append(out, static_cast<std::uint64_t>(offset));
-  append(out, static_cast<std::uint64_t>(std::int64_t{leader_epoch} + 1));
-  for (std::int64_t last = offset; const offset_range& one : ranges) {
-    append(out, static_cast<std::uint64_t>(one.begin - last));
-    append(out, static_cast<std::uint64_t>(one.end - one.begin));
-    last = one.end;
-  }
-  return out;
-}
-
-/// The `count` longest ranges, in order.
-std::vector<offset_range> longest(std::vector<offset_range> ranges, std::size_t count) {
-  if (count >= ranges.size()) return ranges;
-  const auto is_longer = [](const offset_range& left, const offset_range& right) {
-    const std::int64_t by = (left.end - left.begin) - (right.end - right.begin);
-    return by != 0 ? by > 0 : left.begin < right.begin;
-  };
-  std::nth_element(ranges.begin(), ranges.begin() + static_cast<std::ptrdiff_t>(count), ranges.end(), is_longer);
-  ranges.resize(count);
-  std::sort(ranges.begin(), ranges.end(), [](const auto& left, const auto& right) { return left.begin < right.begin; });
-  return ranges;
 }
 
 /// Reads numbers one after the other; fails for good at the first that is no offset.
@@ -122,23 +99,24 @@ void handled_beyond::extend(const handled_beyond& earlier, std::int64_t from) {
 }
 
 std::string text_of(const handled_beyond& handled, const progress_place& where) {
-  std::vector<offset_range> ranges;
-  for (const offset_range& one : handled.ranges) {
-    if (one.end > where.offset) ranges.push_back({std::max(one.begin, where.offset), one.end});
+  if (handled.end() <= where.offset || where.topic.is_zero() || where.offset < 0) return {};
+  std::string content;
+  append(content, static_cast<std::uint64_t>(where.offset));
+  append(content, static_cast<std::uint64_t>(std::int64_t{handled.leader_epoch} + 1));
+  for (std::int64_t last = where.offset; const offset_range& one : handled.ranges) {
+    if (one.end <= where.offset) continue;
+    const std::size_t size_before = content.size();
+    const std::int64_t begin = std::max(one.begin, where.offset);
+    append(content, static_cast<std::uint64_t>(begin - last));
+    append(content, static_cast<std::uint64_t>(one.end - begin));
+    last = one.end;
+    if (content.size() <= content_bytes_max) continue;
+    content.resize(size_before);
+    break;
   }
-  if (ranges.empty() || where.topic.is_zero() || where.offset < 0) return {};
-  std::size_t count = std::min(ranges.size(), content_bytes_max / 2);  // each takes two bytes or more
-  ranges = longest(std::move(ranges), count);
-  std::string content = content_of(ranges, handled.leader_epoch, where.offset);
-  while (content.size() > content_bytes_max) {
-    // What each takes in the mean; one fewer at least.
-    count = std::min(count - 1, count * content_bytes_max / content.size());
-    ranges = longest(std::move(ranges), count);
-    content = content_of(ranges, handled.leader_epoch, where.offset);
-  }
-  content += check_of(content, where);
+  content += check_of(version_2, content, where);
   std::string out(mark);
-  out += version;
+  out += version_2;
   append_base64(out, content);
   return out;
 }
@@ -146,12 +124,13 @@ std::string text_of(const handled_beyond& handled, const progress_place& where) 
 std::optional<handled_beyond> read_handled(std::string_view metadata, const progress_place& where) {
   if (where.topic.is_zero() || !group::is_own_metadata(metadata)) return std::nullopt;
   metadata.remove_prefix(mark.size());
-  if (metadata.substr(0, version.size()) != version) return std::nullopt;
+  const std::string_view version = metadata.substr(0, version_1.size());
+  if (version != version_1 && version != version_2) return std::nullopt;
   metadata.remove_prefix(version.size());
   const std::optional<std::string> whole = decode_base64(metadata);
   if (!whole || whole->size() <= check_bytes) return std::nullopt;
   const std::string_view content(whole->data(), whole->size() - check_bytes);
-  if (std::string_view(*whole).substr(content.size()) != check_of(content, where)) return std::nullopt;
+  if (std::string_view(*whole).substr(content.size()) != check_of(version, content, where)) return std::nullopt;
 
   number_reader numbers(content);
   std::uint64_t offset = 0;
@@ -159,6 +138,7 @@ std::optional<handled_beyond> read_handled(std::string_view metadata, const prog
   if (!numbers.next(offset) || !numbers.next(epoch)) return std::nullopt;
   if (static_cast<std::int64_t>(offset) != where.offset || epoch > std::uint64_t{1} << 31U) return std::nullopt;
   handled_beyond out;
+  out.needs_key_check = version == version_1;
   out.leader_epoch = static_cast<std::int32_t>(static_cast<std::int64_t>(epoch) - 1);
   std::uint64_t last = offset;
   while (!numbers.is_over()) {

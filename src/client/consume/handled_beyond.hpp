@@ -28,9 +28,13 @@ struct offset_range {
 struct handled_beyond {
   /// Ascending, with gaps between them; none is empty.
   std::vector<offset_range> ranges;
-  /// The highest leader epoch among the handled records. Whatever has a higher one has replaced what was handled.
+  /// The leader epoch of the last record that was read. Records with a higher one have replaced what was handled.
   std::int32_t leader_epoch = -1;
+  /// Read from a text of version 1, which may name a record without naming an earlier one with the same key. All other
+  /// ranges contain, with each record, all earlier ones of its key from the committed offset on.
+  bool needs_key_check = false;
 
+  /// Holds only for the log in which the records were handled; skip_filter checks that.
   [[nodiscard]] bool covers(std::int64_t offset, std::int32_t epoch) const noexcept;
   /// Adds what was known of the records from this offset on before any of them was read.
   void extend(const handled_beyond& earlier, std::int64_t from);
@@ -49,8 +53,9 @@ struct progress_place {
   std::int64_t offset = 0;
 };
 
-/// The text to commit. Ranges below the offset are left out. If there are too many, the longest are kept. Empty if
-/// there is nothing to tell, or the topic has no id by which it could be recognized.
+/// The text to commit. Ranges below the offset are left out. If there are too many, the first are kept: a later one
+/// must not be skipped when an earlier one is repeated. Empty if there is nothing to tell, or the topic has no id by
+/// which it could be recognized.
 [[nodiscard]] std::string text_of(const handled_beyond& handled, const progress_place& where);
 /// Nothing if the metadata is anything but such a text for exactly this place.
 [[nodiscard]] std::optional<handled_beyond> read_handled(std::string_view metadata, const progress_place& where);

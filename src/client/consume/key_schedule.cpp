@@ -63,11 +63,11 @@ key_schedule::line key_schedule::open(std::int64_t from, std::int32_t leader_epo
   return out;
 }
 
-void key_schedule::close(line which, std::vector<ticket>& dropped) {
+void key_schedule::forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped) {
   std::vector<ticket> going;
-  for (ticket one = lines_[which].first; one != none;) {
+  for (ticket one = lines_[which].last; one != none && slots_[one].offset >= offset;) {
     slot& each = slots_[one];
-    const ticket next = each.same_line.after;
+    const ticket next = each.same_line.before;
     if (each.now == state::in_hand) {
       leave_line(each);
     } else {
@@ -77,7 +77,22 @@ void key_schedule::close(line which, std::vector<ticket>& dropped) {
   }
   drop(going);
   dropped.insert(dropped.end(), going.begin(), going.end());
+}
+
+void key_schedule::close(line which, std::vector<ticket>& dropped) {
+  forget_from(which, 0, dropped);
   free_lines_.push_back(which);
+}
+
+void key_schedule::rewind(line which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped) {
+  partition& of = lines_[which];
+  if (offset >= of.end) return;
+  forget_from(which, offset, dropped);
+  if (leader_epoch < of.leader_epoch) of.log_begin = offset;
+  of.log_begin = std::min(of.log_begin, offset);
+  of.end = offset;
+  of.leader_epoch = leader_epoch;
+  of.handled_end = std::min(of.handled_end, offset);
 }
 
 void key_schedule::drop_tail(line which, std::vector<ticket>& dropped) {
@@ -106,7 +121,7 @@ handled_beyond key_schedule::beyond(line which) const {
   const partition& of = lines_[which];
   handled_beyond out;
   out.leader_epoch = of.leader_epoch;
-  if (of.first == none) return out;
+  if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
   for (ticket one = slots_[of.first].same_line.after; one != none; one = slots_[one].same_line.after) {
     if (slots_[one].offset > from) out.ranges.push_back({from, slots_[one].offset});
@@ -167,6 +182,7 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   if (of.first == none) of.first = out;
   of.last = out;
   of.end = offset + 1;
+  if (leader_epoch < of.leader_epoch) of.log_begin = offset;
   of.leader_epoch = leader_epoch;
   for (load* const sum : {&of.unfinished, &all_}) {
     ++sum->records;

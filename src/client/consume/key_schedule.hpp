@@ -31,7 +31,12 @@ class key_schedule {
   /// `dropped` gets the tickets of all others.
   void close(line which, std::vector<ticket>& dropped);
 
-  /// Offsets of a line increase. Records with an equal `key` are handled in this order, whatever their lines.
+  /// The log was truncated, and the next record will have this offset. Forgets the records from there on as close()
+  /// does, whether they are handled or not.
+  void rewind(line which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped);
+
+  /// Offsets of a line increase, except after rewind(). Records with an equal `key` are handled in this order, whatever
+  /// their lines.
   ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
   /// none: all that is left waits for records in hand.
   [[nodiscard]] ticket take();
@@ -102,6 +107,8 @@ class key_schedule {
     std::int64_t end = 0;
     std::int32_t leader_epoch = -1;
     std::int64_t handled_end = -1;
+    /// Where the epochs last fell. The records before that offset were read from another log than those after it.
+    std::int64_t log_begin = 0;
     ticket first = none;
     ticket last = none;
     load unfinished;
@@ -138,6 +145,8 @@ class key_schedule {
   void remove(ticket one);
   void leave_line(slot& one);
   void drop(const std::vector<ticket>& which);
+  /// Takes the records from this offset on out of the line. Those in hand stay with their keys.
+  void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
   /// After records have left the state `ready` other than by take().
   void clean_ready();
 

@@ -166,7 +166,7 @@ void consumer_engine::unsubscribe() {
   runtime_->post(event::topics_subscribed{});
 }
 
-error consumer_engine::seek(const topic_partition& partition, position to, const beyond_ptr* rest) {
+error consumer_engine::seek(const topic_partition& partition, position to, const handled_beyond* rest) {
   if (error ended = end_of_use()) return ended;
   if (error bad = check_position(partition, to)) return bad;
   event::position_sought event{{partition, to, 0}};
@@ -300,7 +300,8 @@ void consumer_engine::deliver(std::vector<fetched>&& results) {
       if (!where) continue;
       if (where->store_first && !result.failure) {
         where->store_first = false;
-        first[result.partition] = {result.from_offset, -1, {}};
+        first[result.partition] = {
+            result.from_offset, result.from_offset == result.next_offset ? result.next_epoch : -1, {}};
         heard[result.partition] = where->tenure;
       }
       has_news = keep(result, *where) || has_news;
@@ -381,13 +382,17 @@ std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size
   std::size_t room = std::min(records_max, config_.poll_records_max);
   failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(hears); });
   if (failure) return out;
+  group::offsets::positions removals;
   while (room > 0 && !failure) {
     open_ahead();
-    auto next = locked([&] { return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled); });
+    auto next = locked([&] { return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals); });
     if (!next) break;
+    const std::size_t first = out.size();
     error unopened = next->open(pool_, helps_, room, out, on_offer_ != nullptr);
+    if (only_unhandled) room += locked([&] { return partitions_.skip_handled(next->what(), out, first); });
     failure = finish(std::move(*next), std::move(unopened), !out.empty());
   }
+  if (!removals.empty()) remove_ranges(std::move(removals));
   if (out.empty() && !failure && !budget_->run_out()) drop_unwanted();
   if (!out.empty()) metrics_.count(out, std::chrono::steady_clock::now());
   return out;

@@ -62,9 +62,9 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] error subscribe_matching(std::string pattern, topic_matcher own = {});
   /// Returns invalid_argument for a partition that is not assigned.
   [[nodiscard]] error seek(const topic_partition& partition, position to) { return seek(partition, to, nullptr); }
-  /// Reads on from an earlier record, behind which only what `beyond` does not cover is to be handled.
-  void go_back(const topic_partition& partition, std::int64_t offset, const beyond_ptr& beyond) {
-    (void)seek(partition, position::at(offset), &beyond);
+  /// Reads on from an earlier record, after which only what `handled` does not cover is to be handled.
+  void go_back(const topic_partition& partition, position to, const handled_beyond& handled) {
+    (void)seek(partition, to, &handled);
   }
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
   /// Of these partitions, polls return nothing for a while: their user has no room for more. Unlike paused ones, they
@@ -99,9 +99,11 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
     return read(partition, [](const partition_state& one) { return one.users_topic_id(); });
   }
-  /// What the group has handled beyond the committed offset with which this partition began; may be null.
-  [[nodiscard]] beyond_ptr beyond(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) { return one.beyond; });
+  /// What the loops skip of this partition; nothing if the user has moved it since records were last polled.
+  [[nodiscard]] handled_beyond beyond(const topic_partition& partition) const {
+    return read(partition, [](const partition_state& one) {
+      return one.filter && one.course == one.polled_course ? one.filter->handled() : handled_beyond();
+    });
   }
   [[nodiscard]] consumer_metrics metrics() const;
   /// How many fetched bytes wait to be polled.
@@ -226,7 +228,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   /// What calls after the end return.
   [[nodiscard]] error end_of_use() const;
 
-  [[nodiscard]] error seek(const topic_partition& partition, position to, const beyond_ptr* rest);
+  [[nodiscard]] error seek(const topic_partition& partition, position to, const handled_beyond* rest);
   /// Stops reading, whoever selected the partitions.
   void unsubscribe();
   /// The application assigns what `fill` puts into the event, with the lock held. If the polls have not given up the
@@ -283,6 +285,9 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                steady_time stored_by);
   void store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done);
+  /// Commits what partition_table::admits asks for. Polls return records of these partitions again afterwards, even if
+  /// the commit fails.
+  void remove_ranges(group::offsets::positions what);
   /// Handles the result of an automatic commit. A failure is reported once, until a commit succeeds again.
   void on_automatic_commit(const error& failure);
   /// Counts the commit for the metrics, and remembers `done`.

@@ -30,12 +30,7 @@ void consumer_engine::take_decision(action::change_group& changed) {
 }
 
 void consumer_engine::take_stored(group::offsets::committed& done) {
-  if (!done.failure) {
-    const auto guard = lock();
-    for (const auto& [where, offset] : done.what) {
-      if (partition_state* const found = partitions_.find(where)) found->stored = offset.offset;
-    }
-  }
+  if (!done.failure) locked([&] { partitions_.on_committed(done.what); });
   if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
 }
 
@@ -60,13 +55,14 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   const auto guard = lock();
   for (auto& [where, one] : what) {
     const partition_state* const found = partitions_.find(where);
-    if (found && one.metadata.empty()) one.metadata = partitions_.stored_at(where, *found, one.offset).metadata;
+    if (found && one.metadata.empty()) one.metadata = partitions_.metadata_at(where, *found, one.offset);
   }
 }
 
 void consumer_engine::commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done) {
   tenures heard = locked([&] {
     tenures out = partitions_.tenures_of(what);
+    partitions_.on_commit_requested(what);
     if (!on_offer_) return out;
     for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
     return out;
@@ -103,6 +99,21 @@ void consumer_engine::store_processed(const std::vector<topic_partition>& partit
   auto what = locked([&] { return partitions_.processed(partitions); });
   if (!what.empty())
     commit(std::move(what), std::chrono::steady_clock::now() + config_.session_timeout, std::move(done));
+}
+
+void consumer_engine::remove_ranges(group::offsets::positions what) {
+  std::vector<topic_partition> waiting;
+  waiting.reserve(what.size());
+  for (const auto& [where, offset] : what) waiting.push_back(where);
+  commit(std::move(what), after(commit_patience()), [this, waiting = std::move(waiting)](const error&) {
+    {
+      const auto guard = lock();
+      for (const topic_partition& where : waiting) partitions_.end_removal(where);
+      fetched_.look_again();
+    }
+    open_ahead();
+    wake_waiter();
+  });
 }
 
 void consumer_engine::on_automatic_commit(const error& failure) {

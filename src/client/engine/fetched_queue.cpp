@@ -20,32 +20,6 @@ void cut(record_chunk& whole, std::size_t count, record_chunk& rest) {
   whole.count = count;
 }
 
-/// Adds what is left of a chunk without the records that are handled. Returns how many that are.
-std::size_t add_unhandled(record_chunk whole, const handled_beyond& handled, std::vector<record_chunk>& out) {
-  std::size_t added = 0;
-  protocol::record_cursor next = whole.cursor;
-  const auto end_run = [&](std::size_t count) {
-    if (count == 0) return;
-    out.push_back(whole);
-    out.back().count = count;
-    whole.fetched_bytes = 0;
-    added += count;
-  };
-  std::size_t run = 0;
-  for (std::size_t index = 0; index < whole.count; ++index) {
-    const protocol::record_cursor here = next;
-    protocol::record_ref record;
-    if (!next.next(record)) break;
-    if (handled.covers(record.offset, whole.leader_epoch)) {
-      end_run(std::exchange(run, 0));
-    } else if (run++ == 0) {
-      whole.cursor = here;
-    }
-  }
-  end_run(run);
-  return added;
-}
-
 }  // namespace
 
 fetched_set::fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead)
@@ -115,10 +89,6 @@ error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std:
     if (chunk.count > room) {
       rest_.emplace();
       cut(chunk, room, *rest_);
-    }
-    if (handled_) {
-      room -= add_unhandled(std::move(chunk), *handled_, out);
-      continue;
     }
     room -= chunk.count;
     if (chunk.count > 0) out.push_back(std::move(chunk));
@@ -203,21 +173,21 @@ std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {
   });
 }
 
-std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bool only_unhandled) {
+std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bool skips,
+                                              partition_table::positions& removals) {
   for (;;) {
     const auto next = next_ready(helping);
     if (next == sets_.end()) return std::nullopt;
-    const partition_state* const state = partitions_.current(next->what());
+    partition_state* const state = partitions_.current(next->what());
     if (!state) {
       sets_.erase(next);
       continue;
     }
     if (has_records && next->what().failure && next->what().batches.empty()) return std::nullopt;
+    if (!partitions_.admits(next->what().partition, *state, skips, removals)) continue;
     std::optional<fetched_set> out(std::move(*next));
     sets_.erase(next);
     opening_ = state->version;
-    const bool is_sifted = only_unhandled && state->beyond && state->position.value_or(0) < state->beyond->end();
-    out->handled_ = is_sifted ? state->beyond : nullptr;
     return out;
   }
 }

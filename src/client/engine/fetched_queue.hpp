@@ -57,8 +57,6 @@ class fetched_set {
   bool is_ahead_;
   std::size_t next_ = 0;
   std::optional<record_chunk> rest_;
-  /// Records to leave out; null: none.
-  beyond_ptr handled_;
   /// The groups of batches that are opened ahead, in order, and the index up to which that was requested.
   std::vector<std::shared_ptr<unpacking>> ahead_;
   std::size_t begun_ = 0;
@@ -86,8 +84,9 @@ class fetched_queue {
   /// Whether pop() would return or drop something.
   [[nodiscard]] bool has_ready(bool helping) { return next_ready(helping) != sets_.end(); }
   /// Takes out the next set to return records from. Call end_opening() before the next one. `has_records`: the poll has
-  /// some, so that it does not begin with an error. `only_unhandled`: leaves out what the group has handled.
-  [[nodiscard]] std::optional<fetched_set> pop(bool helping, bool has_records, bool only_unhandled);
+  /// some, so that it does not begin with an error. For the other arguments see partition_table::admits.
+  [[nodiscard]] std::optional<fetched_set> pop(bool helping, bool has_records, bool skips,
+                                               partition_table::positions& removals);
   void end_opening() noexcept { opening_ = 0; }
   void put_back(fetched_set&& rest) { sets_.push_front(std::move(rest)); }
 

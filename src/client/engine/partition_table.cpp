@@ -2,10 +2,55 @@
 #include "client/engine/partition_table.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "group/own_metadata.hpp"
 
 namespace kafka::client {
+
+namespace {
+
+using removal = partition_state::removal;
+
+/// Reading starts at this committed offset.
+void inherit_ranges(partition_state& one, const group::stored_offset& committed) {
+  if (!group::is_own_metadata(committed.metadata)) return;
+  one.filter.emplace(committed.metadata, committed.offset);
+  one.ranges_commit = committed;
+}
+
+/// All records are returned from now on, handled or not.
+void drop_filter(partition_state& one) {
+  one.filter.reset();
+  if (one.ranges_removal == removal::none) one.ranges_removal = removal::needed;
+}
+
+/// Appends the runs of records of `whole` that the filter does not skip. Returns how many records it skips.
+std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vector<record_chunk>& out) {
+  std::size_t skipped = 0;
+  bool is_in_run = false;
+  protocol::record_cursor next = whole.cursor;
+  for (std::size_t index = 0; index < whole.count; ++index) {
+    const protocol::record_cursor here = next;
+    protocol::record_ref record;
+    if (!next.next(record)) break;
+    if (filter.skips(record.offset, whole.leader_epoch, record.key)) {
+      ++skipped;
+      is_in_run = false;
+      continue;
+    }
+    if (!std::exchange(is_in_run, true)) {
+      out.push_back(whole);
+      out.back().cursor = here;
+      out.back().count = 0;
+      whole.fetched_bytes = 0;
+    }
+    ++out.back().count;
+  }
+  return skipped;
+}
+
+}  // namespace
 
 partition_state& partition_table::start(const topic_partition& where) {
   partition_state& made = states_[where] = {};
@@ -63,7 +108,7 @@ partition_state& partition_table::add(const topic_partition& where, const group:
   made.stored = stored.offset;
   made.leader_epoch = stored.leader_epoch;
   made.known_topic_id = stored.topic;
-  if (group::is_own_metadata(stored.metadata)) made.stored_metadata = stored.metadata;
+  inherit_ranges(made, stored);
   made.tenure = tenure;
   return made;
 }
@@ -161,7 +206,7 @@ partition_table::partitions partition_table::set_held(const partitions& which, b
   return out;
 }
 
-partition_state* partition_table::seek(const topic_partition& where, position to, const beyond_ptr* rest) {
+partition_state* partition_table::seek(const topic_partition& where, position to, const handled_beyond* rest) {
   partition_state* const one = find(where);
   if (!one) return nullptr;
   one->course = renew(*one);
@@ -171,8 +216,12 @@ partition_state* partition_table::seek(const topic_partition& where, position to
   one->reported_end = -1;
   one->known_topic_id = one->users_topic_id();
   one->topic_id = is_offset ? one->known_topic_id : uuid{};
-  one->stored_metadata.clear();
-  one->beyond = rest ? *rest : nullptr;
+  if (!rest) {
+    drop_filter(*one);
+  } else if (one->filter || !rest->ranges.empty()) {
+    if (!one->filter) one->filter.emplace(std::string(), to.value());
+    one->filter->resume(*rest, to.value());
+  }
   return one;
 }
 
@@ -192,7 +241,10 @@ void partition_table::restart(partition_state& one) {
 
 void partition_table::move(partition_state& one, std::optional<std::int64_t> to,
                            std::int32_t leader_epoch) const noexcept {
-  if (std::exchange(one.moved_in, polls_) != polls_) one.before = one.position;
+  if (std::exchange(one.moved_in, polls_) != polls_) {
+    one.before = one.position;
+    one.epoch_before = one.leader_epoch;
+  }
   one.position = to;
   one.leader_epoch = leader_epoch;
 }
@@ -206,14 +258,9 @@ void partition_table::learn(partition_state& one, const fetched& from) const {
   }
   if (!from.stored_metadata.empty()) {
     one.stored = from.from_offset;
-    one.stored_metadata = from.stored_metadata;
+    inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
   }
-  if (one.stored_metadata.empty() || from.topic_id.is_zero()) return;
-  if (auto read =
-          read_handled(one.stored_metadata, {config_.group_id, from.topic_id, from.partition.partition, one.stored})) {
-    one.beyond = std::make_shared<const handled_beyond>(std::move(*read));
-  }
-  one.stored_metadata.clear();
+  if (one.filter && !one.filter->accepts(from, config_.group_id)) drop_filter(one);
 }
 
 std::optional<std::int64_t> partition_table::lag_of(const partition_state& one) const {
@@ -240,10 +287,54 @@ std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_
   return out;
 }
 
+bool partition_table::admits(const topic_partition& where, partition_state& one, bool skips, positions& removals) {
+  if (!skips) drop_filter(one);
+  if (std::exchange(one.ranges_removal, removal::none) == removal::none || !one.ranges_commit) return true;
+  one.ranges_removal = removal::requested;
+  group::stored_offset& without_ranges = removals[where] = *one.ranges_commit;
+  if (group::is_own_metadata(without_ranges.metadata)) without_ranges.metadata.clear();
+  return false;
+}
+
+void partition_table::end_removal(const topic_partition& where) {
+  partition_state* const one = find(where);
+  if (!one || one->ranges_removal != removal::requested) return;
+  one->ranges_removal = removal::none;
+  one->ranges_commit.reset();
+}
+
+std::size_t partition_table::skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first) {
+  partition_state* const one = current(set);
+  if (!one || !one->filter || !one->filter->reaches(one->position.value_or(0))) return 0;
+  const auto begin = chunks.begin() + static_cast<std::ptrdiff_t>(first);
+  std::vector<record_chunk> opened(std::make_move_iterator(begin), std::make_move_iterator(chunks.end()));
+  chunks.erase(begin, chunks.end());
+  std::size_t skipped = 0;
+  for (record_chunk& chunk : opened) skipped += append_unhandled(std::move(chunk), *one->filter, chunks);
+  return skipped;
+}
+
+void partition_table::on_commit_requested(const positions& what) {
+  for (const auto& [where, offset] : what) {
+    partition_state* const one = find(where);
+    if (one && (one->ranges_commit || group::is_own_metadata(offset.metadata))) one->ranges_commit = offset;
+  }
+}
+
+void partition_table::on_committed(const positions& what) {
+  for (const auto& [where, offset] : what) {
+    partition_state* const one = find(where);
+    if (!one) continue;
+    one->stored = offset.offset;
+    if (one->ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->ranges_commit.reset();
+  }
+}
+
 partition_table::positions partition_table::returned(bool only_stored) const {
   positions out;
   for (const auto& [where, one] : states_) {
-    if (one.position && (!only_stored || one.stored >= 0)) out[where] = stored_at(where, one, *one.position);
+    if (!one.position || (only_stored && one.stored < 0)) continue;
+    out[where] = {*one.position, one.leader_epoch, metadata_at(where, one, *one.position), one.topic_id};
   }
   return out;
 }
@@ -253,24 +344,21 @@ partition_table::positions partition_table::processed(const partitions& which) c
   for (const topic_partition& where : which) {
     const partition_state* const one = find(where);
     if (!one) continue;
-    const std::optional<std::int64_t>& end = one->moved_in == polls_ ? one->before : one->position;
+    const bool has_moved = one->moved_in == polls_;
+    const std::optional<std::int64_t>& end = has_moved ? one->before : one->position;
     if (!end) continue;
     // Until the leader has responded, the topic may be another one than the stored offset was meant for.
     if (*end == one->stored && !one->end_offset) continue;
-    out[where] = stored_at(where, *one, *end);
+    out[where] = {*end, has_moved ? one->epoch_before : one->leader_epoch, metadata_at(where, *one, *end),
+                  one->topic_id};
   }
   return out;
 }
 
-group::stored_offset partition_table::stored_at(const topic_partition& where, const partition_state& one,
-                                                std::int64_t offset) const {
-  group::stored_offset out{offset, one.leader_epoch, {}, one.topic_id};
-  if (one.beyond && offset < one.beyond->end()) {
-    out.metadata = text_of(*one.beyond, {config_.group_id, one.topic_id, where.partition, offset});
-  } else if (offset == one.stored && group::is_own_metadata(one.stored_metadata)) {
-    out.metadata = one.stored_metadata;
-  }
-  return out;
+std::string partition_table::metadata_at(const topic_partition& where, const partition_state& one,
+                                         std::int64_t offset) const {
+  if (!one.filter) return {};
+  return one.filter->metadata_for({config_.group_id, one.topic_id, where.partition, offset});
 }
 
 tenures partition_table::tenures_of(positions& what) const {

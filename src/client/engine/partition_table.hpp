@@ -17,13 +17,11 @@
 
 #include "client/consume/fetch_machine.hpp"
 #include "client/consume/group_session.hpp"
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/skip_filter.hpp"
 #include "client/consume/whole_topics.hpp"
+#include "protocol/records/record_chunk.hpp"
 
 namespace kafka::client {
-
-/// What the group has handled of a partition beyond its committed offset; may be null.
-using beyond_ptr = std::shared_ptr<const handled_beyond>;
 
 /// One assigned partition as the user sees it.
 struct partition_state {
@@ -40,9 +38,10 @@ struct partition_state {
   /// The version under which the position was last set from outside, and the same when records were last returned.
   std::uint64_t course = 0;
   std::uint64_t polled_course = 0;
-  /// The number of the poll in which the position last changed, and the position before that.
+  /// The number of the poll in which the position last changed, and the position and its epoch before that.
   std::uint64_t moved_in = 0;
   std::optional<std::int64_t> before;
+  std::int32_t epoch_before = -1;
   /// The leader epoch of the batch before `position`.
   std::int32_t leader_epoch = -1;
   /// The offset that the group has stored; -1: none that is known.
@@ -54,9 +53,14 @@ struct partition_state {
   uuid topic_id;
   /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
   uuid known_topic_id;
-  /// The metadata of `stored`, until the topic's id tells what it means, and what it then means.
-  std::string stored_metadata;
-  beyond_ptr beyond;
+  /// What the group has handled beyond the position; the loops skip that.
+  std::optional<skip_filter> filter;
+  /// The latest commit, for as long as the coordinator may have one whose metadata names handled records.
+  std::optional<group::stored_offset> ranges_commit;
+  /// `needed`: records that this metadata names are going to be returned again. `requested`: polls return nothing until
+  /// it is removed. After a crash, the next owner would otherwise skip later records of the keys that were repeated.
+  enum class removal : std::uint8_t { none, needed, requested };
+  removal ranges_removal = removal::none;
   /// The group has stored no offset: the first position must be stored.
   bool store_first = false;
   /// The listener has been told that the partition goes.
@@ -138,7 +142,9 @@ class partition_table {
 
   /// Whether polls return records of this partition. When a topic is no longer subscribed to, its partitions stay
   /// assigned until the group revokes them, but the user gets no more of their records.
-  [[nodiscard]] bool is_wanted(const partition_state& one) const { return !one.held && is_chosen(one); }
+  [[nodiscard]] bool is_wanted(const partition_state& one) const {
+    return !one.held && one.ranges_removal != partition_state::removal::requested && is_chosen(one);
+  }
   [[nodiscard]] decision decision_on(const topic_partition& where) const;
   /// Changes whenever the user moves or pauses a partition, or selects others. Any thread.
   [[nodiscard]] std::uint64_t choices() const noexcept { return choices_.load(std::memory_order_relaxed); }
@@ -152,9 +158,12 @@ class partition_table {
   void begin_poll() noexcept { ++polls_; }
   /// Reading goes on elsewhere, by the user's decision. An offset is one of the topic that the user knows. With `rest`,
   /// behind the position only what `rest` does not cover is to be handled. Null if the partition is not assigned.
-  partition_state* seek(const topic_partition& where, position to, const beyond_ptr* rest);
+  partition_state* seek(const topic_partition& where, position to, const handled_beyond* rest);
   /// What was fetched under the present version is outdated from now on. Returns the new version.
-  std::uint64_t renew(partition_state& one) noexcept { return one.version = next_version_++; }
+  std::uint64_t renew(partition_state& one) noexcept {
+    if (one.filter) one.filter->fetch_again();
+    return one.version = next_version_++;
+  }
   /// The topic was recreated: forgets everything about the old one.
   void restart(partition_state& one);
   void move(partition_state& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) const noexcept;
@@ -167,6 +176,18 @@ class partition_table {
   /// The partitions, with their ends, for which on_partition_end must be called now.
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
 
+  // --- records that the group has handled beyond its committed offset
+
+  /// Whether a poll may return records of this partition now. `skips`: it passes them through skip_handled(). If not,
+  /// `removals` gets an offset to commit, and the partition is not wanted until end_removal().
+  [[nodiscard]] bool admits(const topic_partition& where, partition_state& one, bool skips, positions& removals);
+  /// That commit has succeeded or failed.
+  void end_removal(const topic_partition& where);
+  /// Removes the handled records from the chunks from index `first` on, which were opened from `set`. Returns how many.
+  std::size_t skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
+  void on_commit_requested(const positions& what);
+  void on_committed(const positions& what);
+
   // --- what to store
 
   /// The positions after the records that were returned so far. `only_stored`: only of partitions with an offset stored
@@ -174,9 +195,9 @@ class partition_table {
   [[nodiscard]] positions returned(bool only_stored) const;
   /// The positions after the records that polls before the present one returned: these may be stored automatically.
   [[nodiscard]] positions processed(const partitions& which) const;
-  /// What to store when everything before `offset` is handled.
-  [[nodiscard]] group::stored_offset stored_at(const topic_partition& where, const partition_state& one,
-                                               std::int64_t offset) const;
+  /// The metadata to commit when everything before `offset` is handled.
+  [[nodiscard]] std::string metadata_at(const topic_partition& where, const partition_state& one,
+                                        std::int64_t offset) const;
   /// The tenures under which the user knows these partitions. Also fills in the ids of their topics.
   [[nodiscard]] tenures tenures_of(positions& what) const;
 

@@ -81,8 +81,8 @@ group::offsets::positions loop_progress::due_again() {
   return engine_.known_positions();
 }
 
-void loop_progress::go_back(const topic_partition& partition, std::int64_t offset) {
-  engine_.go_back(partition, offset, engine_.beyond(partition));
+void loop_progress::go_back(const topic_partition& partition, position to) {
+  engine_.go_back(partition, to, engine_.beyond(partition));
 }
 
 void loop_progress::follow(const topic_partition& partition, group::offsets::positions& done) const {
@@ -161,14 +161,22 @@ void consumer_loop::give_up(const std::vector<topic_partition>& which, bool may_
   last_ = nullptr;
 }
 
-std::map<topic_partition, std::int64_t> consumer_loop::rest_of(const records& polled, std::size_t passed) const {
-  std::map<topic_partition, std::int64_t> out;
+std::map<topic_partition, std::optional<position>> consumer_loop::rest_of(const records& polled,
+                                                                          std::size_t passed) const {
+  std::map<topic_partition, std::optional<position>> out;
+  group::offsets::positions ends;  // of the passed records
+  group::offsets::positions::value_type* last = nullptr;
   std::size_t index = 0;
   for (const record_view& record : polled) {
     const bool is_left = index++ >= passed;
     if (in_hand_.is_gone(record)) continue;
-    std::int64_t& next = out.try_emplace({std::string(record.topic()), record.partition()}, -1).first->second;
-    if (is_left && next < 0) next = record.offset();
+    auto& [where, next] = *out.try_emplace({std::string(record.topic()), record.partition()}).first;
+    if (!is_left) note(ends, last, record);
+    if (!is_left || next) continue;
+    // A position has the epoch of the record before it. Where that is not known, the record's own serves as well.
+    const auto end = ends.find(where);
+    const bool follows = end != ends.end() && end->second.offset == record.offset();
+    next = position::at(record.offset(), follows ? end->second.leader_epoch : record.leader_epoch());
   }
   return out;
 }
@@ -180,7 +188,7 @@ void consumer_loop::heed_choices(const records& polled, std::size_t passed) {
     const decision made = engine_.decision_on(where);
     if (made == decision::none) continue;
     if (made == decision::moved) progress_.follow(where, done_);
-    if (made == decision::held && next >= 0) progress_.go_back(where, next);
+    if (made == decision::held && next) progress_.go_back(where, *next);
     in_hand_.lose({where});
   }
   last_ = nullptr;
@@ -191,7 +199,7 @@ void consumer_loop::go_back(const records& polled, std::size_t passed) {
   heed_choices(polled, passed);
   if (passed == polled.size()) return;
   for (const auto& [where, next] : rest_of(polled, passed)) {
-    if (next >= 0) progress_.go_back(where, next);
+    if (next) progress_.go_back(where, *next);
   }
 }
 

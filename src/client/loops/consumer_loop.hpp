@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <stop_token>
 #include <vector>
 
@@ -39,9 +40,9 @@ class loop_progress {
   /// When offsets that did not move must be stored again: returns them. Only for callers that have handled everything
   /// before them.
   [[nodiscard]] group::offsets::positions due_again();
-  /// The record at `offset` is the next to be read; has no effect if the partition is gone. A loop that ends calls this
+  /// The record at `to` is the next to be read; has no effect if the partition is gone. A loop that ends calls this
   /// for records that were polled and not handled. Otherwise close() would store a position behind them.
-  void go_back(const topic_partition& partition, std::int64_t offset);
+  void go_back(const topic_partition& partition, position to);
   /// The user has moved this partition: its new position is what to store, once it is known.
   void follow(const topic_partition& partition, group::offsets::positions& done) const;
 
@@ -76,9 +77,10 @@ class consumer_loop {
   void keep_alive();
   /// These partitions go while some of their records may wait for the handler. Those records are no longer ours.
   void give_up(const std::vector<topic_partition>& which, bool may_store);
-  /// The partitions of these records that are still ours, each with the offset of its first record after the first
-  /// `passed`; -1: there is none.
-  [[nodiscard]] std::map<topic_partition, std::int64_t> rest_of(const records& polled, std::size_t passed) const;
+  /// The partitions of these records that are still ours, each with the position of its first record after the first
+  /// `passed`, if there is one.
+  [[nodiscard]] std::map<topic_partition, std::optional<position>> rest_of(const records& polled,
+                                                                           std::size_t passed) const;
   /// If the user has moved, paused or deselected partitions: skips the records of `polled` after the first `passed`
   /// that are no longer wanted. Those of paused partitions are read again after they are resumed.
   void heed_choices(const records& polled, std::size_t passed);

@@ -62,9 +62,9 @@ void consumer_workers::run() {
 
 // --- storing ---------------------------------------------------------------------------------------------------------
 
-handled_beyond consumer_workers::beyond(const reading& one) const {
+handled_beyond consumer_workers::beyond(const topic_partition& where, const reading& one) const {
   handled_beyond out = schedule_.beyond(one.number);
-  if (one.before) out.extend(*one.before, schedule_.end(one.number));
+  out.extend(engine_.beyond(where), schedule_.end(one.number));
   return out;
 }
 
@@ -74,7 +74,7 @@ group::stored_offset consumer_workers::progress_of(const topic_partition& where,
   one.stored_count = schedule_.finished(one.number);
   one.store_metadata_at = after(metadata_interval);
   return {at.offset, at.leader_epoch,
-          text_of(beyond(one), {engine_.config().group_id, one.topic, where.partition, at.offset}), one.topic};
+          text_of(beyond(where, one), {engine_.config().group_id, one.topic, where.partition, at.offset}), one.topic};
 }
 
 void consumer_workers::store_handled() {
@@ -204,13 +204,13 @@ consumer_workers::readings::iterator consumer_workers::hand_back(readings::itera
   reading& one = which->second;
   batches spent;
   std::unique_lock lock(mutex_);
-  const std::int64_t from = schedule_.position_of(one.number).offset;
+  const auto [from, leader_epoch] = schedule_.position_of(one.number);
   const bool is_unfinished = from < one.polled_end;
-  const auto rest = std::make_shared<const handled_beyond>(beyond(one));
+  const handled_beyond rest = beyond(where, one);
   if (from != one.stored || schedule_.finished(one.number) != one.stored_count) done[where] = progress_of(where, one);
   const auto next = forget(which, spent);
   lock.unlock();
-  if (is_unfinished) engine_.go_back(where, from, rest);
+  if (is_unfinished) engine_.go_back(where, position::at(from, leader_epoch), rest);
   return next;
 }
 

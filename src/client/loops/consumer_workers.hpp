@@ -52,7 +52,6 @@ class consumer_workers {
     key_schedule::line number = 0;
     uuid topic;
     std::uint64_t course = 0;
-    beyond_ptr before;
     /// Where its records end that were polled.
     std::int64_t polled_end = 0;
     bool is_held = false;
@@ -94,6 +93,8 @@ class consumer_workers {
   void poll();
   void dispatch(std::vector<record_chunk> polled);
   [[nodiscard]] reading& reading_of(const topic_partition& where, const record_view& first);
+  /// The log was truncated: `first` replaces a record that was polled before.
+  void rewind(const reading& one, const record_view& first);
   /// Stops reading partitions that use up the room for unfinished records, and goes on with them when there is some.
   void share_room();
   /// How much the records in hand may keep in memory: what fetched records leave of prefetch_bytes_max, at least half.
@@ -110,7 +111,7 @@ class consumer_workers {
   /// With the lock.
   [[nodiscard]] group::stored_offset progress_of(const topic_partition& where, reading& one) const;
   /// With the lock: what is handled beyond the position.
-  [[nodiscard]] handled_beyond beyond(const reading& one) const;
+  [[nodiscard]] handled_beyond beyond(const topic_partition& where, const reading& one) const;
   /// Waits until `is_over`, which is called with the lock, at most until `until`. `serves`: and serves the group.
   /// Meanwhile threads report each record at once.
   void await(steady_time until, bool serves, const std::function<bool()>& is_over);

@@ -91,9 +91,18 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   made.number = schedule_.open(first.offset(), first.leader_epoch());
   made.topic = engine_.topic_of(where);
   made.course = course;
-  made.before = engine_.beyond(where);
   made.stored = is_moved ? -1 : first.offset();
   return made;
+}
+
+void consumer_workers::rewind(const reading& one, const record_view& first) {
+  batches spent;
+  const std::lock_guard lock(mutex_);
+  gather(spent);  // or a thread would begin what it has taken of the lost records
+  std::vector<key_schedule::ticket> dropped;
+  schedule_.rewind(one.number, first.offset(), first.leader_epoch(), dropped);
+  release(dropped, spent);
+  wake_threads();
 }
 
 void consumer_workers::dispatch(std::vector<record_chunk> polled) {
@@ -109,6 +118,7 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
     auto batch = std::make_unique<kept_batch>(std::move(chunk), memory_);
     auto next = batch->content.begin();
     reading* const to = &reading_of({*batch->topic, (*next).partition()}, *next);
+    if ((*next).offset() < to->polled_end) rewind(*to, *next);
     while (next != std::default_sentinel) {
       some.clear();
       for (; next != std::default_sentinel && some.size() < records_at_once; ++next) {

@@ -194,7 +194,10 @@ bool transactional_loop::ask_where_to_go_on() {
   std::vector<topic_partition> which;
   for (const auto& [where, from] : restart_) which.push_back(where);
   try {
-    for (const group_offset& one : consumer_->committed(which, attempt)) restart_[one.partition].offset = one.offset;
+    for (const group_offset& one : consumer_->committed(which, attempt)) {
+      restart_[one.partition].offset = one.offset;
+      restart_[one.partition].leader_epoch = one.leader_epoch;
+    }
   } catch (const error& failure) {
     if (!failure.retriable()) throw;
     report(failure);
@@ -239,7 +242,8 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   for (const record_view& record : found) {
     if (where.partition == record.partition() && where.topic == record.topic()) continue;
     where = {std::string(record.topic()), record.partition()};
-    if (!restart_.contains(where)) restart_[where] = {where, record.offset(), -1, {}, consumer_->topic_id_of(where)};
+    if (!restart_.contains(where))
+      restart_[where] = {where, record.offset(), record.leader_epoch(), {}, consumer_->topic_id_of(where)};
   }
   if (fatal_) return;  // the polled records are read again as well
   const raised_flag until_all_is_handled(in_the_middle_);
@@ -355,7 +359,8 @@ std::vector<group_offset> transactional_loop::positions(bool all_handled) const 
     if (done_.contains(where)) continue;
     const auto waiting = restart_.find(where);
     const auto from = waiting == restart_.end() ? consumer_->position_of(where) : std::optional(waiting->second.offset);
-    if (from) out.push_back({where, *from, -1, {}, consumer_->topic_id_of(where)});
+    const std::int32_t leader_epoch = waiting == restart_.end() ? -1 : waiting->second.leader_epoch;
+    if (from) out.push_back({where, *from, leader_epoch, {}, consumer_->topic_id_of(where)});
   }
   return out;
 }
@@ -422,7 +427,7 @@ void transactional_loop::go_back() {
   const std::vector<topic_partition> assigned = consumer_->assigned();
   for (const auto& [where, from] : std::exchange(restart_, {})) {
     if (std::find(assigned.begin(), assigned.end(), where) != assigned.end()) {
-      consumer_->seek(where, position::at(from.offset));
+      consumer_->seek(where, position::at(from.offset, from.leader_epoch));
     }
   }
 }

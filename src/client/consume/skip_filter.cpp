@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/consume/skip_filter.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+#include "client/consume/fetch_machine.hpp"
+
+namespace kafka::client {
+
+bool skip_filter::parse(const progress_place& where) {
+  std::optional<handled_beyond> read = read_handled(metadata_, where);
+  if (!read) return false;
+  is_parsed_ = true;
+  handled_.leader_epoch = read->leader_epoch;
+  (read->needs_key_check ? unchecked_ : handled_) = std::move(*read);
+  return true;
+}
+
+bool skip_filter::accepts(const fetched& set, std::string_view group) {
+  if (set.failure && set.batches.empty()) return true;
+  if (set.from_offset < std::max(begin_, fetched_end_)) return false;  // the log was truncated
+  fetched_end_ = set.next_offset;
+  if (set.batches.empty()) return true;
+  if (!is_parsed_ && !parse({group, set.topic_id, set.partition.partition, begin_})) return false;
+  if (!reaches(set.from_offset)) return true;
+  for (const protocol::record_batch& batch : set.batches) {
+    const std::int32_t epoch = batch.header().partition_leader_epoch;
+    if (epoch < std::exchange(fetched_epoch_, epoch)) return false;
+    is_same_log_ = is_same_log_ || epoch == handled_.leader_epoch;
+  }
+  return is_same_log_;
+}
+
+void skip_filter::fetch_again() noexcept {
+  fetched_end_ = 0;
+  fetched_epoch_ = -1;
+  is_same_log_ = false;
+}
+
+void skip_filter::resume(handled_beyond handled, std::int64_t offset) {
+  if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
+  metadata_.clear();
+  is_parsed_ = true;
+  begin_ = offset;
+  handled_ = std::move(handled);
+  skipped_last_ = false;
+  fetch_again();
+}
+
+bool skip_filter::reaches(std::int64_t offset) const noexcept {
+  return offset < std::max(handled_.end(), unchecked_.end());
+}
+
+bool skip_filter::skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key) {
+  if (offset < checked_end_ || offset >= unchecked_.end()) return handled_.covers(offset, leader_epoch);
+  checked_end_ = offset + 1;
+  const std::size_t hash = std::hash<std::string_view>()(key.view());
+  if (!unchecked_.covers(offset, leader_epoch) || delivered_keys_.contains(hash)) {
+    delivered_keys_.insert(hash);
+    skipped_last_ = false;
+    return false;
+  }
+  // Offsets between two skipped records have no records any more.
+  const bool continues = std::exchange(skipped_last_, true) || (!handled_.ranges.empty() && handled_.end() >= offset);
+  if (!continues) handled_.ranges.push_back({offset, offset});
+  handled_.ranges.back().end = std::max(handled_.end(), offset + 1);
+  return true;
+}
+
+std::string skip_filter::metadata_for(const progress_place& where) const {
+  if (where.offset < begin_) return {};
+  return where.offset == begin_ && !metadata_.empty() ? metadata_ : text_of(handled_, where);
+}
+
+}  // namespace kafka::client
