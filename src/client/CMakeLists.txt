@@ -92,7 +92,12 @@ target_sources(asio_kafka_compact PRIVATE
   config/value_references.cpp
   consume/group_session.cpp
   consume/group_session_answers.cpp
-  consume/group_session_stalls.cpp
+  consume/coordinator_finder.cpp
+  consume/group_assignment.cpp
+  consume/group_stalls.cpp
+  consume/group_subscription.cpp
+  consume/offset_lookups.cpp
+  consume/topic_history.cpp
   consume/group_status.cpp
   consume/whole_topics.cpp
   engine/admin_engine.cpp

@@ -160,7 +160,7 @@ void core::take(event::commit_requested& event, steady_time now) {
 }
 
 void core::take(event::stored_offsets_wanted& event, steady_time) {
-  if (group_ && !closed_) return group_->look_up(event.operation, std::move(event.partitions), event.deadline);
+  if (group_ && !closed_) return group_->look_up(event.operation, event.partitions, event.deadline);
   const error why =
       closed_ ? error(client_errc::closed) : error(client_errc::invalid_state, "group.id is not configured");
   out_.look_ups.push_back({event.operation, {}, why});
@@ -330,13 +330,13 @@ void core::collect_group() {
   if (group_) {
     const std::int32_t generation = group_->membership().generation();
     const std::string& member_id = group_->membership().member_id();
-    std::vector<group_news> changes = group_->take_news();
+    std::vector<assignment_change> changes = group_->take_news();
     const std::string& group = group_->membership().settings().group_id;
     if (std::exchange(reported_generation_, generation) != generation) {
       if (generation >= 0) out_.log.push_back(line_of_join(group, member_id, generation));
       if (changes.empty()) out_.group_changes.push_back({{}, generation, member_id, true});
     }
-    for (group_news& news : changes) {
+    for (assignment_change& news : changes) {
       out_.log.push_back(line_of(group, news));
       out_.group_changes.push_back({std::move(news), generation, member_id, false});
     }

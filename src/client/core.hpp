@@ -169,7 +169,7 @@ struct complete_flush {
   error failure;
 };
 struct change_group {
-  group_news news;
+  assignment_change news;
   std::int32_t generation = -1;
   std::string member_id;
   /// There is no news except the generation and the member id.

@@ -62,7 +62,7 @@ void offsets::commit(std::uint64_t done, const positions& what, steady_time dead
     position& next = pending_[where] = position{offset};
     if (next.topic.is_zero()) next.topic = now;
   }
-  waiting_.push_back({done, what, deadline, std::move(refused)});
+  waiting_.push_back({done, what, deadline, std::move(refused), ++commits_requested_});
 }
 
 void offsets::await(std::uint64_t done, steady_time deadline) {
@@ -79,17 +79,27 @@ void offsets::fetch(const std::set<topic_partition>& partitions) {
   wanted_.insert(partitions.begin(), partitions.end());
 }
 
-void offsets::fetch_anew(const std::set<topic_partition>& partitions) {
-  for (const topic_partition& one : partitions) asked_.erase(one);
-  fetch(partitions);
+void offsets::cancel_fetch(const topic_partition& partition) {
+  wanted_.erase(partition);
+  asked_.erase(partition);
+}
+
+std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
+  std::map<topic_partition, std::uint64_t> out;
+  for (const std::vector<waiting>* who : {&sent_for_, &waiting_}) {  // oldest first
+    for (const waiting& one : *who) {
+      for (const auto& [where, offset] : one.what) {
+        if (pending_.contains(where) || sent_.contains(where)) out.try_emplace(where, one.number);
+      }
+    }
+  }
+  return out;
 }
 
 void offsets::forget(const std::set<topic_partition>& partitions, const error& why) {
   for (const topic_partition& one : partitions) {
     pending_.erase(one);
     if (const auto sent = sent_.find(one); sent != sent_.end()) sent->second.given_up = true;
-    wanted_.erase(one);
-    asked_.erase(one);
   }
   fail_forgotten(why);
 }
@@ -281,6 +291,7 @@ std::optional<versioned<protocol::offset_fetch_request>> offsets::next_fetch(con
                                                                              steady_time now) {
   if (fetch_in_flight_ || (wanted_.empty() && !extent_wanted_) || now < fetch_at_) return std::nullopt;
   fetch_in_flight_ = true;
+  ++fetches_sent_;
   // In turn: where one of the two requests keeps failing, the other must get its response all the same.
   extent_was_last_ = extent_wanted_ && (wanted_.empty() || !extent_was_last_);
   if (extent_was_last_) return request_for_extent(who);
@@ -413,6 +424,7 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
     return out;
   }
   found result;
+  result.fetch = fetches_sent_;
   const std::int16_t number = answer->groups.empty() ? answer->error_code : answer->groups.front().error_code;
   if (const auto code = static_cast<broker_errc>(number); code != broker_errc::none) {
     // An error must never count as "nothing is stored": the reset policy would then move the group's position.

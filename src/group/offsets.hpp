@@ -74,8 +74,13 @@ class offsets {
   void await(std::uint64_t done, steady_time deadline);
   /// Requests the stored offsets of these partitions. take_found() returns them.
   void fetch(const std::set<topic_partition>& partitions);
-  /// The same, but what a request that is in flight finds out about them is outdated.
-  void fetch_anew(const std::set<topic_partition>& partitions);
+  /// Nobody needs this offset any more.
+  void cancel_fetch(const topic_partition& partition);
+  /// Calls of commit() and requests for offsets are numbered from 1. These are the last numbers.
+  [[nodiscard]] std::uint64_t commits_requested() const noexcept { return commits_requested_; }
+  [[nodiscard]] std::uint64_t fetches_sent() const noexcept { return fetches_sent_; }
+  /// For each partition with commits whose result is not reported yet, the number of the oldest one.
+  [[nodiscard]] std::map<topic_partition, std::uint64_t> oldest_open_commits() const;
   /// The number of partitions that each topic had when the group read it, derived from the stored offsets. Contains
   /// only topics with offsets for all partitions up to the highest one, and for at least two. For other topics the
   /// number is unknown: a client may have stored offsets only for partitions in which it found records.
@@ -84,7 +89,7 @@ class offsets {
   void ask_extent() { extent_wanted_ = true; }
   /// No value until the extent is known. Also empty if the broker does not support the request.
   [[nodiscard]] std::optional<extent> take_extent() { return std::exchange(extent_, std::nullopt); }
-  /// Drops pending fetches and commits of these partitions, which the member no longer owns. A commit in flight is not
+  /// Drops pending commits of these partitions, which the member no longer owns. A commit in flight is not
   /// retried for them.
   void forget(const std::set<topic_partition>& partitions, const error& why);
 
@@ -122,6 +127,8 @@ class offsets {
     positions what;
     /// Partitions whose offsets cannot be fetched, with the reasons. The next fetch has to wait for a while.
     std::map<topic_partition, error> failed;
+    /// The number of the request.
+    std::uint64_t fetch = 0;
   };
   [[nodiscard]] std::vector<found> take_found() { return std::exchange(found_, {}); }
   /// The error of requests for stored offsets, until one succeeds.
@@ -148,6 +155,7 @@ class offsets {
     positions what;
     steady_time deadline = never;
     error refused;
+    std::uint64_t number = 0;
   };
   /// Drops pending offsets of topics that were deleted since.
   void drop_replaced(const topic_ids& ids);
@@ -192,6 +200,7 @@ class offsets {
   std::vector<waiting> waiting_;  // for pending_
   std::map<topic_partition, position> sent_;
   std::vector<waiting> sent_for_;
+  std::uint64_t commits_requested_ = 0;
   bool commit_in_flight_ = false;
   unsigned commit_failures_ = 0;
   steady_time commit_at_{};
@@ -202,6 +211,7 @@ class offsets {
   std::set<topic_partition> wanted_;
   std::set<topic_partition> asked_;
   std::map<uuid, std::string> asked_names_;
+  std::uint64_t fetches_sent_ = 0;
   bool fetch_in_flight_ = false;
   bool extent_wanted_ = false;
   bool extent_was_last_ = false;

@@ -91,7 +91,7 @@ void simulated_member::service() {
       // The partitions are lost before the user hears of pending revocations. When he does, the member may own the
       // partitions again, so they must not change `owned_` any more.
       overtaken_ = 0;
-      for (const client::group_news& waiting : news_) overtaken_ += waiting.what == kind::revoking ? 1U : 0U;
+      for (const client::assignment_change& waiting : news_) overtaken_ += waiting.what == kind::revoking ? 1U : 0U;
       for (const topic_partition& where : one.news.partitions) owned_.erase(where);
       going_.clear();
     }
@@ -120,7 +120,7 @@ void simulated_member::poll() {
   for (auto& [where, one] : slots_) one.done = one.position;
   client_.post(client::event::user_polled{});
   service();
-  for (client::group_news& one : std::exchange(news_, {})) obey(one);
+  for (client::assignment_change& one : std::exchange(news_, {})) obey(one);
   if (client_.now().steady >= store_at_) {
     store_at_ = client_.now().steady + config_.auto_commit_interval;
     const std::set<topic_partition> all = reading();
@@ -130,7 +130,7 @@ void simulated_member::poll() {
   hand_out();
 }
 
-void simulated_member::obey(client::group_news& news) {
+void simulated_member::obey(client::assignment_change& news) {
   if (news.what == kind::assigned) return on_assigned(news);
   if (news.what == kind::failed) {
     failure_ = news.why;
@@ -140,7 +140,7 @@ void simulated_member::obey(client::group_news& news) {
   on_going(news);
 }
 
-void simulated_member::on_assigned(client::group_news& news) {
+void simulated_member::on_assigned(client::assignment_change& news) {
   client::event::partitions_added added;
   for (const topic_partition& where : news.partitions) {
     slot& made = slots_[where] = {};
@@ -154,7 +154,7 @@ void simulated_member::on_assigned(client::group_news& news) {
   if (!added.partitions.empty()) client_.post(std::move(added));
 }
 
-void simulated_member::on_going(const client::group_news& news) {
+void simulated_member::on_going(const client::assignment_change& news) {
   const bool asked_for = news.what == kind::revoking;
   group::offsets::positions what;
   if (asked_for) what = finished(news.partitions);

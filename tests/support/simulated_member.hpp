@@ -81,9 +81,9 @@ class simulated_member {
     std::int64_t stored = -1;
   };
 
-  void obey(client::group_news& news);
-  void on_assigned(client::group_news& news);
-  void on_going(const client::group_news& news);
+  void obey(client::assignment_change& news);
+  void on_assigned(client::assignment_change& news);
+  void on_going(const client::assignment_change& news);
   void hand_out();
   [[nodiscard]] group::offsets::positions finished(const std::vector<topic_partition>& partitions) const;
   client::event::commit_requested commit_of(group::offsets::positions what, steady_time deadline);
@@ -93,7 +93,7 @@ class simulated_member {
   client::core core_;
   simulated_client client_;
 
-  std::vector<client::group_news> news_;
+  std::vector<client::assignment_change> news_;
   std::vector<client::fetched> sets_;
   std::map<topic_partition, slot> slots_;
   client::tenures heard_;

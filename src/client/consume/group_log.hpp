@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "client/cluster/wire.hpp"
-#include "client/consume/group_session.hpp"
+#include "client/consume/assignment_change.hpp"
 
 namespace kafka::client {
 
@@ -24,7 +24,7 @@ namespace kafka::client {
 }
 
 /// The log line for news of a group. A loss is a warning, because records will be read twice.
-[[nodiscard]] inline action::write_log line_of(const std::string& group, const group_news& news) {
+[[nodiscard]] inline action::write_log line_of(const std::string& group, const assignment_change& news) {
   using kind = group::membership_news::kind;
   const std::string begin = "group " + group + ": ";
   switch (news.what) {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-// Handles the subscription and the assignment, and decides which requests are due. group_session_answers.cpp handles
-// the responses.
+// Decides which requests are due. group_session_answers.cpp handles the responses.
 #include "client/consume/group_session.hpp"
 
 #include <algorithm>
 
 #include "client/cluster/router.hpp"
-#include "client/consume/topic_pattern.hpp"
+#include "client/consume/group_status.hpp"
 #include "group/consumer_member.hpp"
 #include "group/member.hpp"
 
@@ -50,62 +49,40 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       member_(make_member(config.group_protocol, settings_, seed)),
       protocol_(config.group_protocol == group_protocol::consumer ? group_protocol::consumer : group_protocol::classic),
       protocol_chosen_(config.group_protocol != group_protocol::automatic),
-      offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1),
-      random_(seed + 2) {}
+      coordinator_(config.connection, seed + 2),
+      offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
 
 void group_session::subscribe(std::set<std::string> topics, metadata& cluster, steady_time now) {
-  topics_ = std::move(topics);
-  pattern_.clear();
-  if (std::exchange(matches_here_, false)) cluster.want_matching(nullptr, now);
+  subscription_.set_topics(std::move(topics), cluster, now);
   resubscribe(cluster, now);
 }
 
 void group_session::subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now,
                                        topic_matcher own) {
-  own_matcher_ = std::move(own);
-  topics_.clear();
-  pattern_ = pattern;
-  matches_here_ = false;
+  subscription_.set_pattern(pattern, std::move(own));
   resubscribe(cluster, now);
 }
 
 void group_session::resubscribe(metadata& cluster, steady_time now) {
-  for (const std::string& topic : topics_) cluster.want(topic, never, now);
-  history_asked_ = false;
-  joining_ = idle_ = {};
-  if (is_subscribed() && !leaving_ && member_->is_gone()) use(protocol_, now);  // a new subscription tries again
+  history_.refresh();
+  stalls_.restart();
+  // A new subscription tries again.
+  if (!subscription_.is_empty() && !assignment_.is_leaving() && member_->is_gone()) use(protocol_, now);
   member_is_new_ = !protocol_chosen_;
   if (member_is_new_) return;
-  if (pattern_.empty()) return member_->subscribe(topics_, now);
-  if (cannot_match_ || !member_->subscribe_matching(pattern_, now)) match_here(cluster, now);
-}
-
-void group_session::match_here(metadata& cluster, steady_time now) {
-  matches_here_ = true;
-  std::string problem;
-  auto matcher = own_matcher_ ? own_matcher_ : matcher_of(pattern_, problem);
-  if (!matcher) {
-    // The coordinator's patterns have another syntax, and this one was meant for it.
-    group_news news;
-    news.what = group::membership_news::kind::failed;
-    news.why = {client_errc::invalid_argument,
-                "the coordinator cannot match patterns, and " + pattern_ + " is none of this client: " + problem};
-    news_.push_back(std::move(news));
-    return;
-  }
-  cluster.want_matching(std::move(matcher), now);
-  passed_version_ = 0;
+  if (error failure = subscription_.pass_to(*member_, cluster, now)) assignment_.fail(std::move(failure));
 }
 
 void group_session::make_offers() {
-  makes_offers_ = settings_.times_own_session = true;
+  assignment_.report_without_offsets();
+  subscription_.omit_deleted_topics();
+  settings_.times_own_session = true;
   member_ = make_member(protocol_, settings_, seed_);
 }
 
 void group_session::polled(steady_time now) {
-  ever_polled_ = true;
   polled_at_ = now;
   member_->polled(now);
 }
@@ -113,70 +90,8 @@ void group_session::polled(steady_time now) {
 void group_session::use(group_protocol protocol, steady_time now) {
   protocol_ = protocol;
   member_ = make_member(protocol, settings_, ++seed_);
-  if (ever_polled_) member_->polled(std::min(polled_at_, now));
+  if (polled_at_ != never) member_->polled(std::min(polled_at_, now));
   member_is_new_ = true;
-}
-
-void group_session::revoked(const std::vector<topic_partition>& partitions, steady_time now) {
-  if (open_revokes_ > 0) --open_revokes_;
-  if (overtaken_revokes_ > 0) {
-    // These partitions were lost meanwhile. Those that we have now under the same names came later.
-    --overtaken_revokes_;
-    return;
-  }
-  for (const topic_partition& where : partitions) tenures_.erase(where);
-  offsets_.forget({partitions.begin(), partitions.end()},
-                  {broker_errc::rebalance_in_progress, "the partitions were revoked before their offsets were stored"});
-  member_->revoked(now);
-}
-
-void group_session::wait_to_part(parting what, steady_time until) {
-  const operation_id id = next_parting_++;
-  partings_.emplace(id, std::move(what));
-  offsets_.await(id, until);
-}
-
-void group_session::part(steady_time now) {
-  // Completing one parting may end the wait of another.
-  for (auto over = offsets_.take_committed(); !over.empty(); over = offsets_.take_committed()) {
-    for (group::offsets::committed& one : over) {
-      const auto found = partings_.find(one.done);
-      if (found == partings_.end()) {
-        committed_.push_back(std::move(one));
-        continue;
-      }
-      const parting going = std::move(found->second);
-      partings_.erase(found);
-      if (!going.leaves) {
-        revoked(going.partitions, now);
-        continue;
-      }
-      leaving_ = true;
-      if (one.failure) offsets_.fail_commits(one.failure);  // the group takes none from who has left
-      member_->leave(now);
-      member_->revoked(now);
-    }
-  }
-}
-
-std::vector<group::offsets::committed> group_session::take_committed() {
-  // After the session was closed, no step completes partings.
-  for (group::offsets::committed& one : offsets_.take_committed()) {
-    if (partings_.erase(one.done) == 0) committed_.push_back(std::move(one));
-  }
-  return std::exchange(committed_, {});
-}
-
-error group_session::refusal(const topic_partition& where, std::uint64_t heard) const {
-  if (heard == any_tenure) return {};
-  // The partition's new owner has started at the group's stored offset. Another offset would mislead it.
-  if (heard == 0 || !member_->assigned().contains(where)) {
-    return {broker_errc::illegal_generation, to_string(where) + " is not this member's"};
-  }
-  // Another member may have had the partition meanwhile, so the group may be further than what was read before.
-  const auto now = tenures_.find(where);
-  if (now != tenures_.end() && now->second == heard) return {};
-  return {broker_errc::illegal_generation, to_string(where) + " was lost since, and came again"};
 }
 
 void group_session::commit(operation_id operation, group::offsets::positions what, const tenures& heard,
@@ -186,7 +101,8 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     const auto known = heard.find(one->first);
     const std::uint64_t tenure = known == heard.end() ? 0 : known->second;
     // Without a subscription, partitions that the group did not assign were assigned manually.
-    error why = is_subscribed() || tenure != 0 ? refusal(one->first, tenure) : error();
+    error why =
+        !subscription_.is_empty() || tenure != 0 ? assignment_.check_commit(one->first, tenure, *member_) : error();
     if (!why) {
       ++one;
       continue;
@@ -194,186 +110,25 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     refused = std::move(why);
     one = what.erase(one);
   }
-  offsets_.commit(operation, what, deadline, ids_, std::move(refused));
-}
-
-void group_session::look_up(operation_id operation, std::set<topic_partition> partitions, steady_time deadline) {
-  if (partitions.empty()) return looked_up_.push_back({operation, {}, {}});
-  offsets_.fetch(partitions);
-  lookups_.push_back({operation, std::move(partitions), {}, deadline});
+  offsets_.commit(operation, what, deadline, subscription_.ids(), std::move(refused));
 }
 
 void group_session::look_up_positions(const std::vector<topic_partition>& partitions) {
-  without_position_.insert(partitions.begin(), partitions.end());
-  offsets_.fetch_anew({partitions.begin(), partitions.end()});
+  for (const topic_partition& where : partitions) lookups_.add_manual(where);
 }
 
-// --- the group's decisions -------------------------------------------------------------------------------------------
+// --- requests --------------------------------------------------------------------------------------------------------
 
-void group_session::pass_topics(metadata& cluster, steady_time now) {
-  if (std::exchange(topics_changed_, false)) cluster.invalidate();
-  const group::topic_names wanted = member_->wanted_topics();
-  const bool same_view = passed_version_ == cluster.view().version;
-  if (!same_view) {
-    for (const auto& [name, topic] : cluster.view().topics) {
-      if (!topic.id.is_zero()) ids_[name] = topic.id;
-    }
-  }
-  if (!same_view || passed_ids_ != member_->wanted_ids()) {
-    passed_ids_ = member_->wanted_ids();
-    std::map<uuid, std::string> names;
-    for (const uuid& id : passed_ids_) {
-      if (const topic_view* topic = cluster.view().find(id)) names[id] = topic->name;
-    }
-    cluster.want_ids(passed_ids_, now);
-    member_->set_names(names);
-  }
-  if (same_view && passed_wanted_ == wanted && !member_->needs_topics()) return;
-  if (!same_view && matches_here_ && cluster.matching()) member_->subscribe(*cluster.matching(), now);
-  std::map<std::string, assignor_topic> known;
-  bool complete = true;
-  for (const std::string& name : *wanted) {
-    const topic_view* topic = cluster.view().find(name);
-    if (!topic) {
-      cluster.want(name, now, now);
-      complete = false;
-    } else if (!topic->partitions.empty() &&
-               !(makes_offers_ && topic->failure == broker_errc::unknown_topic_or_partition)) {
-      assignor_topic& reported = known[name];
-      reported.partitions = static_cast<std::int32_t>(topic->partitions.size());
-      if (member_->wants_racks()) reported.racks = cluster.racks_of(name);
-    }
-  }
-  passed_version_ = cluster.view().version;
-  passed_wanted_ = wanted;
-  member_->set_topics(std::move(known), complete, now);
+steady_time group_session::short_deadline(steady_time now) const {
+  return now + std::min(member_->patience(), config_.connection.request_timeout);
 }
-
-void group_session::take_assigned(const std::vector<topic_partition>& partitions, const metadata& cluster) {
-  if (partitions.empty() || makes_offers_) {
-    group_news news;
-    news.what = group::membership_news::kind::assigned;
-    news.partitions = partitions;
-    for (const topic_partition& where : partitions) news.since[where] = tenures_[where] = ++last_tenure_;
-    news_.push_back(std::move(news));
-    return;
-  }
-  for (const topic_partition& where : partitions) {
-    const topic_view* topic = cluster.view().find(where.topic);
-    const std::size_t count = topic ? topic->partitions.size() : 0;
-    beginnings_.try_emplace(where.topic, beginning{topic ? topic->id : uuid{}, count});
-    awaited_.insert(where);
-    tenures_[where] = ++last_tenure_;
-  }
-  offsets_.fetch({partitions.begin(), partitions.end()});
-}
-
-void group_session::take_member_news(const metadata& cluster) {
-  for (group::membership_news& one : member_->take_news()) {
-    if (one.what == group::membership_news::kind::assigned) {
-      take_assigned(one.partitions, cluster);
-      continue;
-    }
-    if (one.what != group::membership_news::kind::revoking) {
-      offsets_.forget({one.partitions.begin(), one.partitions.end()}, one.why);
-    }
-    if (one.what == group::membership_news::kind::revoking) ++open_revokes_;
-    if (one.what == group::membership_news::kind::lost) {
-      overtaken_revokes_ = open_revokes_;
-      for (const topic_partition& where : one.partitions) tenures_.erase(where);
-    }
-    group_news news;
-    news.what = one.what;
-    news.why = std::move(one.why);
-    for (topic_partition& where : one.partitions) {
-      if (awaited_.erase(where) > 0) {
-        offsets_.forget({where}, news.why);  // gone before its assignment was reported
-      } else {
-        news.partitions.push_back(std::move(where));
-      }
-    }
-    news_.push_back(std::move(news));
-  }
-}
-
-void group_session::answer_lookups(const group::offsets::found& found) {
-  for (pending_lookup& one : lookups_) {
-    for (const auto& [where, stored] : found.what) {
-      if (one.missing.erase(where) > 0) one.found[where] = stored;
-    }
-    const auto failed = std::find_if(found.failed.begin(), found.failed.end(),
-                                     [&](const auto& entry) { return one.missing.contains(entry.first); });
-    if (failed != found.failed.end()) one.missing.clear();
-    if (one.missing.empty()) {
-      looked_up_.push_back(
-          {one.operation, std::move(one.found), failed == found.failed.end() ? error{} : failed->second});
-    }
-  }
-  std::erase_if(lookups_, [](const pending_lookup& one) { return one.missing.empty(); });
-}
-
-void group_session::expire_lookups(steady_time now) {
-  const auto is_late = [now](const pending_lookup& one) { return now >= one.deadline; };
-  for (pending_lookup& one : lookups_) {
-    if (!is_late(one)) continue;
-    const error& why = coordinator_ < 0 ? last_error_ : offsets_.last_failure();
-    looked_up_.push_back(
-        {one.operation,
-         std::move(one.found),
-         {client_errc::timed_out, "no offset of " + to_string(*one.missing.begin()) + ": " +
-                                      (why ? why.message() : "the group's coordinator did not answer")}});
-  }
-  std::erase_if(lookups_, is_late);
-}
-
-void group_session::take_found(const metadata& cluster) {
-  for (group::offsets::found& found : offsets_.take_found()) {
-    answer_lookups(found);
-    // A partition needs to know where to start. An error does not say that, and may pass, so the request is repeated.
-    for (const auto& [where, why] : found.failed) {
-      if (awaited_.contains(where) || without_position_.contains(where)) offsets_.fetch({where});
-    }
-    std::set<std::string> remade;
-    // Each partition is reported as soon as possible: an error of one does not delay the others.
-    group_news news;
-    news.what = group::membership_news::kind::assigned;
-    for (auto& [where, stored] : found.what) {
-      if (without_position_.erase(where) > 0) stored_positions_[where] = stored;
-      const auto awaited = awaited_.find(where);
-      if (awaited == awaited_.end()) continue;
-      news.partitions.push_back(where);
-      beginning& first = beginnings_[where.topic];
-      const topic_view* topic = cluster.view().find(where.topic);
-      if (topic && !topic->id.is_zero() && topic->id != first.id) {
-        // All records of the new topic arrived while the old one was being read.
-        if (!first.id.is_zero()) {
-          first.partitions = 0;
-          remade.insert(where.topic);
-        }
-        first.id = topic->id;
-      }
-      if (remade.contains(where.topic)) news.made_again.insert(where);
-      const bool beyond = static_cast<std::size_t>(where.partition) >= first.partitions;
-      const auto before = read_before_.find(where.topic);
-      const bool is_new = before != read_before_.end() && where.partition >= before->second;
-      if (beyond || is_new) news.added_later.insert(where);
-      news.since[where] = tenures_[where];
-      stored.topic = first.id;
-      news.stored[where] = std::move(stored);
-      awaited_.erase(awaited);
-    }
-    if (!news.partitions.empty()) news_.push_back(std::move(news));
-  }
-}
-
-// --- requests and responses ------------------------------------------------------------------------------------------
 
 void group_session::ask(asked what, any_request request, lane on, std::int16_t version_max, steady_time deadline,
                         request_id& next_id, std::vector<outgoing>& out) {
   outgoing sent;
   sent.from = owner::group;
   sent.id = next_id++;
-  sent.node = what == asked::coordinator ? any_node : coordinator_;
+  sent.node = what == asked::coordinator ? any_node : coordinator_.node_id();
   sent.lane = on;
   sent.request = std::move(request);
   sent.version_max = version_max;
@@ -383,37 +138,17 @@ void group_session::ask(asked what, any_request request, lane on, std::int16_t v
   out.push_back(std::move(sent));
 }
 
-void group_session::find_coordinator(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  if (finding_ || now < find_at_) return;
-  finding_ = true;
-  protocol::find_coordinator_request request;
-  request.key = config_.group_id;
-  ask(asked::coordinator, std::move(request), lane::control, one_key_at_a_time,
-      now + std::min(member_->patience(), config_.connection.request_timeout), next_id, out);
-}
-
 bool group_session::needs_history() const {
   const bool skips = config_.offset_reset == offset_reset::latest || config_.offset_reset == offset_reset::by_duration;
-  return skips && config_.new_partitions_from_start && is_subscribed();
+  return skips && config_.new_partitions_from_start && !subscription_.is_empty();
 }
 
 bool group_session::waits_for_history() const {
-  return needs_history() && !history_known_ && member_->generation() < 0 && !leaving_;
+  return needs_history() && !history_.is_known() && member_->generation() < 0 && !assignment_.is_leaving();
 }
 
-void group_session::ask_coordinator(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  const steady_time soon = now + std::min(member_->patience(), config_.connection.request_timeout);
-  if (needs_history() && !history_asked_) {
-    history_asked_ = true;
-    offsets_.ask_extent();
-  }
-  if (const auto reported = offsets_.take_extent()) {
-    history_known_ = true;
-    for (const auto& [topic, count] : *reported) {
-      std::int32_t& known = read_before_[topic];
-      known = std::max(known, count);
-    }
-  }
+void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+  history_.update(offsets_, needs_history());
   // A member that joins earlier could mistake the first offsets of a new group for older ones.
   if (waits_for_history()) return;
   if (member_->is_leaving() && member_asks_.waits_for_others) {
@@ -426,7 +161,8 @@ void group_session::ask_coordinator(request_id& next_id, steady_time now, std::v
     const bool follows = sync && sync->assignments.empty();  // the leader's request is answered at once
     const bool leaves = std::holds_alternative<protocol::leave_group_request>(*request);
     const steady_time until =
-        waits ? now + std::max(config_.max_poll_interval, config_.connection.request_timeout) + join_slack : soon;
+        waits ? now + std::max(config_.max_poll_interval, config_.connection.request_timeout) + join_slack
+              : short_deadline(now);
     any_request any = std::visit([](auto& typed) { return any_request(std::move(typed)); }, *request);
     // LeaveGroup goes behind the last commit, but not behind a JoinGroup that waits for other members.
     ask(asked::member, std::move(any), leaves ? lane::control : lane::group,
@@ -437,44 +173,60 @@ void group_session::ask_coordinator(request_id& next_id, steady_time now, std::v
   }
 }
 
-void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  stepped_at_ = now;
-  offsets_.expire(now);
-  expire_lookups(now);
-  part(now);
-  step_member(cluster, next_id, now, out);
-  part(now);
-}
-
-void group_session::step_member(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  member_->expire(now);
-  if (member_is_new_ && protocol_chosen_) resubscribe(cluster, now);
-  if (!pattern_.empty() && !matches_here_ && cannot_match_) match_here(cluster, now);
-  pass_topics(cluster, now);
-  take_found(cluster);
-  if (coordinator_ < 0) {
-    find_coordinator(next_id, now, out);
-    return take_member_news(cluster);
-  }
-  ask_coordinator(next_id, now, out);
-  request_status(next_id, now, out);
-  take_member_news(cluster);
+void group_session::send_offsets(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   // On the other lane: JoinGroup is answered only when all members have joined, and a member that gives up partitions
   // must be able to store their offsets meanwhile.
   const steady_time soon = now + config_.connection.request_timeout;
   const group::committer who{config_.group_id, member_->member_id(), settings_.instance_id, member_->generation(),
                              member_->names_itself_to_fetch()};
-  if (auto sent = offsets_.next_commit(who, ids_, now)) {
+  if (auto sent = offsets_.next_commit(who, subscription_.ids(), now)) {
     commit_generation_ = who.generation;
     ask(asked::commit, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
   }
-  if (auto sent = offsets_.next_fetch(who, ids_, now)) {
+  if (auto sent = offsets_.next_fetch(who, subscription_.ids(), now)) {
     ask(asked::fetch, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
   }
 }
 
+void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+  stepped_at_ = now;
+  offsets_.expire(now);
+  lookups_.expire(now, coordinator_.is_known() ? offsets_.last_failure() : coordinator_.last_failure());
+  assignment_.complete_releases(*member_, now);
+  member_->expire(now);
+  if (member_is_new_ && protocol_chosen_) resubscribe(cluster, now);
+  if (error failure = subscription_.update(*member_, cluster, now)) assignment_.fail(std::move(failure));
+  assignment_.on_offsets(lookups_.receive(), cluster.view());
+
+  if (auto request = coordinator_.next_request(config_.group_id, now)) {
+    ask(asked::coordinator, std::move(*request), lane::control, one_key_at_a_time, short_deadline(now), next_id, out);
+  }
+  if (coordinator_.is_known()) {
+    send_membership(next_id, now, out);
+    if (stalls_.take_status_request(now)) {
+      ask(asked::status, ask_status(config_.group_id, protocol_), lane::control, protocol::no_version,
+          short_deadline(now), next_id, out);
+    }
+  }
+  assignment_.update(*member_, cluster.view());
+  lookups_.request();
+  if (coordinator_.is_known()) send_offsets(next_id, now, out);
+  // Both may end a wait for commits. What follows from that is due at once, by deadline().
+  assignment_.complete_releases(*member_, now);
+  lookups_.request();
+}
+
+steady_time group_session::deadline() const {
+  const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
+  if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline()});
+  // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
+  return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});
+}
+
+// --- failures and stalls ---------------------------------------------------------------------------------------------
+
 const error& group_session::last_failure() const noexcept {
-  if (coordinator_ < 0 && last_error_) return last_error_;
+  if (coordinator_.last_failure()) return coordinator_.last_failure();
   // Look-ups that only the user requested report their errors themselves.
   if (member_->last_failure() || !lacks_offsets()) return member_->last_failure();
   return offsets_.last_failure();
@@ -482,8 +234,7 @@ const error& group_session::last_failure() const noexcept {
 
 void group_session::fail_waiting(const error& why) {
   offsets_.fail_commits(why);
-  for (pending_lookup& one : lookups_) looked_up_.push_back({one.operation, {}, why});
-  lookups_.clear();
+  lookups_.fail_calls(why);
 }
 
 void group_session::fail_all(const error& why) {
@@ -491,13 +242,49 @@ void group_session::fail_all(const error& why) {
   offsets_.fail_all(why);
 }
 
-steady_time group_session::deadline() const {
-  steady_time first = never;
-  for (const pending_lookup& one : lookups_) first = std::min(first, one.deadline);
-  const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
-  if (coordinator_ >= 0) return std::min({first, turn, offsets_.deadline()});
-  // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
-  return std::min({first, member_->expiry(), offsets_.expiry(), finding_ ? never : find_at_});
+bool group_session::is_wanted() const noexcept {
+  const bool is_member = !subscription_.is_empty() && polled_at_ != never && !assignment_.is_leaving();
+  return is_member || lookups_.partitions_waiting() > 0;
+}
+
+error group_session::named(const error& why) const {
+  // The member names its group where it reports an answer of the coordinator.
+  const bool is_named = why.code().category() == broker_category() && why == member_->last_failure();
+  return is_named ? why : why.with_context("group " + config_.group_id);
+}
+
+error group_session::why_waiting(const broker_directory& brokers, steady_time now) const {
+  if (last_failure()) return last_failure();
+  if (stalls_.was_refused()) return stalls_.last_refusal();
+  if (lookups_.partitions_waiting() > 0 && lookups_.waits_for_commit()) {
+    return {client_errc::timed_out, "the look-up of offsets waits for an earlier commit"};
+  }
+  for (const auto& [id, one] : in_flight_) {
+    if (one.what == asked::commit || one.what == asked::status || one.at + stall_check > now) continue;
+    const std::string broker = one.node == any_node ? "any broker" : brokers.describe(one.node);
+    if (brokers.throttles(one.node, now)) {
+      return {broker_errc::throttling_quota_exceeded, broker + " throttles this client"};
+    }
+    return {client_errc::timed_out, std::string(to_string(one.key)) + " to " + broker + " is not answered"};
+  }
+  if (stalls_.last_refusal()) return stalls_.last_refusal();
+  return {client_errc::timed_out,
+          !coordinator_.is_known() ? "no coordinator is known" : "the coordinator does not admit it"};
+}
+
+void group_session::check_stall(const metadata& cluster, const broker_directory& brokers, steady_time now,
+                                steady_time::duration step, std::vector<found_stall>& out) {
+  using standing = group::membership::standing;
+  group_stalls::member_state state;
+  state.standing = subscription_.is_empty() ? standing::outside : member_->stands();
+  state.generation = member_->generation();
+  state.lacks_offsets = lacks_offsets();
+  state.partitions_waiting = lookups_.partitions_waiting();
+  state.has_nothing = state.standing == standing::stable && member_->assigned().empty() && !config_.custom_assignor;
+  state.is_held = !held_in().empty();
+  auto found = stalls_.check(state, subscription_.known_topics(cluster), cluster.view(), now, step,
+                             [&] { return why_waiting(brokers, now); });
+  if (found) out.push_back({std::move(*found), true});
 }
 
 }  // namespace kafka::client

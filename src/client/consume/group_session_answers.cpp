@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Handles the responses to a group's requests.
+#include <optional>
 #include <type_traits>
 
 #include "client/cluster/outage_reporter.hpp"
@@ -36,44 +37,25 @@ error refusal_in(const reply& answer) {
 
 }  // namespace
 
-void group_session::retry_coordinator(const error& why, steady_time now) {
-  const backoff pause{config_.connection.retry_backoff, config_.connection.retry_backoff_max};
-  find_at_ = now + pause.wait(failures_++, random_);
-  last_error_ = why;
-}
-
 std::vector<node> group_session::on_coordinator(const reply& answer, steady_time now) {
-  finding_ = false;
-  const auto* found = get_if<protocol::find_coordinator_response>(&answer.response);
-  error why = answer.failure;
-  if (!why && !found) why = {client_errc::malformed_response, "FindCoordinator to " + answer.broker};
-  if (!why && found->error_code != 0) {
-    why = {static_cast<broker_errc>(found->error_code), "FindCoordinator to " + answer.broker};
-  }
-  if (!why && (found->node_id < 0 || found->host.empty())) {
-    why = {client_errc::malformed_response, "FindCoordinator to " + answer.broker + " names no coordinator"};
-  }
-  if (why) {
-    retry_coordinator(why, now);
+  std::optional<node> found = coordinator_.on_reply(answer, now);
+  if (!found) {
+    const error& why = coordinator_.last_failure();
     // An error that somebody must fix, such as a missing ACL or a refused login, is reported to the waiting calls at
     // once.
     const bool is_refusal = answer.failure ? why == client_errc::authentication_failed : needs_help(why);
     if (is_refusal) fail_waiting(why);
     return {};
   }
-  last_error_ = {};
-  coordinator_ = found->node_id;
-  leave_former_coordinator(now);
+  // A JoinGroup may wait at the former coordinator for minutes, in vain.
+  if (member_asks_.node != coordinator_.node_id()) {
+    forget_member_request({client_errc::connection_lost, "the group has another coordinator now"}, now);
+  }
   if (!protocol_chosen_ && !member_->is_gone()) {
     protocol_chosen_ = true;
     if (answer.consumer_groups) use(group_protocol::consumer, now);
   }
-  return {node{found->node_id, found->host, found->port, std::nullopt}};
-}
-
-void group_session::leave_former_coordinator(steady_time now) {
-  if (member_asks_.node == coordinator_) return;
-  forget_member_request({client_errc::connection_lost, "the group has another coordinator now"}, now);
+  return {std::move(*found)};
 }
 
 void group_session::forget_member_request(error why, steady_time now) {
@@ -95,7 +77,7 @@ bool group_session::on_member(reply& answer, steady_time now) {
     use(group_protocol::classic, now);
     return false;
   }
-  if (answer.failure == client_errc::value_not_encodable && !pattern_.empty()) cannot_match_ = true;
+  if (answer.failure == client_errc::value_not_encodable) subscription_.on_pattern_unsupported();
   return member_->on_reply(member_response_of(answer.response), answer.failure, answer.broker, now);
 }
 
@@ -104,11 +86,11 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   if (sent == in_flight_.end()) return {};
   const asked what = sent->second.what;
   in_flight_.erase(sent);
-  if (what == asked::status) return on_status(answer), std::vector<node>();
-  // What belongs to a usual rebalance does not hide why the member has to join again.
-  if (error refused = refusal_in(answer); refused && !(was_refused() && is_usual(refused))) {
-    last_refusal_ = std::move(refused);
+  if (what == asked::status) {
+    stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), held_in());
+    return {};
   }
+  if (error refused = refusal_in(answer)) stalls_.on_refusal(std::move(refused));
   bool moved = false;
   group::offsets::answered stored;
   // A commit without a generation was for manually assigned partitions. A refusal is final then: no newer generation
@@ -133,13 +115,12 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
       break;
   }
   if (answer.failure == client_errc::authentication_failed) fail_waiting(answer.failure);
-  if (stored.topics_changed) topics_changed_ = true;
+  if (stored.topics_changed) subscription_.on_unknown_topic_id();
   if (stored.refused != broker_errc::none) member_->on_commit_refused(stored.refused, now);
-  if (!moved && !stored.coordinator_moved) {
-    failures_ = 0;
-  } else if (coordinator_ >= 0) {
-    coordinator_ = -1;
-    retry_coordinator(answer.failure, now);
+  if (moved || stored.coordinator_moved) {
+    coordinator_.on_lost(answer.failure, now);
+  } else {
+    coordinator_.on_confirmed();
   }
   return {};
 }

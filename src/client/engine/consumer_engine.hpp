@@ -172,7 +172,7 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   // with or without a subscription. Polls are no sign of life, and return only errors of partitions.
 
   /// The group's next decision; nothing while the last one is not answered.
-  [[nodiscard]] std::optional<group_news> next_offer();
+  [[nodiscard]] std::optional<assignment_change> next_offer();
   /// The application has followed the last decision. A group that waits for partitions gets them when earlier commits
   /// are stored.
   void answer_offer();
@@ -277,8 +277,8 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   /// What keep_alive() does; `is_processed`: and all records returned before count as processed.
   void serve_group(steady_time now, bool is_processed);
   void apply(action::change_group& change);
-  void on_assigned(group_news& news);
-  void on_going(group_news& news);
+  void on_assigned(assignment_change& news);
+  void on_going(assignment_change& news);
   void notify(const std::function<void(const std::vector<topic_partition>&)>& listener,
               const std::vector<topic_partition>& partitions);
   /// Removes these partitions. Returns the last commit of them, which stores nothing unless `may_store`.

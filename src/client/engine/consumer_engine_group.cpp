@@ -166,7 +166,7 @@ void consumer_engine::notify(const std::function<void(const std::vector<topic_pa
 }
 
 void consumer_engine::apply(action::change_group& change) {
-  group_news& news = change.news;
+  assignment_change& news = change.news;
   {
     const auto guard = lock();
     inbox_.enter_generation(change);
@@ -177,7 +177,7 @@ void consumer_engine::apply(action::change_group& change) {
   on_going(news);
 }
 
-void consumer_engine::on_assigned(group_news& news) {
+void consumer_engine::on_assigned(assignment_change& news) {
   event::partitions_added added;
   {
     const auto guard = lock();
@@ -231,7 +231,7 @@ event::commit_requested consumer_engine::remove(const std::vector<topic_partitio
   return commit_of(std::move(what), std::move(heard), stored_by, nullptr);
 }
 
-void consumer_engine::on_going(group_news& news) {
+void consumer_engine::on_going(assignment_change& news) {
   const bool asked_for = news.what == kind::revoking;
   const bool may_store = asked_for && !news.why;
   const auto known = locked([&] { return partitions_.take_going(news.partitions); });

@@ -7,7 +7,7 @@
 
 namespace kafka::client {
 
-std::optional<group_news> consumer_engine::next_offer() {
+std::optional<assignment_change> consumer_engine::next_offer() {
   const auto guard = lock();
   while (auto next = offers_.open()) {
     inbox_.enter_generation(*next);
@@ -17,7 +17,7 @@ std::optional<group_news> consumer_engine::next_offer() {
 }
 
 void consumer_engine::answer_offer() {
-  std::optional<group_news> answered = locked([&] { return offers_.close(); });
+  std::optional<assignment_change> answered = locked([&] { return offers_.close(); });
   if (!answered || answered->what != group_offers::kind::revoking) return;
   runtime_->post(event::partitions_given_up{std::move(answered->partitions), true, {}, after(commit_patience()), true});
 }

@@ -35,7 +35,7 @@ class group_offers {
     return next;
   }
   /// Ends the open decision, if there is one, and returns it.
-  [[nodiscard]] std::optional<group_news> close() {
+  [[nodiscard]] std::optional<assignment_change> close() {
     if (open_ && open_->what != kind::assigned) {
       for (const topic_partition& where : open_->partitions) granted_.erase(where);
     }
@@ -53,7 +53,7 @@ class group_offers {
 
  private:
   std::deque<action::change_group> waiting_;
-  std::optional<group_news> open_;
+  std::optional<assignment_change> open_;
   tenures granted_;
 };
 

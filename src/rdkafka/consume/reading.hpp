@@ -230,7 +230,7 @@ class reading {
   std::map<std::string, client::topic_matcher> matchers_;  // for each of these, if any is a pattern
   /// What the application was told that the group has assigned; nothing: it knows of no assignment.
   std::optional<std::set<topic_partition>> granted_;
-  std::optional<client::group_news> offer_;  // not put to the application yet
+  std::optional<client::assignment_change> offer_;  // not put to the application yet
   rd_kafka_resp_err_t asked_ = RD_KAFKA_RESP_ERR_NO_ERROR;
   std::vector<topic_partition> asked_partitions_;
   const std::shared_ptr<std::atomic<std::uint64_t>> question_ = std::make_shared<std::atomic<std::uint64_t>>(0);

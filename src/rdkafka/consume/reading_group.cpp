@@ -78,7 +78,7 @@ void reading::take_offers() {
       ask(RD_KAFKA_RESP_ERR__REVOKE_PARTITIONS, {granted_->begin(), granted_->end()});  // none: each assignment ends so
       continue;
     }
-    client::group_news news = std::move(*offer_);
+    client::assignment_change news = std::move(*offer_);
     offer_.reset();
     is_expelled_ = news.what == offer_kind::lost || (is_expelled_ && news.what != offer_kind::assigned);
     if (news.what != offer_kind::assigned)

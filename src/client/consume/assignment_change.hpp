@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <vector>
+
+#include <kafka/error.hpp>
+#include <kafka/types.hpp>
+
+#include "group/membership.hpp"
+#include "group/offsets.hpp"
+
+namespace kafka::client {
+
+/// For each partition, the number of the assignment that gave it to this member. A partition may be lost and assigned
+/// again before a poll reports the loss. Meanwhile, another member may have read it and committed a higher offset.
+using tenures = std::map<topic_partition, std::uint64_t>;
+/// For a commit that the coordinator alone shall judge, whoever has the partition.
+inline constexpr std::uint64_t any_tenure = UINT64_MAX;
+
+/// What the group reports to the consumer, in order.
+struct assignment_change {
+  group::membership_news::kind what{};
+  /// Revoking and lost: the partitions that go. Assigned: the new partitions, with their stored offsets below.
+  std::vector<topic_partition> partitions;
+  /// For assigned: the stored offset of each partition; -1: nothing is stored.
+  std::map<topic_partition, group::stored_offset> stored;
+  /// For assigned: partitions that were created while the group was reading their topic, or after it had.
+  std::set<topic_partition> added_later;
+  /// The partitions whose topic was recreated since this member first got partitions of it.
+  std::set<topic_partition> made_again;
+  /// For assigned: the tenures to name in commits of these partitions.
+  tenures since;
+  /// For lost and failed.
+  error why;
+};
+
+}  // namespace kafka::client

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/consume/group_stalls.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace kafka::client {
+
+namespace {
+
+/// After this time the coordinator is asked what the group waits for, so that the response comes before the user would
+/// hear of it.
+constexpr std::chrono::seconds status_wanted_after{5};
+/// A member may have no partitions for days, because others have them all.
+constexpr std::chrono::minutes status_pause_max{5};
+
+bool is_usual_in_rebalance(const error& refusal) {
+  return refusal == broker_errc::member_id_required || refusal == broker_errc::rebalance_in_progress;
+}
+
+}  // namespace
+
+void group_stalls::on_refusal(error why) {
+  // What belongs to a usual rebalance does not hide why the member has to join again.
+  if (!was_refused() || !is_usual_in_rebalance(why)) last_refusal_ = std::move(why);
+}
+
+bool group_stalls::was_refused() const {
+  return last_refusal_ && !is_usual_in_rebalance(last_refusal_);
+}
+
+std::optional<topic_partition> group_stalls::free_partition(const std::set<std::string>& topics,
+                                                            const cluster_view& view) const {
+  if (!status_) return std::nullopt;
+  for (const std::string& name : topics) {
+    const topic_view* topic = view.find(name);
+    if (!topic || topic->failure) continue;
+    for (std::size_t index = 0; index < topic->partitions.size(); ++index) {
+      topic_partition where{name, static_cast<std::int32_t>(index)};
+      if (!status_->taken.contains(where)) return where;
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<stall> group_stalls::check(const member_state& member, const std::set<std::string>& topics,
+                                         const cluster_view& view, steady_time now, steady_time::duration step,
+                                         const std::function<error()>& why_waiting) {
+  using standing = group::membership::standing;
+  // A membership that may end at the first heartbeat, as the one before it, is no progress yet.
+  if (member.standing != standing::unproven || member.lacks_offsets) {
+    joining_.check(member.standing == standing::joining || member.lacks_offsets, member.partitions_waiting, step);
+  }
+  idle_.check(member.has_nothing, static_cast<std::uint64_t>(member.generation), step);
+  if (idle_.lasts() < stall_check) status_pause_ = status_wanted_after;
+
+  const bool is_long_idle = member.has_nothing && idle_.lasts() >= status_wanted_after;
+  const bool may_be_explained = is_long_idle || (member.is_held && joining_.lasts() >= status_wanted_after);
+  status_wanted_ = may_be_explained && now >= status_due_;
+
+  std::optional<stall> out;
+  if (joining_.lasts() >= stall_check) {
+    out = stall{{}, joining_.lasts(), why_waiting()};
+  } else if (const auto free = is_long_idle ? free_partition(topics, view) : std::nullopt) {
+    const std::string what = "this member has no partitions, though nobody has " + to_string(*free);
+    out = stall{{}, idle_.lasts(), {client_errc::timed_out, what}};
+  } else {
+    last_refusal_ = {};
+  }
+  stalled_ = out && out->lasts >= stall_patience ? out->last_error : error();
+  return out;
+}
+
+bool group_stalls::take_status_request(steady_time now) {
+  if (!std::exchange(status_wanted_, false)) return false;
+  status_due_ = now + status_pause_;
+  status_pause_ = std::min<std::chrono::milliseconds>(2 * status_pause_, status_pause_max);
+  return true;
+}
+
+void group_stalls::on_status(std::optional<group_status> status, std::string_view held_in) {
+  status_ = std::move(status);
+  if (!status_) return;
+  const std::string state = status_->state;
+  if (state != group_status::awaits_joins && state != group_status::awaits_assignment) return;
+  status_.reset();  // meanwhile nobody has partitions
+  idle_ = {};
+  // A member that was refused may wait for its own former membership to expire, again and again.
+  if (state != held_in || was_refused()) return;
+  joining_ = {};
+  status_pause_ = status_wanted_after;
+}
+
+}  // namespace kafka::client
