@@ -29,7 +29,7 @@ kafka_add_test(fake_positions SOURCES
     consumer_whole_topics_test.cpp
   TOGETHER)
 # Alone, so that the address sanitizer or valgrind has little to do.
-kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_workers_test.cpp)
+kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp)
 kafka_trust_strings(fake_facades fake_positions fake_ends fake_share)
 kafka_add_test(fake_unpacking SOURCES

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Members of a group that handle records on several threads, in virtual time: the core of a client, key_schedule, and
-// what is stored beyond a position. And a judge who knows what each record was handled for.
+// partition_table with what is committed beyond a position.
 #pragma once
 
 #include <algorithm>
@@ -16,79 +16,29 @@
 #include "base/backoff.hpp"
 #include "client/consume/handled_beyond.hpp"
 #include "client/consume/key_schedule.hpp"
+#include "client/engine/partition_table.hpp"
+#include "client/engine/unpacking.hpp"
 #include "fake/control.hpp"
+#include "sim/parallel_judge.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
 
-/// What is handled, by whomever. The first thing that must not be is kept.
-class parallel_judge {
- public:
-  void written(const topic_partition& where, std::int64_t offset, const std::string& key) {
-    std::vector<std::int64_t>& all = by_key_[{where, key}];
-    if (!all.empty()) before_[{where, offset}] = all.back();
-    all.push_back(offset);
-    times_[{where, offset}] = 0;
-  }
-  void handled(const topic_partition& where, std::int64_t offset) {
-    const auto earlier = before_.find({where, offset});
-    if (earlier != before_.end() && !is_handled(where, earlier->second)) {
-      blame(at(where, offset) + " is handled before " + std::to_string(earlier->second) + ", which has its key");
-    }
-    if (times_[{where, offset}]++ > 0) ++repeated_;
-  }
-  /// Whoever has the partition next begins there, and skips what the text says.
-  void stored(const topic_partition& where, std::int64_t offset, const std::string& text, const uuid& topic) {
-    for (std::int64_t& below = checked_[where]; below < offset; ++below) {
-      if (!is_handled(where, below))
-        return blame(at(where, below) + " is skipped: the group has stored " + std::to_string(offset));
-    }
-    if (text.empty()) return;
-    const auto beyond = client::read_handled(text, {"g", topic, where.partition, offset});
-    if (!beyond) return blame(at(where, offset) + " has a text that cannot be read");
-    for (const client::offset_range& one : beyond->ranges) {
-      for (std::int64_t each = one.begin; each < one.end; ++each) {
-        if (!is_handled(where, each)) return blame(at(where, each) + " is skipped by the text beside the offset");
-      }
-    }
-  }
-  void storms(const std::string& what) { blame(what); }
-  [[nodiscard]] std::size_t missing() const {
-    return static_cast<std::size_t>(
-        std::count_if(times_.begin(), times_.end(), [](const auto& one) { return one.second == 0; }));
-  }
-  [[nodiscard]] std::size_t repeated() const noexcept { return repeated_; }
-  [[nodiscard]] std::size_t all() const noexcept { return times_.size(); }
-  [[nodiscard]] const std::string& verdict() const noexcept { return verdict_; }
+/// A handler takes seconds for a record with this timestamp, and no time for one with that.
+constexpr timestamp_ms blocking_record = 2000;
+constexpr timestamp_ms instant_record = 3000;
 
- private:
-  using place = std::pair<topic_partition, std::int64_t>;
-  static std::string at(const topic_partition& where, std::int64_t offset) {
-    return to_string(where) + " at " + std::to_string(offset);
-  }
-  bool is_handled(const topic_partition& where, std::int64_t offset) const {
-    const auto found = times_.find({where, offset});
-    return found != times_.end() && found->second > 0;
-  }
-  void blame(const std::string& what) {
-    if (verdict_.empty()) verdict_ = what;
-  }
-
-  std::map<std::pair<topic_partition, std::string>, std::vector<std::int64_t>> by_key_;
-  std::map<place, std::int64_t> before_;
-  std::map<place, int> times_;
-  std::map<topic_partition, std::int64_t> checked_;
-  std::size_t repeated_ = 0;
-  std::string verdict_;
-};
-
-/// One member in run_parallel. Each call of poll() is a turn of its polling thread.
+/// One member. Each call of poll() is a turn of its polling thread.
 class parallel_member {
  public:
   using line = client::key_schedule::line;
 
-  parallel_member(simulated_network& network, const consumer_config& config, std::uint64_t seed, parallel_judge& judge)
-      : config_(config), judge_(judge), random_(seed), core_(settings(seed)), client_(network, core_) {
+  /// `run` and `poll` handle the records of a partition in order, and `poll` skips none.
+  enum class loop : std::uint8_t { run_parallel, run, poll };
+
+  parallel_member(simulated_network& network, const consumer_config& config, loop how, std::uint64_t seed,
+                  parallel_judge& judge)
+      : config_(config), loop_(how), judge_(judge), random_(seed), core_(settings(seed)), client_(network, core_) {
     core_.add_consumer(config_, std::make_shared<client::fetch_budget>(config_.prefetch_bytes_max),
                        {make_assignor("range")});
     client_.on_storm([this](const std::string& what) { judge_.storms(what); });
@@ -103,7 +53,7 @@ class parallel_member {
     const bool is_overtaken = std::any_of(news_.begin(), news_.end(), [](const auto& one) { return one.why; });
     if (going_ && (is_overtaken || is_done(going_->partitions, going_->until))) give_up(!is_overtaken);
     while (!going_ && !news_.empty() && !is_leaving_) {
-      client::group_news one = std::move(news_.front());
+      client::assignment_change one = std::move(news_.front());
       news_.erase(news_.begin());
       obey(one);
     }
@@ -131,16 +81,17 @@ class parallel_member {
   struct reading {
     line number = 0;
     bool is_open = false;
-    std::uint64_t version = 0;
-    std::int64_t position = 0;
-    group::stored_offset began;
-    std::optional<client::handled_beyond> before;
-    uuid topic;
+    std::int64_t polled_end = 0;
+  };
+  struct polled_record {
+    topic_partition where;
+    std::int64_t offset = 0;
+    std::uint64_t number = 0;
+    timestamp_ms timestamp = 0;
   };
   struct running {
     client::key_schedule::ticket ticket = 0;
-    topic_partition where;
-    std::int64_t offset = 0;
+    polled_record record;
     steady_time until{};
   };
   struct going {
@@ -167,26 +118,42 @@ class parallel_member {
     for (client::action::change_group& one : client_.take(&client::actions::group_changes)) {
       if (!one.renamed) news_.push_back(std::move(one.news));
     }
-    for (client::fetched& one : client_.take(&client::actions::fetches)) sets_.push_back(std::move(one));
+    for (client::fetched& one : client_.take(&client::actions::fetches)) {
+      client::partition_state* const state = table_.current(one);
+      if (!state) continue;
+      table_.learn(*state, one);
+      sets_.push_back(std::move(one));
+    }
+    for (const group::offsets::committed& one : client_.take(&client::actions::commits)) {
+      if (!one.failure) table_.on_committed(one.what);
+      if (removals_.erase(one.done) == 0) continue;
+      for (const auto& [where, offset] : one.what) table_.end_removal(where);
+    }
     has_left_ = client_.results().left_group;
   }
+  [[nodiscard]] std::chrono::milliseconds duration_of(const polled_record& record) {
+    if (record.timestamp == instant_record) return {};
+    if (record.timestamp == blocking_record) return std::chrono::seconds(7);
+    const bool is_slow = loop_ == loop::run_parallel && random_.below(40) == 0;
+    return std::chrono::milliseconds(random_.below(is_slow ? 2000 : 30));
+  }
   void work() {
-    std::erase_if(running_, [this](const running& one) {
-      if (now() < one.until) return false;
-      judge_.handled(one.where, one.offset);
-      schedule_.finish(one.ticket);
-      return true;
-    });
-    while (running_.size() < threads) {
-      auto ticket = schedule_.take();
-      if (ticket == client::key_schedule::none) return;
-      // A thread may take some with the same key together.
-      for (steady_time until = now(); ticket != client::key_schedule::none;) {
-        const bool is_slow = random_.below(40) == 0;
-        until += std::chrono::milliseconds(random_.below(is_slow ? 2000 : 30));
-        const auto& [where, offset] = records_.at(ticket);
-        running_.push_back({ticket, where, offset, until});
-        ticket = random_.below(3) == 0 ? schedule_.take_next(ticket) : client::key_schedule::none;
+    // Not all instant records in one turn, so that members also end in the middle of them.
+    for (int round = 0; round < 10; ++round) {
+      std::erase_if(running_, [this](const running& one) {
+        if (now() < one.until) return false;
+        judge_.handled(one.record.where, one.record.offset, one.record.number);
+        schedule_.finish(one.ticket);
+        return true;
+      });
+      while (running_.size() < threads && schedule_.ready() > 0) {
+        // A thread may take some with the same key together.
+        auto ticket = schedule_.take();
+        for (steady_time until = now(); ticket != client::key_schedule::none;) {
+          until += duration_of(records_.at(ticket));
+          running_.push_back({ticket, records_.at(ticket), until});
+          ticket = random_.below(3) == 0 ? schedule_.take_next(ticket) : client::key_schedule::none;
+        }
       }
     }
   }
@@ -195,42 +162,53 @@ class parallel_member {
     return going_ && std::find(going_->partitions.begin(), going_->partitions.end(), where) != going_->partitions.end();
   }
   void read() {
+    const bool skips = loop_ != loop::poll;
+    group::offsets::positions removals;
     for (client::fetched& set : std::exchange(sets_, {})) {
-      const auto found = readings_.find(set.partition);
-      if (found == readings_.end() || found->second.version != set.version || is_going(set.partition)) continue;
-      reading& to = found->second;
-      if (to.topic.is_zero()) {
-        to.topic = set.topic_id;
-        to.before = client::read_handled(to.began.metadata,
-                                         {config_.group_id, set.topic_id, set.partition.partition, to.began.offset});
+      client::partition_state* const state = table_.current(set);
+      if (!state || is_going(set.partition)) continue;
+      if (!table_.is_wanted(*state) || !table_.admits(set.partition, *state, skips, removals)) {
+        sets_.push_back(std::move(set));
+        continue;
       }
+      std::vector<client::record_chunk> chunks;
       for (const protocol::record_batch& batch : set.batches) {
-        protocol::batch_records content;
-        REQUIRE_FALSE(batch.open(pool_, content));
-        protocol::record_cursor cursor = content.cursor();
-        for (protocol::record_ref record; cursor.next(record);) {
-          const std::int32_t epoch = batch.header().partition_leader_epoch;
-          if (record.offset < set.from_offset || (to.before && to.before->covers(record.offset, epoch))) continue;
-          if (!std::exchange(to.is_open, true)) to.number = schedule_.open(record.offset, epoch);
-          const auto ticket =
-              schedule_.add(to.number, record.offset, epoch, std::hash<std::string_view>()(record.key.view()), 1);
-          records_[ticket] = {set.partition, record.offset};
-        }
+        REQUIRE_FALSE(
+            client::open_batch(batch, {set.partition, state->topic, set.from_offset}, pool_, chunks.emplace_back()));
       }
-      to.position = set.next_offset;
+      if (skips) (void)table_.skip_handled(set, chunks, 0);
+      table_.move(*state, set.next_offset, set.next_epoch);
+      for (client::record_chunk& chunk : chunks) dispatch(set.partition, chunk);
+    }
+    if (removals.empty()) return;
+    removals_.insert(next_operation_);
+    commit(std::move(removals));
+  }
+  void dispatch(const topic_partition& where, client::record_chunk& chunk) {
+    reading& to = readings_.at(where);
+    protocol::record_ref record;
+    for (std::size_t index = 0; index < chunk.count && chunk.cursor.next(record); ++index) {
+      if (!std::exchange(to.is_open, true)) to.number = schedule_.open(record.offset, chunk.leader_epoch);
+      if (record.offset < std::exchange(to.polled_end, record.offset + 1)) {
+        std::vector<client::key_schedule::ticket> dropped;
+        schedule_.rewind(to.number, record.offset, chunk.leader_epoch, dropped);
+      }
+      const std::uint64_t key = loop_ == loop::run_parallel ? std::hash<std::string_view>()(record.key.view())
+                                                            : static_cast<std::uint64_t>(where.partition);
+      const auto ticket = schedule_.add(to.number, record.offset, chunk.leader_epoch, key, 1);
+      records_[ticket] = {where, record.offset, std::stoull(record.value.str()), record.timestamp};
     }
   }
 
-  void obey(client::group_news& news) {
+  void obey(client::assignment_change& news) {
     if (news.what == kind::assigned) {
       client::event::partitions_added added;
       for (const topic_partition& where : news.partitions) {
-        reading& made = readings_[where] = {};
-        made.version = next_version_++;
-        made.began = news.stored[where];
-        made.position = std::max<std::int64_t>(made.began.offset, 0);
+        readings_[where] = {};
+        const group::stored_offset& stored = news.stored[where];
         heard_[where] = news.since[where];
-        added.partitions.push_back({where, position::at(made.position), made.version});
+        const position from = position::at(std::max<std::int64_t>(stored.offset, 0), stored.leader_epoch);
+        added.partitions.push_back({where, from, table_.add(where, stored, news.since[where]).version});
       }
       if (!added.partitions.empty()) client_.post(std::move(added));
     } else if (news.what == kind::revoking && !news.why) {
@@ -256,6 +234,7 @@ class parallel_member {
       if (found->second.is_open) schedule_.close(found->second.number, dropped);
       readings_.erase(found);
     }
+    table_.remove(which);
   }
   /// Whether all gaps are closed. From `until` on none is begun any more, but what runs is waited for.
   [[nodiscard]] bool is_done(const std::vector<topic_partition>& which, steady_time until) {
@@ -277,14 +256,17 @@ class parallel_member {
       if (found == readings_.end() || !found->second.is_open) continue;
       const reading& one = found->second;
       const auto at = schedule_.position_of(one.number);
+      const client::partition_state& state = *table_.find(where);
+      out[where] = {at.offset, at.leader_epoch, table_.metadata_at(where, state, at.offset), state.topic_id};
+      if (loop_ != loop::run_parallel) continue;
       client::handled_beyond beyond = schedule_.beyond(one.number);
-      if (one.before) beyond.extend(*one.before, schedule_.end(one.number));
-      out[where] = {at.offset, at.leader_epoch,
-                    client::text_of(beyond, {config_.group_id, one.topic, where.partition, at.offset}), one.topic};
+      if (state.filter) beyond.extend(state.filter->handled(), schedule_.end(one.number));
+      out[where].metadata = client::text_of(beyond, {config_.group_id, state.topic_id, where.partition, at.offset});
     }
     return out;
   }
   [[nodiscard]] client::event::commit_requested commit_of(group::offsets::positions what) {
+    table_.on_commit_requested(what);
     return {next_operation_++, std::move(what), now() + config_.session_timeout, heard_};
   }
   void commit(group::offsets::positions what) {
@@ -306,6 +288,7 @@ class parallel_member {
   }
 
   const consumer_config config_;
+  const loop loop_;
   parallel_judge& judge_;
   random_source random_;
   client::core core_;
@@ -313,14 +296,15 @@ class parallel_member {
   buffer_pool pool_;
 
   client::key_schedule schedule_;
-  std::map<client::key_schedule::ticket, std::pair<topic_partition, std::int64_t>> records_;
+  client::partition_table table_{config_};
+  std::set<client::operation_id> removals_;
+  std::map<client::key_schedule::ticket, polled_record> records_;
   std::vector<running> running_;
   std::map<topic_partition, reading> readings_;
-  std::vector<client::group_news> news_;
+  std::vector<client::assignment_change> news_;
   std::vector<client::fetched> sets_;
   client::tenures heard_;
   std::optional<going> going_;
-  std::uint64_t next_version_ = 1;
   client::operation_id next_operation_ = 1;
   steady_time store_at_{};
   steady_time leave_at_{};
@@ -329,15 +313,24 @@ class parallel_member {
   bool has_left_ = false;
 };
 
-/// A group of such members that come and go as a seed decides. `is_rough`: some are killed, and requests fail.
+/// A group of such members that come and go as a seed decides.
 class parallel_world : public cluster_fixture {
  public:
   static constexpr std::int32_t partitions = 3;
 
-  parallel_world(std::uint64_t seed, group_protocol protocol, bool is_rough)
-      : cluster_fixture(options()), network(cluster), random_(seed), protocol_(protocol), is_rough_(is_rough) {
+  enum class trouble : std::uint8_t {
+    none,
+    /// Some members are killed, and requests fail.
+    crashes,
+    /// The same; also, some members use run or poll, a blocked key leaves more ranges than a text has room for, and
+    /// logs are truncated.
+    everything,
+  };
+
+  parallel_world(std::uint64_t seed, group_protocol protocol, trouble level)
+      : cluster_fixture(options()), network(cluster), random_(seed), protocol_(protocol), trouble_(level) {
     create_topic("t", partitions);
-    if (is_rough) {
+    if (level != trouble::none) {
       for (const api_key key : {api_key::offset_commit, api_key::offset_fetch, api_key::heartbeat,
                                 api_key::consumer_group_heartbeat, api_key::fetch}) {
         cluster.control(key, [this](fake::call&) -> fake::verdict {
@@ -352,10 +345,15 @@ class parallel_world : public cluster_fixture {
 
   void run(int steps) {
     for (int step = 0; step < steps && judge.verdict().empty(); ++step) {
-      if (random_.below(3) == 0) write_some();
+      if (random_.below(3) == 0) write(1 + random_.below(100), false);
+      if (trouble_ == trouble::everything) {
+        if (random_.below(15) == 0) write(3000, true);
+        if (random_.below(10) == 0) truncate();
+      }
       if (random_.below(10) == 0) add_member();
       if (random_.below(15) == 0) members_[pick()]->close();
-      if (is_rough_ && random_.below(20) == 0) members_.erase(members_.begin() + static_cast<std::ptrdiff_t>(pick()));
+      if (trouble_ != trouble::none && random_.below(20) == 0)
+        members_.erase(members_.begin() + static_cast<std::ptrdiff_t>(pick()));
       if (members_.empty()) add_member();
       pass(std::chrono::milliseconds(random_.below(1000)));
     }
@@ -363,7 +361,7 @@ class parallel_world : public cluster_fixture {
   /// Whether everything is handled in the end, when nothing goes wrong any more.
   bool finish() {
     is_healed_ = true;
-    for (int turn = 0; turn < 1200 && judge.verdict().empty() && judge.missing() > 0; ++turn) {
+    for (int turn = 0; turn < 3000 && judge.verdict().empty() && judge.missing() > 0; ++turn) {
       pass(std::chrono::milliseconds(100));
     }
     return judge.missing() == 0;
@@ -391,18 +389,34 @@ class parallel_world : public cluster_fixture {
       config.session_timeout = std::chrono::seconds(6);
       config.heartbeat_interval = std::chrono::milliseconds(500);
     }
-    members_.push_back(std::make_unique<parallel_member>(network, config, ++made_ + 100, judge));
+    using loop = parallel_member::loop;
+    const std::uint64_t choice = trouble_ == trouble::everything ? random_.below(5) : 2;
+    const loop how = choice == 0 ? loop::poll : choice == 1 ? loop::run : loop::run_parallel;
+    members_.push_back(std::make_unique<parallel_member>(network, config, how, ++made_ + 100, judge));
   }
-  void write_some() {
-    const topic_partition where{"t", static_cast<std::int32_t>(random_.below(partitions))};
+  [[nodiscard]] topic_partition pick_partition() { return {"t", static_cast<std::int32_t>(random_.below(partitions))}; }
+  void truncate() {
+    const topic_partition where = pick_partition();
+    fake::partition_state& of = partition("t", where.partition);
+    const auto lost = static_cast<std::int64_t>(random_.below(random_.below(4) == 0 ? 3000 : 150));
+    cluster.state().elect_uncleanly(of, of.leader, std::max<std::int64_t>(of.log.end_offset() - lost, 0));
+    judge.truncated(where, of.log.end_offset());
+    network.pump();
+  }
+  /// `is_burst`: the first record blocks its key, which a quarter of the others have.
+  void write(std::uint64_t count, bool is_burst) {
+    const topic_partition where = pick_partition();
     fake::partition_state& to = partition("t", where.partition);
     std::vector<fake_record> made;
-    for (std::uint64_t count = 1 + random_.below(100); count > 0; --count) {
-      const std::string key = std::to_string(random_.below(30));
-      judge.written(where, to.log.end_offset() + static_cast<std::int64_t>(made.size()), key);
-      made.push_back({-1, 1000, key, "v", {}});
+    for (std::uint64_t index = 0; index < count; ++index) {
+      std::string key = std::to_string(is_burst ? 30 + random_.below(200) : random_.below(30));
+      if (is_burst && index % 4 == 0) key = "blocked " + std::to_string(where.partition);
+      const timestamp_ms timestamp = !is_burst ? 1000 : index == 0 ? blocking_record : instant_record;
+      made.push_back({-1, timestamp, key, std::to_string(judge.written(where, key, to.leader_epoch)), {}});
+      if (made.size() < 100 && index + 1 < count) continue;
+      to.log.append(fake::make_batch(made, network.now().wall, pool).span(), to.leader_epoch, std::nullopt);
+      made.clear();
     }
-    to.log.append(fake::make_batch(made, network.now().wall, pool).span(), to.leader_epoch, std::nullopt);
     to.log.set_high_watermark(to.log.end_offset());
     cluster.state().signal(to.changed);
     network.pump();
@@ -417,14 +431,18 @@ class parallel_world : public cluster_fixture {
       const uuid topic = cluster.state().find_topic("t")->id;
       for (std::int32_t index = 0; index < partitions; ++index) {
         const fake::committed_offset* found = cluster.state().offsets().find("g", {"t", index});
-        if (found) judge.stored({"t", index}, found->offset, found->metadata.value_or(""), topic);
+        if (!found) continue;
+        const fake::partition_state& of = partition("t", index);
+        const std::int64_t epoch_end = of.log.end_of_epoch(found->leader_epoch, of.leader_epoch).end_offset;
+        const std::int64_t start = epoch_end < 0 ? found->offset : std::min(found->offset, epoch_end);
+        judge.committed({"t", index}, found->offset, start, found->metadata.value_or(""), topic);
       }
     }
   }
 
   random_source random_;
   const group_protocol protocol_;
-  const bool is_rough_;
+  const trouble trouble_;
   bool is_healed_ = false;
   std::uint64_t made_ = 0;
   std::vector<std::unique_ptr<parallel_member>> members_;

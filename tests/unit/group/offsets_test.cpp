@@ -248,17 +248,6 @@ TEST_CASE_METHOD(fixture, "an offset that was given up and that the answer leave
   REQUIRE(self.is_idle());
 }
 
-TEST_CASE_METHOD(fixture, "a partition that is assigned again begins where the group is now, not where it was") {
-  self.fetch({zero});
-  REQUIRE(self.next_fetch(who, ids, now));
-  self.fetch_anew({zero});
-  answer_fetch(0, 11);
-  REQUIRE(self.take_found().empty());
-  REQUIRE(self.next_fetch(who, ids, now));
-  answer_fetch(0, 55);
-  REQUIRE(self.take_found().at(0).what.at(zero).offset == 55);
-}
-
 TEST_CASE_METHOD(fixture, "a partition that an answer leaves out is asked about again") {
   self.fetch({zero, one});
   REQUIRE(self.next_fetch(who, ids, now));
@@ -334,6 +323,38 @@ TEST_CASE_METHOD(fixture, "a note that the broker finds too long costs no offset
   REQUIRE(metadata_of(own) == "mine");
   answer(own, broker_errc::offset_metadata_too_large);
   REQUIRE(self.take_committed().back().failure == broker_errc::offset_metadata_too_large);
+}
+
+TEST_CASE_METHOD(fixture,
+                 "offsets are committed although each rejected commit is replaced by one with too much metadata") {
+  const broker_errc code = GENERATE(broker_errc::offset_metadata_too_large, broker_errc::invalid_commit_offset_size);
+  std::size_t size = 1400;
+  const auto commit_next = [&] {
+    self.commit(size, {{zero, {10, 4, "asio-kafka:2:" + std::string(size--, 'A')}}}, never);
+  };
+  commit_next();
+  const auto first = sent();
+  commit_next();
+  answer(first, code);
+  now = self.deadline();
+  const auto second = sent();
+  REQUIRE(second.topics.at(0).partitions.at(0).committed_metadata == "");
+  answer(second);
+  const auto reported = self.take_committed();
+  REQUIRE(reported.size() == 2);
+  REQUIRE_FALSE(reported[0].failure);
+  self.commit(1, {{zero, {11, 4, "asio-kafka:2:AAAA"}}}, never);
+  REQUIRE(sent().topics.at(0).partitions.at(0).committed_metadata == "asio-kafka:2:AAAA");
+}
+
+TEST_CASE_METHOD(fixture, "a request that the client's metadata makes too large fails no other partition") {
+  self.commit(1, {{zero, {10, 4, "asio-kafka:2:AAAA"}}, {one, {5}}}, never);
+  answer(sent(), broker_errc::invalid_commit_offset_size);
+  now = self.deadline();
+  const auto again = sent();
+  REQUIRE(again.topics.at(0).partitions.size() == 2);
+  answer(again, broker_errc::invalid_commit_offset_size);
+  REQUIRE(self.take_committed().at(0).failure == broker_errc::invalid_commit_offset_size);
 }
 
 TEST_CASE_METHOD(fixture, "offsets of a topic that was made again are never stored for its successor") {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/consume/handled_beyond.hpp"
 
-#include <algorithm>
-
 #include "base/backoff.hpp"
 #include "base/base64.hpp"
 #include "support/catch.hpp"
@@ -24,18 +22,27 @@ struct stored_text {
   std::int64_t offset;
 };
 
-// Written by this version. Every later release reads them: never change a line here, only add some.
+// Every later release reads them: never change a line here, only add some.
 const stored_text version_1[] = {
-    {"asio-kafka:1:6AcBAfMDQM6IBOJZ5GQ=", {{{1001, 1500}}, 0}, 1000},
-    {"asio-kafka:1:AAgAAQEBqQLEoARz47cIvwbH4Q==", {{{0, 1}, {2, 3}, {300, 70'000}}, 7}, 0},
-    {"asio-kafka:1:gOSX0BIAAQFFsrSl2Nu97g==", {{{5'000'000'001, 5'000'000'002}}, -1}, 5'000'000'000},
+    {"asio-kafka:1:6AcBAfMDQM6IBOJZ5GQ=", {{{1001, 1500}}, 0, true}, 1000},
+    {"asio-kafka:1:AAgAAQEBqQLEoARz47cIvwbH4Q==", {{{0, 1}, {2, 3}, {300, 70'000}}, 7, true}, 0},
+    {"asio-kafka:1:gOSX0BIAAQFFsrSl2Nu97g==", {{{5'000'000'001, 5'000'000'002}}, -1, true}, 5'000'000'000},
+};
+const stored_text version_2[] = {
+    {"asio-kafka:2:6AcBAfMDmSic9btjlZw=", {{{1001, 1500}}, 0}, 1000},
+    {"asio-kafka:2:AAgAAQEBqQLEoATxKM6UMumN+Q==", {{{0, 1}, {2, 3}, {300, 70'000}}, 7}, 0},
+    {"asio-kafka:2:gOSX0BIAAQEd61FTR/aM1g==", {{{5'000'000'001, 5'000'000'002}}, -1}, 5'000'000'000},
 };
 
 TEST_CASE("stored progress of all versions is read") {
   for (const stored_text& one : version_1) {
     progress_place where = somewhere;
     where.offset = one.offset;
-    INFO(text_of(one.means, where));
+    REQUIRE(read_handled(one.text, where) == one.means);
+  }
+  for (const stored_text& one : version_2) {
+    progress_place where = somewhere;
+    where.offset = one.offset;
     REQUIRE(read_handled(one.text, where) == one.means);
     REQUIRE(text_of(one.means, where) == one.text);
   }
@@ -65,7 +72,7 @@ TEST_CASE("records that replaced the handled ones are not covered") {
   for (const std::int64_t offset : {9, 20, 29, 31}) REQUIRE_FALSE(handled.covers(offset, 5));
 }
 
-TEST_CASE("of too many ranges the longest are stored, far below what brokers allow") {
+TEST_CASE("of too many ranges the first are committed, far below what brokers allow") {
   handled_beyond handled{{}, 3};
   std::int64_t at = 1001;
   for (int count = 0; count < 20'000; ++count) {
@@ -78,11 +85,8 @@ TEST_CASE("of too many ranges the longest are stored, far below what brokers all
   REQUIRE(text.size() > 1000);
   const auto read = read_handled(text, somewhere);
   REQUIRE(read);
-  REQUIRE(std::count_if(read->ranges.begin(), read->ranges.end(),
-                        [](const offset_range& one) { return one.end - one.begin == 1000; }) == 200);
-  for (const offset_range& one : read->ranges) {
-    REQUIRE(std::find(handled.ranges.begin(), handled.ranges.end(), one) != handled.ranges.end());
-  }
+  handled.ranges.resize(read->ranges.size());
+  REQUIRE(read->ranges == handled.ranges);
 }
 
 TEST_CASE("no other text is taken for stored progress, whatever it is") {
@@ -90,9 +94,11 @@ TEST_CASE("no other text is taken for stored progress, whatever it is") {
   for (const std::string text : {"", "asio-kafka:", "asio-kafka:1:", "asio-kafka:1:AAAA", "a user's own words"}) {
     REQUIRE_FALSE(read_handled(text, somewhere));
   }
-  std::string newer = good;
-  newer[11] = '2';
-  REQUIRE_FALSE(read_handled(newer, somewhere));
+  for (const char version : {'1', '3'}) {
+    std::string other = good;
+    other[11] = version;
+    REQUIRE_FALSE(read_handled(other, somewhere));
+  }
   random_source random(1);
   for (int round = 0; round < 20'000; ++round) {
     std::string text = good;
@@ -102,7 +108,7 @@ TEST_CASE("no other text is taken for stored progress, whatever it is") {
     REQUIRE_FALSE(read_handled(text, somewhere));
     std::string bytes;
     for (std::uint64_t left = random.below(40); left > 0; --left) bytes += static_cast<char>(random.next());
-    text = "asio-kafka:1:";
+    text = round % 2 == 0 ? "asio-kafka:1:" : "asio-kafka:2:";
     append_base64(text, bytes);
     REQUIRE_FALSE(read_handled(text, somewhere));
   }

@@ -133,6 +133,42 @@ TEST_CASE("a thread may take records with one key together, and what it does not
   REQUIRE(schedule.take_next(second) == none);
 }
 
+TEST_CASE("a line that is rewound forgets the lost records, and those in hand keep their keys waiting") {
+  key_schedule schedule;
+  const auto one = schedule.open(0, 0);
+  for (const std::uint64_t key : {1U, 2U, 3U, 4U, 1U}) (void)schedule.add(one, schedule.end(one), 0, key, 1);
+  const auto first = schedule.take();
+  schedule.finish(schedule.take());
+  schedule.finish(schedule.take());
+  const auto lost = schedule.take();
+  std::vector<key_schedule::ticket> dropped;
+  schedule.rewind(one, 2, 1, dropped);
+  CHECK(dropped.size() == 1);
+  const auto replacement = schedule.add(one, 2, 1, 4, 1);
+  CHECK(schedule.beyond(one) == handled_beyond{{{1, 2}}, 1});
+  CHECK(schedule.take() == none);
+  schedule.finish(lost);
+  schedule.finish(first);
+  CHECK(schedule.position_of(one).offset == 2);
+  CHECK(schedule.position_of(one).leader_epoch == 1);
+  CHECK(schedule.take() == replacement);
+}
+
+TEST_CASE("a line whose leader epochs fall names no handled ranges across that point") {
+  key_schedule schedule;
+  const auto one = schedule.open(0, 2);
+  for (const std::int32_t epoch : {2, 2, 1, 1}) {
+    (void)schedule.add(one, schedule.end(one), epoch, static_cast<std::uint64_t>(schedule.end(one)), 1);
+  }
+  const auto first = schedule.take();
+  schedule.finish(schedule.take());
+  (void)schedule.take();
+  schedule.finish(schedule.take());
+  CHECK(schedule.beyond(one).ranges.empty());
+  schedule.finish(first);
+  CHECK(schedule.beyond(one) == handled_beyond{{{3, 4}}, 1});
+}
+
 /// The same rules, written down in the slowest way.
 class plain_model {
  public:

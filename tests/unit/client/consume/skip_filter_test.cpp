@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/consume/skip_filter.hpp"
+
+#include <initializer_list>
+
+#include "client/consume/fetch_machine.hpp"
+#include "protocol/records/record_batch_writer.hpp"
+#include "support/catch.hpp"
+#include "support/progress_texts.hpp"
+
+namespace kafka::client {
+namespace {
+
+/// A group has committed the offset 10 of a partition.
+struct filtered_partition {
+  [[nodiscard]] progress_place at(std::int64_t offset) const { return {"g", topic, 0, offset}; }
+  [[nodiscard]] skip_filter filter_of(const handled_beyond& handled) const { return {text_of(handled, at(10)), 10}; }
+  /// One record for each epoch.
+  fetched set_of(std::int64_t from, std::initializer_list<std::int32_t> epochs) {
+    fetched out;
+    out.partition = {"t", 0};
+    out.topic_id = topic;
+    out.from_offset = out.next_offset = from;
+    for (const std::int32_t epoch : epochs) {
+      protocol::record_batch_settings settings;
+      settings.capacity = settings.bytes_max = 200;
+      protocol::record_batch_writer writer(pool, settings);
+      REQUIRE(writer.append_at(0, 1000, "k", "v", {}));
+      protocol::record_batch_seal seal;
+      seal.base_offset = out.next_offset++;
+      seal.partition_leader_epoch = epoch;
+      protocol::sealed_batch sealed;
+      REQUIRE_FALSE(writer.seal(seal, sealed));
+      protocol::record_batch_reader reader(sealed.bytes(), {});
+      REQUIRE(reader.next() == protocol::batch_step::batch);
+      out.batches.push_back(reader.batch());
+    }
+    return out;
+  }
+
+  uuid topic{{1}};
+  buffer_pool pool;
+};
+
+TEST_CASE_METHOD(filtered_partition, "ranges apply across a change of leader if the log has their epoch") {
+  skip_filter filter = filter_of({{{11, 20}}, 3});
+  REQUIRE(filter.accepts(set_of(10, {}), "g"));
+  REQUIRE(filter.accepts(set_of(10, {2, 2, 3, 4}), "g"));
+  CHECK_FALSE(filter.skips(10, 2, "a"));
+  CHECK(filter.skips(11, 2, "b"));
+  CHECK(filter.skips(12, 3, "c"));
+  CHECK_FALSE(filter.skips(13, 4, "d"));
+}
+
+TEST_CASE_METHOD(filtered_partition, "ranges do not apply to another log") {
+  const handled_beyond handled{{{11, 20}}, 3};
+  skip_filter filter(GENERATE(1, 2) == 1 ? test::version_1_text(handled, at(10)) : text_of(handled, at(10)), 10);
+  SECTION("it lacks their epoch") {
+    CHECK_FALSE(filter.accepts(set_of(10, {2, 2, 4}), "g"));
+  }
+  SECTION("it was truncated below the committed offset") {
+    CHECK_FALSE(filter.accepts(set_of(9, {3, 3}), "g"));
+  }
+  SECTION("its topic was recreated") {
+    topic = uuid{{2}};
+    CHECK_FALSE(filter.accepts(set_of(10, {3, 3}), "g"));
+  }
+  SECTION("it changes while it is read") {
+    REQUIRE(filter.accepts(set_of(10, {3, 3}), "g"));
+    SECTION("offsets fall") {
+      CHECK_FALSE(filter.accepts(set_of(11, {}), "g"));
+    }
+    SECTION("epochs fall") {
+      CHECK_FALSE(filter.accepts(set_of(12, {2}), "g"));
+    }
+    SECTION("before it is fetched again") {
+      filter.fetch_again();
+      CHECK_FALSE(filter.accepts(set_of(10, {2, 2}), "g"));
+    }
+  }
+}
+
+TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, and not with earlier ones") {
+  skip_filter filter = filter_of({{{11, 20}}, 3});
+  CHECK(filter.metadata_for(at(10)) == text_of({{{11, 20}}, 3}, at(10)));
+  REQUIRE(filter.accepts(set_of(10, {3}), "g"));
+  CHECK(read_handled(filter.metadata_for(at(15)), at(15)) == handled_beyond{{{15, 20}}, 3});
+  CHECK(filter.metadata_for(at(9)).empty());
+  filter.resume({{{16, 30}}, 3}, 15);
+  CHECK(filter.metadata_for(at(10)).empty());
+}
+
+TEST_CASE_METHOD(filtered_partition,
+                 "of version 1, records are skipped and passed on only if no earlier one of their key is delivered") {
+  skip_filter filter(test::version_1_text({{{11, 20}}, 3}, at(10)), 10);
+  REQUIRE(filter.accepts(set_of(10, {3}), "g"));
+  for (int pass = 0; pass < 2; ++pass) {
+    CHECK_FALSE(filter.skips(10, 3, "a"));
+    CHECK(filter.skips(11, 3, "b"));
+    CHECK(filter.skips(13, 3, "b"));
+    CHECK_FALSE(filter.skips(14, 3, "a"));
+    CHECK(filter.skips(15, 3, "c"));
+    CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == handled_beyond{{{11, 14}, {15, 16}}, 3});
+    filter.resume(filter.handled(), 10);
+  }
+  CHECK(filter.skips(16, 3, "c"));
+  CHECK_FALSE(filter.skips(17, 3, "a"));
+}
+
+}  // namespace
+}  // namespace kafka::client
