@@ -94,7 +94,12 @@ target_sources(asio_kafka_compact PRIVATE
   config/value_references.cpp
   consume/group_session.cpp
   consume/group_session_answers.cpp
-  consume/group_session_stalls.cpp
+  consume/coordinator_finder.cpp
+  consume/group_assignment.cpp
+  consume/group_stalls.cpp
+  consume/group_subscription.cpp
+  consume/offset_lookups.cpp
+  consume/topic_history.cpp
   consume/group_status.cpp
   consume/whole_topics.cpp
   engine/admin_engine.cpp
@@ -127,6 +132,7 @@ target_sources(asio_kafka_compact PRIVATE
   runtime/runtime_probe.cpp
   runtime/token_source.cpp
   consume/handled_beyond.cpp
+  consume/skip_filter.cpp
   admin/share_offsets.cpp
   engine/share_engine.cpp
   facade/async_share_consumer.cpp

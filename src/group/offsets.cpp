@@ -40,11 +40,6 @@ bool is_unknown(const error& why) noexcept {
 /// the topic counts as deleted. A group that revokes its partitions must not be kept waiting.
 constexpr unsigned unknown_max = 8;
 
-/// Whether a commit without metadata may succeed after this error.
-bool is_about_size(broker_errc code) noexcept {
-  return code == broker_errc::offset_metadata_too_large || code == broker_errc::invalid_commit_offset_size;
-}
-
 /// Whether a commit with this error was refused because of the membership.
 bool concerns_membership(broker_errc code) noexcept {
   return code == broker_errc::unknown_member_id || code == broker_errc::illegal_generation ||
@@ -67,7 +62,7 @@ void offsets::commit(std::uint64_t done, const positions& what, steady_time dead
     position& next = pending_[where] = position{offset};
     if (next.topic.is_zero()) next.topic = now;
   }
-  waiting_.push_back({done, what, deadline, std::move(refused)});
+  waiting_.push_back({done, what, deadline, std::move(refused), ++commits_requested_});
 }
 
 void offsets::await(std::uint64_t done, steady_time deadline) {
@@ -84,17 +79,27 @@ void offsets::fetch(const std::set<topic_partition>& partitions) {
   wanted_.insert(partitions.begin(), partitions.end());
 }
 
-void offsets::fetch_anew(const std::set<topic_partition>& partitions) {
-  for (const topic_partition& one : partitions) asked_.erase(one);
-  fetch(partitions);
+void offsets::cancel_fetch(const topic_partition& partition) {
+  wanted_.erase(partition);
+  asked_.erase(partition);
+}
+
+std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
+  std::map<topic_partition, std::uint64_t> out;
+  for (const std::vector<waiting>* who : {&sent_for_, &waiting_}) {  // oldest first
+    for (const waiting& one : *who) {
+      for (const auto& [where, offset] : one.what) {
+        if (pending_.contains(where) || sent_.contains(where)) out.try_emplace(where, one.number);
+      }
+    }
+  }
+  return out;
 }
 
 void offsets::forget(const std::set<topic_partition>& partitions, const error& why) {
   for (const topic_partition& one : partitions) {
     pending_.erase(one);
     if (const auto sent = sent_.find(one); sent != sent_.end()) sent->second.given_up = true;
-    wanted_.erase(one);
-    asked_.erase(one);
   }
   fail_forgotten(why);
 }
@@ -134,6 +139,7 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
   for (auto& [where, one] : sent_) {
     if (one.topic.is_zero()) one.topic = id_of(ids, where.topic);
     if (one.topic.is_zero()) out.version_max = topics_by_name;
+    if (one.metadata.size() > own_metadata_bytes_max_ && is_own_metadata(one.metadata)) one.metadata.clear();
     if (topics.empty() || topics.back().name != where.topic) {
       topics.emplace_back().name = where.topic;
       topics.back().topic_id = one.topic;
@@ -167,7 +173,11 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
                                  bool still_member, answered& out) {
   verdicts said;
   std::set<topic_partition> silent;
-  for (const auto& [where, one] : sent_) silent.insert(where);
+  std::size_t longest_own_metadata = 0;
+  for (const auto& [where, one] : sent_) {
+    silent.insert(where);
+    if (is_own_metadata(one.metadata)) longest_own_metadata = std::max(longest_own_metadata, one.metadata.size());
+  }
   for (const auto& topic : answer.topics) {
     const std::string name = topic.name.empty() ? sent_topic(topic.topic_id) : topic.name;
     for (const auto& partition : topic.partitions) {
@@ -181,8 +191,14 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
       if (moved(code)) out.coordinator_moved = true;
       if (code == broker_errc::unknown_topic_id) out.topics_changed = true;
       const auto sent = sent_.find(where);
-      const bool is_for_metadata = is_about_size(code) && sent != sent_.end() && is_own_metadata(sent->second.metadata);
-      if (is_for_metadata) sent->second.metadata.clear();
+      std::size_t rejected_bytes = 0;
+      if (code == broker_errc::invalid_commit_offset_size) rejected_bytes = longest_own_metadata;  // the whole request
+      if (code == broker_errc::offset_metadata_too_large && sent != sent_.end() &&
+          is_own_metadata(sent->second.metadata)) {
+        rejected_bytes = sent->second.metadata.size();
+      }
+      const bool is_for_metadata = rejected_bytes > 0;
+      if (is_for_metadata) own_metadata_bytes_max_ = std::min(own_metadata_bytes_max_, rejected_bytes / 2);
       // A rebalance and an outdated epoch are temporary. Offsets of partitions that are still owned can be stored
       // afterwards.
       const bool passes = of_membership ? !still_member || code == broker_errc::rebalance_in_progress ||
@@ -275,6 +291,7 @@ std::optional<versioned<protocol::offset_fetch_request>> offsets::next_fetch(con
                                                                              steady_time now) {
   if (fetch_in_flight_ || (wanted_.empty() && !extent_wanted_) || now < fetch_at_) return std::nullopt;
   fetch_in_flight_ = true;
+  ++fetches_sent_;
   // In turn: where one of the two requests keeps failing, the other must get its response all the same.
   extent_was_last_ = extent_wanted_ && (wanted_.empty() || !extent_was_last_);
   if (extent_was_last_) return request_for_extent(who);
@@ -407,6 +424,7 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
     return out;
   }
   found result;
+  result.fetch = fetches_sent_;
   const std::int16_t number = answer->groups.empty() ? answer->error_code : answer->groups.front().error_code;
   if (const auto code = static_cast<broker_errc>(number); code != broker_errc::none) {
     // An error must never count as "nothing is stored": the reset policy would then move the group's position.

@@ -30,12 +30,7 @@ void consumer_engine::take_decision(action::change_group& changed) {
 }
 
 void consumer_engine::take_stored(group::offsets::committed& done) {
-  if (!done.failure) {
-    const auto guard = lock();
-    for (const auto& [where, offset] : done.what) {
-      if (partition_state* const found = partitions_.find(where)) found->stored = offset.offset;
-    }
-  }
+  if (!done.failure) locked([&] { partitions_.on_committed(done.what); });
   if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
 }
 
@@ -60,7 +55,7 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   const auto guard = lock();
   for (auto& [where, one] : what) {
     const partition_state* const found = partitions_.find(where);
-    if (found && one.metadata.empty()) one.metadata = partitions_.stored_at(where, *found, one.offset).metadata;
+    if (found && one.metadata.empty()) one.metadata = partitions_.metadata_at(where, *found, one.offset);
   }
 }
 
@@ -68,6 +63,7 @@ operation_id consumer_engine::commit(group::offsets::positions what, steady_time
                                      std::function<void(error)> done, const std::stop_token& stop) {
   tenures heard = locked([&] {
     tenures out = partitions_.tenures_of(what);
+    partitions_.on_commit_requested(what);
     if (!on_offer_) return out;
     for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
     return out;
@@ -112,6 +108,21 @@ void consumer_engine::store_processed(const std::vector<topic_partition>& partit
   auto what = locked([&] { return partitions_.processed(partitions); });
   if (!what.empty())
     commit(std::move(what), std::chrono::steady_clock::now() + config_.session_timeout, std::move(done));
+}
+
+void consumer_engine::remove_ranges(group::offsets::positions what) {
+  std::vector<topic_partition> waiting;
+  waiting.reserve(what.size());
+  for (const auto& [where, offset] : what) waiting.push_back(where);
+  commit(std::move(what), after(commit_patience()), [this, waiting = std::move(waiting)](const error&) {
+    {
+      const auto guard = lock();
+      for (const topic_partition& where : waiting) partitions_.end_removal(where);
+      fetched_.look_again();
+    }
+    open_ahead();
+    wake_waiter();
+  });
 }
 
 void consumer_engine::on_automatic_commit(const error& failure) {
@@ -164,7 +175,7 @@ void consumer_engine::notify(const std::function<void(const std::vector<topic_pa
 }
 
 void consumer_engine::apply(action::change_group& change) {
-  group_news& news = change.news;
+  assignment_change& news = change.news;
   {
     const auto guard = lock();
     inbox_.enter_generation(change);
@@ -175,7 +186,7 @@ void consumer_engine::apply(action::change_group& change) {
   on_going(news);
 }
 
-void consumer_engine::on_assigned(group_news& news) {
+void consumer_engine::on_assigned(assignment_change& news) {
   event::partitions_added added;
   {
     const auto guard = lock();
@@ -229,7 +240,7 @@ event::commit_requested consumer_engine::remove(const std::vector<topic_partitio
   return commit_of(std::move(what), std::move(heard), stored_by, nullptr);
 }
 
-void consumer_engine::on_going(group_news& news) {
+void consumer_engine::on_going(assignment_change& news) {
   const bool asked_for = news.what == kind::revoking;
   const bool may_store = asked_for && !news.why;
   const auto known = locked([&] { return partitions_.take_going(news.partitions); });
