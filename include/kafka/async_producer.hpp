@@ -171,8 +171,8 @@ class producer {
 
   /// Sends one record. Completes when the record is acknowledged or has failed; it waits at most max_block for the
   /// topic's metadata and for buffer space. Records of one topic are written in the order in which these operations
-  /// start, whatever they wait for. While the records that wait occupy more than buffer_memory, further ones that would
-  /// have to wait fail with buffer_full.
+  /// start, whatever they wait for. While the records that wait occupy more than buffer_memory (at least 2 MiB),
+  /// further ones that would have to wait fail with buffer_full.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, Token&& token = {}) {
     return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), nullptr);

@@ -67,6 +67,7 @@ void core::take(event::admin_call_started& event, steady_time now) {
 
 void core::take(event::operation_cancelled& event, steady_time) {
   for (const request_id id : admin_.cancel(event.operation)) (void)router_.take_back(id);
+  if (group_) group_->cancel(event.operation, [this](request_id id) { return router_.take_back(id); });
   std::erase_if(flushes_, [&](const flush& one) { return one.operation == event.operation; });
 }
 

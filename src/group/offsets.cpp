@@ -65,6 +65,43 @@ void offsets::commit(std::uint64_t done, const positions& what, steady_time dead
   waiting_.push_back({done, what, deadline, std::move(refused), ++commits_requested_});
 }
 
+bool offsets::is_sent(std::uint64_t done) const {
+  return std::ranges::find(sent_for_, done, &waiting::done) != sent_for_.end();
+}
+
+void offsets::take_back_commit() {
+  commit_in_flight_ = false;
+  for (auto& [where, one] : std::exchange(sent_, {})) {
+    if (!one.given_up) pending_.try_emplace(where, std::move(one));  // newer offsets win
+  }
+  waiting_.insert(waiting_.begin(), std::make_move_iterator(sent_for_.begin()),
+                  std::make_move_iterator(sent_for_.end()));
+  sent_for_.clear();
+  fail_forgotten({broker_errc::illegal_generation, "the partitions were given up before the offsets were committed"});
+}
+
+void offsets::cancel_commit(std::uint64_t done) {
+  const auto found = std::ranges::find(waiting_, done, &waiting::done);
+  if (found == waiting_.end()) return;
+  const waiting cancelled = std::move(*found);
+  waiting_.erase(found);
+  for (const auto& [where, offset] : cancelled.what) {
+    const auto next = pending_.find(where);
+    if (next == pending_.end() || next->second.offset != offset.offset) continue;
+    const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(),
+                                   [&partition = where](const waiting& one) { return one.what.contains(partition); });
+    if (last == waiting_.rend()) {
+      pending_.erase(next);
+      continue;
+    }
+    const uuid topic = next->second.topic;
+    next->second = position{last->what.at(where)};
+    if (next->second.topic.is_zero()) next->second.topic = topic;
+  }
+  // Callers that were only left waiting for a retry of these partitions.
+  fail_forgotten({client_errc::cancelled, "a later commit of the same partitions was cancelled"});
+}
+
 void offsets::await(std::uint64_t done, steady_time deadline) {
   waiting_.push_back({done, {}, deadline, {}});
   release_idle();

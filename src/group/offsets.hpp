@@ -70,6 +70,12 @@ class offsets {
   /// nobody waits. `refused`: why other offsets of the same call will not be stored.
   void commit(std::uint64_t done, const positions& what, steady_time deadline, const topic_ids& ids = {},
               error refused = {});
+  /// Whether the commit in flight contains the offsets of this caller.
+  [[nodiscard]] bool is_sent(std::uint64_t done) const;
+  /// The commit in flight never left the client: its offsets are pending again.
+  void take_back_commit();
+  /// Drops a commit that is not in flight, without a result. Earlier ones of its partitions are still sent.
+  void cancel_commit(std::uint64_t done);
   /// take_committed() reports `done` when all earlier offsets are stored or have failed, at the latest at `deadline`.
   void await(std::uint64_t done, steady_time deadline);
   /// Requests the stored offsets of these partitions. take_found() returns them.

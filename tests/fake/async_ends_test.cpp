@@ -462,6 +462,24 @@ TEST_CASE("an operation that is cancelled before the context runs sends nothing 
   succeed(context, [&](const any_handler& done) { all.transactional.async_abort(done); });
 }
 
+TEST_CASE("a cancelled commit of a consumer leaves an earlier one of the same partition in effect") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  cluster.stop_node(1);
+  asio::io_context context;
+  async::consumer reader(context, {.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g"});
+  asio::cancellation_signal signal;
+  const any_handler earlier;
+  reader.async_commit(std::vector<group_offset>{{{"t", 0}, 1}}, earlier);
+  reader.async_commit(std::vector<group_offset>{{{"t", 0}, 2}}, any_handler{.slot = signal.slot()});
+  context.poll();
+  signal.emit(asio::cancellation_type::terminal);
+  cluster.start_node(1);
+  run_until_called(context, *earlier.seen);
+  REQUIRE_FALSE(earlier.seen->code);
+  REQUIRE(cluster.committed_offset("g", "t", 0) == 1);
+}
+
 TEST_CASE("a commit that is cancelled after its request was sent has an unknown outcome, and can only be repeated") {
   fake_cluster cluster;
   asio::io_context context;

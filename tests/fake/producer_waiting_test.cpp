@@ -195,8 +195,10 @@ TEST_CASE("a flush waits for a thread that is blocked in send, and purge and abo
 TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits, and a cancelled one frees its copy") {
   fake_cluster cluster({.auto_create_topics = false});
   asio::io_context context;
-  async::producer sender(context, {.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 100'000});
-  const std::string value(60'000, 'x');
+  async::producer sender(
+      context,
+      {.bootstrap_servers = cluster.bootstrap_servers(), .request_bytes_max = 2'000'000, .buffer_memory = 3'000'000});
+  const std::string value(1'800'000, 'x');
   asio::cancellation_signal signal;
   error second;
   error third;

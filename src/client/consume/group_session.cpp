@@ -113,6 +113,18 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
   offsets_.commit(operation, what, deadline, subscription_.ids(), std::move(refused));
 }
 
+void group_session::cancel(operation_id operation, const std::function<bool(request_id)>& take_back) {
+  lookups_.cancel_call(operation);
+  if (offsets_.is_sent(operation)) {
+    const auto sent =
+        std::ranges::find_if(in_flight_, [](const auto& one) { return one.second.what == asked::commit; });
+    if (sent == in_flight_.end() || !take_back(sent->first)) return;
+    in_flight_.erase(sent);
+    offsets_.take_back_commit();
+  }
+  offsets_.cancel_commit(operation);
+}
+
 void group_session::look_up_positions(const std::vector<topic_partition>& partitions) {
   for (const topic_partition& where : partitions) lookups_.add_manual(where);
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
@@ -70,6 +71,9 @@ class group_session {
   void look_up(operation_id operation, const std::set<topic_partition>& partitions, steady_time deadline) {
     lookups_.add_call(operation, partitions, deadline);
   }
+  /// Ends a commit or a look-up. `take_back` is asked whether a request has certainly not left this client, and then
+  /// prevents that it does.
+  void cancel(operation_id operation, const std::function<bool(request_id)>& take_back);
   /// Requests the stored offsets of partitions that start there, and retries for as long as it takes;
   /// take_stored_positions() returns them.
   void look_up_positions(const std::vector<topic_partition>& partitions);

@@ -18,6 +18,13 @@ void offset_lookups::add_call(operation_id operation, const std::set<topic_parti
   for (const topic_partition& where : partitions) calls_.back().missing[where] = start();
 }
 
+void offset_lookups::cancel_call(operation_id operation) {
+  const auto found = std::ranges::find(calls_, operation, &call::operation);
+  if (found == calls_.end()) return;
+  finish(*found, client_errc::cancelled);
+  calls_.erase(found);
+}
+
 bool offset_lookups::cancel_assigned(const topic_partition& partition) {
   if (assigned_.erase(partition) == 0) return false;
   release(partition);

@@ -38,6 +38,7 @@ class offset_lookups {
 
   /// take_results() returns the offsets; at `deadline`, those that are known.
   void add_call(operation_id operation, const std::set<topic_partition>& partitions, steady_time deadline);
+  void cancel_call(operation_id operation);
   /// receive() returns the offset.
   void add_assigned(const topic_partition& partition) { assigned_[partition] = start(); }
   /// False if the partition does not wait for its offset.

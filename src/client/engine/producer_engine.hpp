@@ -67,7 +67,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   /// Never blocks and never throws for the record: `done` gets its outcome on the strand, or the next flush does if
   /// `done` is null. A record that has to wait is copied, and its turn is returned; otherwise 0.
-  std::uint64_t enqueue(const message& record, delivery_callback done);
+  /// It fails instead while the copies that wait occupy more than `waiting_bytes_max`.
+  std::uint64_t enqueue(const message& record, delivery_callback done, std::size_t waiting_bytes_max);
   /// Removes the record with this turn, if it still waits. True: it is certainly not written, and its callback is not
   /// called. Its transaction fails.
   bool withdraw(std::uint64_t turn);

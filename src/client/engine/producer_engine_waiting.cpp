@@ -128,7 +128,7 @@ engine_status producer_engine::append_enqueued(const message& record, delivery_c
   return engine_status::failed;
 }
 
-std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done) {
+std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, std::size_t waiting_bytes_max) {
   error failure;
   if (!may_append_.load(std::memory_order_acquire)) {
     failure = why_not_admitted();
@@ -141,7 +141,7 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);
-  if (copy && may_append_ && !transaction_failed_ && waiting_.bytes() <= config_.buffer_memory) {
+  if (copy && may_append_ && !transaction_failed_ && waiting_.bytes() <= waiting_bytes_max) {
     copy->since = std::chrono::steady_clock::now();
     copy->turn = next_turn_++;
     const bool is_first_of_topic = !waiting_.has_topic(record.topic);

@@ -139,9 +139,9 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
       self->engine_->leave(until, [weak = std::weak_ptr(self)] {
         const auto alive = weak.lock();
         if (!alive || alive->ended_) return;
-        alive->end(alive->engine_->is_closed()
-                       ? error(client_errc::closed, "the consumer ended before it had left its group")
-                       : error());
+        const bool is_cut_short = alive->engine_->is_closed() && alive->engine_->is_abandoned();
+        alive->end(is_cut_short ? error(client_errc::closed, "the consumer ended before it had left its group")
+                                : error());
       });
     });
   }
@@ -163,6 +163,7 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
 };
 
 void end_consumer(consumer_engine& engine) {
+  engine.abandon();
   engine.shut_down(nullptr);
 }
 

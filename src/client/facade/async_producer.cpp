@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The asynchronous interface of producer_engine. It only turns callbacks into completions.
+#include <algorithm>
 #include <kafka/async.hpp>
 #include <utility>
 
@@ -11,6 +12,9 @@ namespace kafka::async {
 namespace {
 
 using client::producer_engine;
+
+/// A few thousand operations at a time are normal, however small the buffer is.
+constexpr std::size_t waiting_bytes_least = std::size_t{2} << 20U;
 
 void end_producer(producer_engine& engine) {
   engine.shut_down(client::producer_closed(), nullptr);
@@ -73,9 +77,10 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
                           error* failure) {
   const auto operation = client::async_operation<delivery>::open(*engine, std::move(handler), failure);
   const auto enqueue = [&] {
-    return engine->enqueue(record.get(), [operation](const delivery_result& result) {
-      operation->complete(result.error(), result.delivery());
-    });
+    return engine->enqueue(
+        record.get(),
+        [operation](const delivery_result& result) { operation->complete(result.error(), result.delivery()); },
+        std::max(engine->config().buffer_memory, waiting_bytes_least));
   };
   if (!operation->may_be_cancelled()) return void(enqueue());
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);

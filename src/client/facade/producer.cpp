@@ -51,7 +51,9 @@ class producer_facade {
     (void)engine_->append({&record, 1}, done, false, failure);
   }
 
-  void enqueue(const message& record, delivery_callback done) { engine_->enqueue(record, std::move(done)); }
+  void enqueue(const message& record, delivery_callback done) {
+    engine_->enqueue(record, std::move(done), engine_->config().buffer_memory);
+  }
 
   std::size_t try_send(std::span<const message> records, delivery_callback* done) {
     return engine_->try_send(records, done);
