@@ -17,6 +17,7 @@
 namespace kafka::client {
 struct share_lease;
 class acquired_queue;
+class dead_letter;
 }  // namespace kafka::client
 
 #pragma GCC visibility push(default)
@@ -39,14 +40,18 @@ class acquired_record : public record_view {
  public:
   /// 1 at the first delivery.
   [[nodiscard]] int attempt() const noexcept;
-  /// Whether the lock is known to be gone: it expired, the leader changed, or the connection ended. Another member may
-  /// have the record by now, and a decision will fail.
+  /// Whether the lock is known to be gone: it expired, the leader changed, the connection ended, or the consumer was
+  /// closed. Another member may have the record by now, and a decision will fail.
   [[nodiscard]] bool is_lost() const noexcept;
 
   /// The first decision counts, and is sent soon. False for later ones, and once the consumer is closed.
   bool decide(decision what) const noexcept;
   bool accept() const noexcept { return decide(decision::accept); }
+  /// In the handler of a loop, such as share_consumer::run, this is the same as retry().
   bool release() const noexcept { return decide(decision::release); }
+  /// Releases the record after share_retry_backoff, doubled for each earlier attempt; earlier if its lock cannot be
+  /// renewed or the consumer closes. No later decision counts. A flush does not wait for the delay.
+  bool retry() const noexcept;
   bool reject() const noexcept { return decide(decision::reject); }
   /// Locks are renewed without this call for max_poll_interval. It renews them at once and begins that time anew, also
   /// for the records that were acquired together with this one.
@@ -55,6 +60,7 @@ class acquired_record : public record_view {
  private:
   friend class acquired_records;
   friend class client::acquired_queue;
+  friend class client::dead_letter;
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;

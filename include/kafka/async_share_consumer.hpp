@@ -2,8 +2,11 @@
 // The asynchronous share consumer; include async.hpp. async_producer.hpp describes what all operations have in common.
 #pragma once
 
+#include <boost/asio/awaitable.hpp>
 #include <chrono>
 #include <concepts>
+#include <cstddef>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -11,6 +14,7 @@
 
 #include <kafka/acquired_records.hpp>
 #include <kafka/async_producer.hpp>
+#include <kafka/share_consumer.hpp>
 
 #pragma GCC visibility push(default)
 namespace kafka::async {
@@ -20,6 +24,16 @@ namespace kafka::async {
 class share_consumer {
  public:
   using executor_type = boost::asio::any_io_executor;
+  /// The record is valid until the coroutine ends.
+  using record_handler = std::function<boost::asio::awaitable<void>(const acquired_record& record)>;
+  using error_handler = kafka::share_consumer::error_handler;
+
+  struct run_options {
+    /// How many handlers may be in progress at a time; at least 1.
+    std::size_t concurrency = 1;
+    /// As in kafka::share_consumer::run. If it throws, the loop ends with that error, or with handler_failed.
+    error_handler on_error = {};
+  };
 
   /// Throws kafka::error (invalid_config).
   KAFKA_SAME_ASIO share_consumer(const boost::asio::any_io_executor& executor, consumer_config config,
@@ -59,6 +73,27 @@ class share_consumer {
     return async_poll(std::chrono::milliseconds::max(), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
+  /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for decisions, retries and
+  /// stopping. The handlers and `on_error` run on one strand of the client's executor. It counts as a waiting poll.
+  ///
+  /// Completes after all handlers have ended and their decisions are sent: without an error after stop(), with closed
+  /// if the consumer was closed or destroyed, with operation_aborted if it was cancelled. Terminal cancellation is
+  /// passed on to the handlers, as is the end of the consumer; partial and total cancellation let them finish.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_run(run_options options, record_handler handler, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_run(run_options options, record_handler handler, error& failure, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), &failure);
+  }
+  template <class... Rest>
+  auto async_run(std::size_t concurrency, record_handler handler, Rest&&... rest) {
+    return async_run(run_options{concurrency}, std::move(handler), std::forward<Rest>(rest)...);
+  }
+  /// Ends async_run after the records in hand, and each that starts later. Any thread, but no signal handler.
+  void stop();
+
   /// Completes with the decisions that failed since the last flush.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(1), Token&& token = {}) {
@@ -92,6 +127,8 @@ class share_consumer {
 
   static void start_poll(const engine_ptr& engine, result_handler<acquired_records> handler,
                          std::chrono::milliseconds timeout, error* failure);
+  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+                        error* failure);
   static void start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
                           std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
@@ -99,6 +136,10 @@ class share_consumer {
 
   engine_ptr engine_;
 };
+
+/// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt the write of a letter.
+[[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
+                                                               share_consumer::record_handler handler);
 
 }  // namespace kafka::async
 #pragma GCC visibility pop

@@ -282,8 +282,12 @@ struct consumer_config {
   bool read_committed = false;
   log_handler log = {};
   /// For share consumers: acquire no more records than a poll returns (KIP-1206). Off: brokers complete the last batch,
-  /// which is faster.
+  /// which is faster, as long as the application keeps up.
   bool exact_records = false;
+  /// For share consumers: how long a record that failed at its first attempt stays locked before it is released for the
+  /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
+  std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
+  std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
 };
 
 /// Configuration of kafka::admin.

@@ -50,7 +50,8 @@ class share_consumer {
   void unsubscribe() { subscribe({}); }
 
   /// At most poll_records_max records; none after `timeout`, wakeup() or `stop`. Nothing is fetched ahead of a poll,
-  /// because each delivery uses up an attempt; but what a poll has asked for in vain is still fetched for the next one.
+  /// because each delivery uses up an attempt. Records that arrive too late for this poll, or exceed its limit, wait
+  /// two seconds for further polls; those at their first attempt are then released.
   /// Throws kafka::error if no records can come: closed, invalid_state without topics, or the group has refused this
   /// member for good.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, const std::stop_token& stop = {});
@@ -68,8 +69,10 @@ class share_consumer {
                                    const std::stop_token& stop = {});
 
   /// Calls the handler for each record until `stop` or stop(), and then waits for the decisions. Unless the handler has
-  /// decided, the record is accepted if it returns and released if it throws. Acquires only as many records as the
-  /// handler will soon need.
+  /// decided, the record is accepted if it returns. If it throws or releases the record, that is retried after a
+  /// delay (acquired_record::retry) while the loop goes on. Acquires only as many records as the handler will soon
+  /// need. When it stops, it releases the records that it has not started and those that wait for a retry. Only a
+  /// record at its last attempt is still handled then, because a release would skip it for good.
   ///
   /// `on_error` hears of what poll(timeout, error&) reports, and of what the handler throws: a kafka::error with its
   /// code, anything else as handler_failed. Without it they are logged. Throws what poll(timeout) and `on_error` throw.
@@ -89,7 +92,8 @@ class share_consumer {
   [[nodiscard]] share_metrics metrics() const;
 
   /// Sends the decisions, releases all other records, and leaves the group. Returns the first failed decision that
-  /// no call has reported yet, or timed_out; the consumer is closed anyway.
+  /// no call has reported yet, the error of a dead letter that is given up, or timed_out; the consumer is closed
+  /// anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
@@ -107,10 +111,15 @@ struct dead_letter_options {
   int attempts = 0;
 };
 
-/// Dead letters for brokers before 4.4, as a handler for run(). If `handler` throws at the last attempt, the record is
-/// written to the topic, with its own headers and those that Kafka 4.4 adds, and rejected once it is stored there. What
-/// was thrown is passed on. `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or
-/// attempts.
+/// Dead letters for brokers before 4.4, as a handler for run(). If `handler` rejects a record, or throws or releases it
+/// at the last attempt, the record is written to the topic, with its own headers and those that Kafka 4.4 adds. Only
+/// then is it rejected. What was thrown is passed on.
+///
+/// If the letter cannot be written, that error is thrown, and the record stays locked. It comes back after a growing
+/// delay for another write, without a call of `handler`. The last attempt, too, is made under the lock of the one
+/// before, so that the broker has a delivery left if this member ends before the letter is written.
+///
+/// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                                share_consumer::record_handler handler);
 

@@ -391,6 +391,22 @@ constexpr std::array consumer_rows{
                  "For share consumers: `record_limit` acquires no more than `max.poll.records`; otherwise brokers "
                  "complete the last batch.",
                  0, 0, acquire_words},
+    consumer_row{"share.retry.backoff.ms",
+                 "share_retry_backoff",
+                 &consumer_config::share_retry_backoff,
+                 "For share consumers: how long a failed record waits for its second attempt. Each attempt doubles it.",
+                 0,
+                 longest,
+                 {},
+                 own},
+    consumer_row{"share.retry.backoff.max.ms",
+                 "share_retry_backoff_max",
+                 &consumer_config::share_retry_backoff_max,
+                 "For share consumers: the longest wait of a failed record.",
+                 0,
+                 longest,
+                 {},
+                 own},
 };
 
 using admin_row = config_row<admin_config>;
