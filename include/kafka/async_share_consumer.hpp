@@ -76,9 +76,10 @@ class share_consumer {
   /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for decisions, retries and
   /// stopping. The handlers and `on_error` run on one strand of the client's executor. It counts as a waiting poll.
   ///
-  /// Completes after all handlers have ended and their decisions are sent: without an error after stop(), with closed
-  /// if the consumer was closed or destroyed, with operation_aborted if it was cancelled. Terminal cancellation is
-  /// passed on to the handlers, as is the end of the consumer; partial and total cancellation let them finish.
+  /// Completes after all handlers have ended: without an error after stop(), with operation_aborted if it was
+  /// cancelled, with closed if the consumer was closed or destroyed. Like stop(), partial and total cancellation let
+  /// the handlers finish and wait for their decisions. Terminal cancellation and the end of the consumer cancel the
+  /// handlers, and wait for nothing else.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);

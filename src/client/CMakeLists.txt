@@ -36,9 +36,11 @@ target_sources(asio_kafka_client PRIVATE
   loops/kept_batch.cpp
   engine/partition_table.cpp
   engine/poll_waiter.cpp
+  loops/share_loop.cpp
   loops/share_workers.cpp
   share/acquired_queue.cpp
   share/acquisition.cpp
+  share/share_lease.cpp
   share/share_ledger.cpp)
 target_sources(asio_kafka_compact PRIVATE
   admin/access_words.cpp
@@ -129,6 +131,9 @@ target_sources(asio_kafka_compact PRIVATE
   facade/async_share_consumer.cpp
   facade/share_consumer.cpp
   facade/share_dead_letters.cpp
+  facade/async_share_dead_letters.cpp
+  facade/async_share_loop.cpp
+  share/dead_letter.cpp
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)

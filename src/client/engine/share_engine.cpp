@@ -80,8 +80,9 @@ void share_engine::subscribe(const std::vector<std::string>& topics) {
 
 // --- polls
 
-share_demand share_engine::usual_demand() const noexcept {
-  return {static_cast<std::int32_t>(std::clamp<std::size_t>(poll_records_max_, 1, INT32_MAX)), config_.exact_records};
+share_demand share_engine::usual_demand(steady_time until) const noexcept {
+  const auto records = static_cast<std::int32_t>(std::clamp<std::size_t>(poll_records_max_, 1, INT32_MAX));
+  return {.records = records, .is_exact = config_.exact_records, .records_max = records, .until = until};
 }
 
 bool share_engine::has_ready() {
@@ -102,22 +103,84 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
     if (problems_.empty()) unreported_ = {};
     return out;
   }
-  out.records = queue_.take(static_cast<std::size_t>(request.demand.records), request.hands_over);
-  if (out.records.empty() && machine_.want(request.demand)) {
+  const steady_time now = std::chrono::steady_clock::now();
+  const share_demand demand = pace_.adapt(request.demand, now);
+  machine_.resume();
+  out.records = queue_.take(static_cast<std::size_t>(demand.records), request.hands_over);
+  if (!out.records.empty()) {
+    pace_.end(out.records.size(), now);
+    machine_.want({});
+  } else if (machine_.want(demand)) {
     guard.unlock();
     runtime_->wake();
   }
   return out;
 }
 
-share_engine::poll_result share_engine::poll(const poll_request& request, steady_time until,
+share_engine::poll_result share_engine::poll(poll_request request, steady_time until,
                                              const std::function<bool()>& interrupted) {
   if (runtime_->inside()) return {{}, {client_errc::would_deadlock, "poll inside a callback of the consumer"}, true};
+  request.demand.until = until;
+  poll_result out;
   while (!interrupted() && !take_wakeup()) {
-    poll_result out = poll_now(request);
-    if (!out.records.empty() || out.failure || !wait(until, interrupted)) return out;
+    out = poll_now(request);
+    if (!out.records.empty()) return out;
+    if (out.failure || !wait(until, interrupted)) break;
   }
-  return {};
+  end_demand();
+  return out;
+}
+
+void share_engine::end_demand() noexcept {
+  const auto guard = lock();
+  machine_.end_demand_at(pace_.end(0, std::chrono::steady_clock::now()));
+}
+
+void share_engine::end_poll() noexcept {
+  end_demand();
+  is_polled_ = false;
+}
+
+void share_engine::put_back(acquired_records taken, bool was_handed_over) {
+  {
+    const auto guard = lock();
+    if (!is_closed()) queue_.put_back(std::move(taken), was_handed_over);
+    queue_.keep(topics_);
+  }
+  wake_waiter();
+}
+
+// --- loops
+
+void share_engine::begin_loop(std::function<void()> on_interrupt) {
+  const auto guard = lock();
+  on_interrupt_ = std::move(on_interrupt);
+  is_in_loop_ = true;
+}
+
+void share_engine::interrupt_loop() {
+  if (const auto call = locked([&] { return on_interrupt_; })) call();
+}
+
+void share_engine::stop_loops() noexcept {
+  if (is_in_loop_) machine_.stop();
+  poll_waiter::stop_loops();
+}
+
+void share_engine::stop_acquiring() {
+  machine_.stop();
+  runtime_->wake();
+}
+
+acquired_records share_engine::take_rest() {
+  const auto guard = lock();
+  return is_closed() ? acquired_records() : queue_.take(SIZE_MAX, false);
+}
+
+void share_engine::end_loop() {
+  const auto guard = lock();
+  on_interrupt_ = nullptr;
+  is_in_loop_ = false;
 }
 
 // --- flushing and closing
@@ -145,10 +208,12 @@ void share_engine::leave(steady_time until, std::function<void(error)> done) {
     return done({});
   }
   close();
+  machine_.mark_closed();
   leaving_.push_back(std::move(done));
   command([until](share_machine& machine) { machine.close(until); });
   guard.unlock();
   wake_waiter();
+  interrupt_loop();
 }
 
 void share_engine::shut_down(error why, std::function<void()> done) {
@@ -172,14 +237,17 @@ void share_engine::keep(share_results& results) {
     if (problems_.size() < problems_max) problems_.push_back(std::move(one));
   }
   if (results.refusal) refusal_ = results.refusal;
-  if (results.records.empty()) return;
+  if (results.given_up) given_up_ = results.given_up;
+  if (results.has_withdrawn) pace_.on_withdrawn();
+  if (results.records.empty() && !results.has_withdrawn) return;
   for (leased_chunk& one : results.records) {
-    metrics_.acquired += one.chunk.count;
-    if (one.lease->attempt > 1) metrics_.redelivered += one.chunk.count;
+    const std::size_t acquired = one.lease->is_successor ? 0 : one.chunk.count;
+    metrics_.acquired += acquired;
+    if (one.lease->attempt > 1) metrics_.redelivered += acquired;
     queue_.add(std::move(one));
   }
   queue_.keep(topics_);
-  if (!queue_.empty()) end_demand();
+  if (!queue_.empty()) machine_.want({});
 }
 
 void share_engine::take(actions& step) {
@@ -201,6 +269,7 @@ void share_engine::take(actions& step) {
       queue_ = {};
       left.swap(leaving_);
       outcome = unreported_ ? unreported_ : *results.end;
+      if (given_up_) outcome = given_up_;
     }
   }
   wake_waiter();

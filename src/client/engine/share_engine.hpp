@@ -11,6 +11,7 @@
 #include "client/engine/client_base.hpp"
 #include "client/engine/poll_waiter.hpp"
 #include "client/share/acquired_queue.hpp"
+#include "client/share/poll_pace.hpp"
 #include "client/share/share_machine.hpp"
 
 namespace kafka::client {
@@ -45,16 +46,28 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void subscribe(const std::vector<std::string>& topics);
   void let_locks_expire() { command(&share_machine::let_locks_expire); }
   void set_poll_records_max(std::size_t count) noexcept { poll_records_max_ = count; }
-  [[nodiscard]] share_demand usual_demand() const noexcept;
-  /// If nothing is there, records are asked for until some arrive.
+  /// `until`: the deadline of the poll, so that no fetch acquires records after it.
+  [[nodiscard]] share_demand usual_demand(steady_time until = never) const noexcept;
+  /// If nothing is there, records are asked for until some arrive, or until end_poll().
   [[nodiscard]] poll_result poll_now(const poll_request& request);
-  /// The same, but waits; see poll_waiter::wait.
-  [[nodiscard]] poll_result poll(const poll_request& request, steady_time until,
-                                 const std::function<bool()>& interrupted);
-  void end_demand() noexcept { machine_.want({}); }
+  /// The same, but waits; see poll_waiter::wait. Its demand ends with it.
+  [[nodiscard]] poll_result poll(poll_request request, steady_time until, const std::function<bool()>& interrupted);
   /// For callers that wait without a thread. False if another poll has begun and not ended.
   [[nodiscard]] bool begin_poll() noexcept { return !is_polled_.exchange(true); }
-  void end_poll() noexcept { is_polled_ = false; }
+  void end_poll() noexcept;
+  /// For the result of the last poll: the records that the user has not got go to the next one, at the same attempt.
+  void put_back(acquired_records taken, bool was_handed_over = true);
+
+  /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes.
+  void begin_loop(std::function<void()> on_interrupt = {});
+  void interrupt_loop();
+  /// As poll_waiter::stop_loops. A loop acquires nothing more, even if all its threads are busy.
+  void stop_loops() noexcept;
+  /// Until the next poll, nothing is acquired, and records are released that were not shown or wait for a retry.
+  void stop_acquiring();
+  /// After stop_acquiring() and a flush: the records that were not released, because their delivery may be the last.
+  [[nodiscard]] acquired_records take_rest();
+  void end_loop();
 
   /// `done` is called once, on any thread.
   void flush(steady_time until, std::function<void(error)> done);
@@ -85,6 +98,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   }
   /// Calls the machine on the strand, and lets a step follow.
   void command(std::function<void(share_machine&)> what);
+  void end_demand() noexcept;
   /// With the lock held.
   void keep(share_results& results);
 
@@ -95,10 +109,13 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   pending_calls<error> flushes_;
   std::atomic<std::size_t> poll_records_max_{config_.poll_records_max};
   std::atomic<bool> is_polled_{false};
+  std::atomic<bool> is_in_loop_{false};
 
   // Under the lock.
   std::set<std::string> topics_;
   acquired_queue queue_;
+  poll_pace pace_;
+  std::function<void()> on_interrupt_;
   std::deque<error> problems_;
   bool hears_problems_ = false;
   error refusal_;
@@ -109,6 +126,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   std::vector<std::function<void(error)>> leaving_;
   /// The first failed decision that no call has returned. Closing returns it.
   error unreported_;
+  error given_up_;
   bool has_left_ = false;
 };
 

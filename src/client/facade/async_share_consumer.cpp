@@ -25,6 +25,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
 
   void start(steady_time until) {
     if (!engine_->begin_poll()) return done_.refuse({client_errc::invalid_state, "another poll waits"});
+    until_ = until;
     done_.cancellable(on_strand(&share_poll::cancel));
     boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {
       self->attempt();
@@ -44,7 +45,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   void attempt() {
     if (done_.over()) return;
     if (engine_->take_wakeup()) return finish({});
-    auto polled = engine_->poll_now({engine_->usual_demand(), hears_problems_});
+    auto polled = engine_->poll_now({engine_->usual_demand(until_), hears_problems_});
     if (!polled.records.empty() || polled.failure) return finish(std::move(polled));
     engine_->on_ready(on_strand(&share_poll::attempt));
   }
@@ -59,6 +60,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   std::shared_ptr<share_engine> engine_;
   client::async_completion<acquired_records> done_;
   bool hears_problems_;
+  steady_time until_ = never;
   boost::asio::steady_timer timer_;
 };
 

@@ -6,29 +6,9 @@
 #include <kafka/producer.hpp>
 #include <kafka/share_consumer.hpp>
 
+#include "client/share/dead_letter.hpp"
+
 namespace kafka {
-
-namespace {
-
-void write_dead_letter(producer& writer, const dead_letter_options& options, const acquired_record& record,
-                       std::string_view why) {
-  if (record.attempt() < options.attempts) return;
-  const std::string partition = std::to_string(record.partition());
-  const std::string offset = std::to_string(record.offset());
-  const std::string attempt = std::to_string(record.attempt());
-  std::vector<header> headers;
-  for (const header& own : record.headers()) headers.push_back(own);
-  headers.insert(headers.end(), {{"__dlq.errors.topic", record.topic()},
-                                 {"__dlq.errors.partition", partition},
-                                 {"__dlq.errors.offset", offset},
-                                 {"__dlq.errors.group", options.group},
-                                 {"__dlq.errors.delivery.count", attempt},
-                                 {"__dlq.errors.message", why}});
-  writer.send({.topic = options.topic, .key = record.key(), .value = record.value(), .headers = headers});
-  record.reject();
-}
-
-}  // namespace
 
 int delivery_count_limit(admin& cluster, const std::string& group) {
   const auto look_up = [&](const config_resource& resource, std::string_view key) {
@@ -51,18 +31,21 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
 
 share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                  share_consumer::record_handler handler) {
-  if (options.topic.empty() || options.attempts < 1 || !handler)
-    throw error(client_errc::invalid_argument, "dead letters need a topic, a number of attempts and a handler");
+  client::dead_letter::check(options, static_cast<bool>(handler));
   return [&writer, options = std::move(options), handler = std::move(handler)](const acquired_record& record) {
+    client::dead_letter letter(options, record);
+    std::exception_ptr thrown;
     try {
-      handler(record);
-    } catch (const std::exception& thrown) {
-      write_dead_letter(writer, options, record, thrown.what());
-      throw;
+      if (letter.needs_handler()) handler(record);
     } catch (...) {
-      write_dead_letter(writer, options, record, "the handler threw");
-      throw;
+      thrown = std::current_exception();
     }
+    if (letter.is_due(thrown)) {
+      error failure;
+      writer.send(letter.to_message(), failure);
+      letter.on_written(failure);
+    }
+    if (thrown) std::rethrow_exception(thrown);
   };
 }
 

@@ -6,11 +6,10 @@
 #include <memory>
 #include <mutex>
 #include <stop_token>
-#include <vector>
 
 #include <kafka/share_consumer.hpp>
 
-#include "client/engine/share_engine.hpp"
+#include "client/loops/share_loop.hpp"
 
 namespace kafka::client {
 
@@ -25,16 +24,14 @@ class share_workers {
   void run(std::size_t threads);
 
  private:
-  struct supply {
-    acquired_records owner;
-    std::vector<acquired_record> records;
-    std::atomic<std::size_t> next{0};
-  };
-
   void work() noexcept;
-  /// `appetite`: how many records a thread will soon need. Null at the end.
-  [[nodiscard]] std::shared_ptr<supply> next_supply(std::size_t appetite);
-  void handle(const acquired_record& record);
+  /// Null at the end.
+  [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
+  /// False if the handler threw.
+  bool handle(const acquired_record& record);
+  /// After the threads: sends the decisions, and handles the records that cannot be released. Returns why not all
+  /// decisions have ended.
+  [[nodiscard]] error finish() noexcept;
   void report(const error& problem);
   /// Ends all threads; run() throws the first of these.
   void fail(std::exception_ptr thrown) noexcept;
@@ -48,7 +45,7 @@ class share_workers {
   const share_consumer::error_handler& on_error_;
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
-  std::shared_ptr<supply> supply_;
+  std::shared_ptr<share_supply> supply_;
   std::mutex reporting_;
   std::atomic<bool> has_failed_{false};
   std::exception_ptr thrown_;

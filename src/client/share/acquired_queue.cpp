@@ -10,34 +10,44 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
   std::vector<record_chunk> chunks;
   for (; count > 0 && !waiting_.empty(); waiting_.pop_front()) {
     leased_chunk& next = waiting_.front();
-    if (next.lease->is_lost) {
-      next.lease->decide(next.first_offset(), next.chunk.count, acknowledged::unused);
-      continue;
-    }
     const std::size_t taken = std::min(count, next.chunk.count);
-    out.parts_.push_back({next.lease, next.first_offset(), taken});
+    const std::int64_t first = next.first_offset();
+    // The ledger releases what is lost.
+    if (next.lease->is_void() || !next.lease->first_unshown()) continue;
+    if (hands_over && !next.lease->show(first + static_cast<std::int64_t>(taken) - 1)) continue;
+    next.lease->is_in_loop = !hands_over;
+    out.parts_.push_back({next.lease, first, taken});
     chunks.emplace_back(next.chunk).count = taken;
     count -= taken;
-    next.chunk.count -= taken;
-    if (next.chunk.count > 0) {
-      protocol::record_cursor rest = next.chunk.cursor;
-      protocol::record_ref passed;
-      for (std::size_t left = taken; left > 0; --left) (void)(rest.next_checked(passed) || rest.next(passed));
-      next.chunk.cursor = rest;
+    if (taken < next.chunk.count) {
+      skip_records(next.chunk, taken);
       break;
     }
-    if (hands_over) next.lease->is_in_hand = true;
   }
   out.records_ = records(std::move(chunks));
   return out;
 }
 
+void client::acquired_queue::put_back(acquired_records taken, bool was_handed_over) {
+  for (auto part = taken.parts_.rbegin(); part != taken.parts_.rend(); ++part) {
+    if (was_handed_over) part->lease->unshow(part->first_offset, part->count);
+    const auto first = part->lease->first_unshown();
+    if (!first || *first < part->first_offset) continue;
+    record_chunk rest = part->lease->records_from(*first, SIZE_MAX);
+    if (rest.count == 0) continue;
+    part->count = std::min(part->count, static_cast<std::size_t>(*first - part->first_offset));
+    std::erase_if(waiting_, [&](const leased_chunk& one) { return one.lease == part->lease; });
+    waiting_.push_front({part->lease, std::move(rest)});
+  }
+}
+
 void client::acquired_queue::keep(const std::set<std::string>& topics) {
   std::erase_if(waiting_, [&](const leased_chunk& one) {
-    if (topics.contains(*one.chunk.topic)) return false;
-    one.lease->is_in_hand = true;  // as far as polls have taken it
-    one.lease->decide(one.first_offset(), one.chunk.count, acknowledged::unused);
-    return true;
+    if (!topics.contains(*one.chunk.topic)) {
+      one.lease->withdraw();
+      one.lease->announce();
+    }
+    return !one.lease->first_unshown();
   });
 }
 
@@ -51,11 +61,15 @@ int acquired_record::attempt() const noexcept {
   return lease_->attempt;
 }
 bool acquired_record::is_lost() const noexcept {
-  return lease_->is_lost;
+  return lease_->is_lost || lease_->from->link->is_closed;
 }
 bool acquired_record::decide(decision what) const noexcept {
+  if (what == decision::release && lease_->is_in_loop) return retry();
   return what >= decision::accept && what <= decision::reject &&
          lease_->decide(offset(), 1, static_cast<client::acknowledged>(what));
+}
+bool acquired_record::retry() const noexcept {
+  return lease_->decide(offset(), 1, client::acknowledged::retry);
 }
 void acquired_record::renew() const noexcept {
   lease_->wants_renewal = true;

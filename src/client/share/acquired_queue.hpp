@@ -14,14 +14,16 @@ class acquired_queue {
  public:
   void add(leased_chunk records) { waiting_.push_back(std::move(records)); }
   [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
-  /// Leaves out records whose locks are lost. `hands_over`: the user gets them at once; otherwise the caller calls
-  /// hand_over() for each.
+  /// Leaves out records that are lost or withdrawn. `hands_over`: the user gets them at once; otherwise the caller is a
+  /// loop, and calls hand_over() for each.
   [[nodiscard]] acquired_records take(std::size_t count, bool hands_over = true);
-  /// The time for processing this record begins. Any thread.
-  static void hand_over(const acquired_record& record) noexcept {
-    if (record.offset() == record.lease_->last_offset()) record.lease_->is_in_hand = true;
+  /// The time for processing this record begins. False if it is lost or withdrawn. Any thread.
+  [[nodiscard]] static bool hand_over(const acquired_record& record) noexcept {
+    return !record.lease_->is_void() && record.lease_->show(record.offset());
   }
-  /// Releases the records of all other topics.
+  /// For the result of the last take(): the records that the user has not got wait here again, in front.
+  void put_back(acquired_records taken, bool was_handed_over);
+  /// Releases the records of all other topics, and frees the memory of withdrawn ones.
   void keep(const std::set<std::string>& topics);
 
  private:

@@ -20,12 +20,27 @@ bool are_possible(const compact_vector<acquired_range>& sorted) {
   return true;
 }
 
+/// Brokers name each offset by itself once they have divided its batch.
+std::span<acquired_range> joined(std::span<acquired_range> sorted) {
+  std::size_t count = 0;
+  for (const acquired_range& one : sorted) {
+    acquired_range* const last = count > 0 ? &sorted[count - 1] : nullptr;
+    if (last && last->last_offset + 1 == one.first_offset && last->delivery_count == one.delivery_count) {
+      last->last_offset = one.last_offset;
+    } else {
+      sorted[count++] = one;
+    }
+  }
+  return sorted.first(count);
+}
+
 /// Uses up the acquired ranges from the front, batch by batch.
 class acquisition_reader {
  public:
   acquisition_reader(std::span<acquired_range> ranges, acquisition& out) : ranges_(ranges), out_(out) {}
 
-  void read(protocol::record_batch_reader batches, buffer_pool& pool) {
+  void read(const shared_bytes& records, protocol::read_limits limits, buffer_pool& pool) {
+    protocol::record_batch_reader batches(records, limits);
     error corrupt;
     for (auto step = batches.next(); step != protocol::batch_step::end; step = batches.next()) {
       if (step == protocol::batch_step::failed) {
@@ -43,8 +58,11 @@ class acquisition_reader {
       if (ranges_.empty()) return;
     }
     if (corrupt) give_up(corrupt_end_, corrupt);
-    // As gaps they would never come again.
-    give_up(INT64_MAX, {client_errc::malformed_response, "they are acquired, but not in the response"});
+    // Brokers also acquire offsets that compaction has removed, and send no batch for them. After damaged bytes,
+    // though, the offsets may have records, which as gaps would never come again.
+    if (corrupt || batches.valid_bytes() != records.size())
+      give_up(INT64_MAX, {client_errc::malformed_response, "they are acquired, but not in the response"});
+    answer_below(INT64_MAX, acknowledged::gap);
   }
 
  private:
@@ -100,7 +118,7 @@ class acquisition_reader {
       }
       chunk.count = static_cast<std::size_t>(last - first) + 1;
       out_.records.push_back(
-          {std::make_shared<share_lease>(out_.from, first, chunk.count, ranges_.front().delivery_count), chunk});
+          {std::make_shared<share_lease>(out_.from, first, chunk, ranges_.front().delivery_count), chunk});
       use_up(last);
     }
     return walk.failure();
@@ -120,8 +138,7 @@ acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
   out.from = std::move(from);
   std::ranges::sort(fetched.acquired_records, {}, &acquired_range::first_offset);
   if (are_possible(fetched.acquired_records)) {
-    acquisition_reader(fetched.acquired_records, out)
-        .read(protocol::record_batch_reader(fetched.records, limits), pool);
+    acquisition_reader(joined(fetched.acquired_records), out).read(fetched.records, limits, pool);
   } else {
     out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are impossible");
   }

@@ -2,8 +2,8 @@
 #pragma once
 
 #include <algorithm>
-#include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -25,6 +25,10 @@ struct share_results {
   /// The group does not take this member until it subscribes again.
   error refusal;
   std::vector<leased_chunk> records;
+  /// Records were released because the user did not get to them in time.
+  bool has_withdrawn = false;
+  /// Closing has released a record at its last delivery whose dead letter is not written.
+  error given_up;
   std::vector<std::pair<operation_id, error>> flushes;
   /// How closing has ended.
   std::optional<error> end;
@@ -33,7 +37,7 @@ struct share_results {
 /// What member, sessions and ledgers of one share consumer have in common.
 struct share_context {
   consumer_config config;
-  std::function<void()> wake;
+  std::shared_ptr<share_link> link;
   random_source random;
   std::string member_id = {};
   /// Of all topics that were assigned.
@@ -47,7 +51,9 @@ struct share_context {
   /// How many flushes were asked for.
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
-  bool renews_in_hand = true;
+  bool renews_locks = true;
+  /// Of the last demand.
+  steady_time::duration unshown_timeout = unshown_timeout_min;
 
   /// Whether this time has come. If not, a step follows then.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {

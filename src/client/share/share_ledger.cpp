@@ -9,6 +9,9 @@ namespace kafka::client {
 
 namespace {
 
+/// Whatever the settings say, a write that fails at once must not be repeated without a pause.
+constexpr std::chrono::milliseconds letter_delay_min{100};
+
 std::int8_t type_on_wire(acknowledged what) noexcept {
   if (what == acknowledged::gap) return 0;
   if (what == acknowledged::unused) what = acknowledged::release;
@@ -32,6 +35,7 @@ void share_ledger::start_lock(share_lease& lease, steady_time since, std::chrono
   // Locks end with their connection, so it must not become idle.
   const auto idle = context_.config.connection.connections_max_idle;
   lease.expires = since + duration;
+  lease.release_by = lease.expires - duration / 4;
   lease.renew_at = since + (idle.count() > 0 ? std::min(duration, idle) : duration) / 3;
 }
 
@@ -55,9 +59,12 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const leased_chunk& one : acquired.records)
     supersede(acquired.from->key, one.lease->first_offset, one.lease->last_offset());
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
-  for (const leased_chunk& one : acquired.records) start_lock(*leases_.emplace_back(one.lease), since, duration);
+  for (const leased_chunk& one : acquired.records) {
+    start_lock(*leases_.emplace_back(one.lease), since, duration);
+    if (one.lease->deliveries == 1) one.lease->withdraw_at = context_.now + context_.unshown_timeout;
+  }
   if (acquired.answered.empty()) return;
-  const auto without_records = std::make_shared<share_lease>(acquired.from, 0, 0, 0);
+  const auto without_records = std::make_shared<share_lease>(acquired.from, 0, record_chunk(), 0);
   start_lock(*without_records, since, duration);
   for (const acknowledged_span& one : acquired.answered) queue(without_records, one);
 }
@@ -66,25 +73,83 @@ void share_ledger::queue(const std::shared_ptr<share_lease>& lease, acknowledged
   queued_.push_back({span, lease, lease->expires, context_.flushes});
 }
 
+std::chrono::milliseconds share_ledger::retry_delay(int failure) const noexcept {
+  const auto longest = context_.config.share_retry_backoff_max;
+  auto delay = context_.config.share_retry_backoff;
+  for (; failure > 1 && delay.count() > 0 && delay < longest; --failure) delay *= 2;
+  return std::min(delay, longest);
+}
+
 void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) {
   const auto begin = lease->states.begin();
   const auto end = lease->states.end();
   for (auto at = begin; at != end;) {
     const acknowledged what = *at;
-    if (what == acknowledged::not_yet || what == acknowledged::collected) {
+    if (what == acknowledged::not_yet || what >= acknowledged::collected) {
       ++at;
       continue;
     }
     const auto first = at;
-    for (; at != end && *at == what; ++at) at->store(acknowledged::collected, std::memory_order_relaxed);
-    lease->open -= static_cast<std::size_t>(at - first);
-    queue(lease, {lease->first_offset + (first - begin), lease->first_offset + (at - begin) - 1, what});
+    const acknowledged next = what == acknowledged::retry ? acknowledged::delayed : acknowledged::collected;
+    for (; at != end && *at == what; ++at) at->store(next, std::memory_order_relaxed);
+    const std::int64_t offset = lease->first_offset + (first - begin);
+    const auto count = static_cast<std::size_t>(at - first);
+    if (what == acknowledged::retry) {
+      lease->delayed.push_back({offset, count, context_.now + retry_delay(lease->attempt)});
+      lease->delayed_count += count;
+      continue;
+    }
+    lease->open -= count;
+    if (what == acknowledged::kept) {
+      adopt_successors(*lease);
+    } else {
+      queue(lease, {offset, offset + (at - first) - 1, what});
+    }
+  }
+  if (lease->open == lease->delayed_count) lease->forget_records();
+}
+
+void share_ledger::adopt_successors(share_lease& lease) {
+  for (auto& next : lease.take_successors()) {
+    next->expires = lease.expires;
+    next->release_by = lease.release_by;
+    // The result of a renewal that is under way goes to the old lease only.
+    next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
+    mark_lost(*next, lease.why_lost);
+    next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
+                                                  : retry_delay(lease.attempt));
+    leases_.push_back(std::move(next));
+  }
+}
+
+void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bool all) {
+  std::erase_if(lease->delayed, [&](const share_lease::delayed_release& one) {
+    if (!all && !context_.has_reached(std::min(one.due, lease->release_by))) return false;
+    const std::int64_t end = one.first + static_cast<std::int64_t>(one.count);
+    for (std::int64_t at = one.first; at < end; ++at) lease->state_of(at) = acknowledged::collected;
+    lease->open -= one.count;
+    lease->delayed_count -= one.count;
+    queue(lease, {one.first, end - 1, acknowledged::release});
+    return true;
+  });
+}
+
+void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
+  if (!lease->first_unshown()) return;
+  const bool is_late = context_.has_reached(lease->withdraw_at);
+  if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last())) {
+    context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
+    lease->withdraw();
+    collect_decisions(lease);
+  } else if (lease->offer_at != never && (is_stopping || context_.has_reached(lease->offer_at))) {
+    lease->offer_at = never;
+    context_.out.records.push_back({lease, lease->records_from(lease->first_offset, 1)});
   }
 }
 
 void share_ledger::renew(const std::shared_ptr<share_lease>& lease) {
-  if (lease->is_in_hand && !context_.renews_in_hand) return;
-  if (lease->is_in_hand) lease->in_hand_since = std::min(lease->in_hand_since, context_.now);
+  if (!context_.renews_locks) return;
+  if (!lease->first_unshown()) lease->in_hand_since = std::min(lease->in_hand_since, context_.now);
   if (lease->renew_at != never) lease->reports_renewal = false;
   if (lease->wants_renewal.exchange(false)) {
     lease->reports_renewal = true;
@@ -109,17 +174,21 @@ void share_ledger::renew(const std::shared_ptr<share_lease>& lease) {
 bool share_ledger::collect(bool listens) {
   using attention = share_lease::attention;
   bool has_news = false;
-  std::erase_if(leases_, [&](const std::shared_ptr<share_lease>& lease) {
+  const bool is_stopping = context_.link->is_stopping;
+  for (std::size_t at = 0; at < leases_.size(); ++at) {
+    const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
     if (lease->news.exchange(listens ? attention::listening : attention::quiet) == attention::changed) {
       has_news = true;
       context_.active_at = context_.now;
       collect_decisions(lease);
     }
-    if (lease->open == 0) return true;
+    if (lease->open == 0) continue;
     if (!lease->is_lost && context_.has_reached(lease->expires)) mark_lost(*lease, client_errc::lock_expired);
-    if (!lease->is_lost) renew(lease);
-    return false;
-  });
+    look_after_unshown(lease, is_stopping);
+    release_delayed(lease, is_stopping || lease->is_lost);
+    if (lease->open > 0 && !lease->is_lost) renew(lease);
+  }
+  std::erase_if(leases_, [](const auto& lease) { return lease->open == 0; });
   std::erase_if(queued_, [&](const entry& one) {
     if (!one.lease->is_lost && !context_.has_reached(one.expires)) return false;
     if (one.what != acknowledged::renew)
@@ -130,11 +199,23 @@ bool share_ledger::collect(bool listens) {
 }
 
 void share_ledger::release_all() {
-  for (const auto& lease : std::exchange(leases_, {})) {
+  for (std::size_t at = 0; at < leases_.size(); ++at) {
+    const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
     lease->news = share_lease::attention::changed;
-    lease->decide(lease->first_offset, lease->states.size(), acknowledged::unused);
+    const bool is_unshown = lease->first_unshown().has_value();
+    if (lease->set(lease->first_offset, lease->states.size(), acknowledged::unused) && is_unshown &&
+        lease->may_be_last()) {
+      const std::string what = "offset " + std::to_string(lease->first_offset) + " of " +
+                               to_string(lease->from->partition()) + " is released at delivery " +
+                               std::to_string(lease->deliveries) + ", which may be its last";
+      if (lease->letter) context_.out.given_up = lease->letter->failure.with_context(what + ", without a dead letter");
+      context_.out.log.push_back(
+          {log_level::error, lease->letter ? context_.out.given_up.message() : what + ": no poll has returned it"});
+    }
     collect_decisions(lease);
+    release_delayed(lease, true);
   }
+  leases_.clear();
 }
 
 void share_ledger::lose(const std::function<error(const share_lease::origin&)>& why) {

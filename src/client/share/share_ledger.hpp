@@ -18,6 +18,9 @@ namespace kafka::client {
 /// a success because another member has accepted the record.
 /// - A broker refuses all that a request says of a partition if it refuses one offset. What was refused together is
 /// therefore sent again, acquisition by acquisition.
+/// - Brokers deliver a released record again at once, so a retry waits here, under its lock.
+/// - Records that the user does not get to are released for other members. That uses up an attempt, so it happens only
+/// at their first delivery, or when the member stops.
 class share_ledger {
  public:
   using ranges = std::map<share_key, compact_vector<protocol::acknowledged_range>>;
@@ -26,8 +29,8 @@ class share_ledger {
 
   /// The locks began at `since`.
   void add(const acquisition& acquired, steady_time since, std::chrono::milliseconds duration);
-  /// Takes the user's decisions, lets locks expire, and queues renewals. `listens`: the next decision shall cause a
-  /// step. Returns whether the user did anything.
+  /// Takes the user's decisions, lets locks expire, and queues renewals and the releases that are due. `listens`: the
+  /// next decision shall cause a step. Returns whether the user did anything.
   bool collect(bool listens);
   /// Releases what has no decision.
   void release_all();
@@ -67,6 +70,13 @@ class share_ledger {
 
   void queue(const std::shared_ptr<share_lease>& lease, acknowledged_span span);
   void collect_decisions(const std::shared_ptr<share_lease>& lease);
+  void adopt_successors(share_lease& lease);
+  /// Of the failure with this number, from 1.
+  [[nodiscard]] std::chrono::milliseconds retry_delay(int failure) const noexcept;
+  /// `all`: also those whose time has not come.
+  void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
+  /// Offers or withdraws records that the user has not got.
+  void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
   void renew(const std::shared_ptr<share_lease>& lease);
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
   /// These offsets were acquired again, so their earlier locks are gone.

@@ -2,7 +2,6 @@
 #include "client/share/share_machine.hpp"
 
 #include <algorithm>
-#include <cstdlib>
 
 #include "client/cluster/stall_clock.hpp"
 
@@ -10,16 +9,40 @@ namespace kafka::client {
 
 namespace {
 
-/// After this time beyond its wait, a broker no longer keeps the others from being asked.
-constexpr std::chrono::milliseconds answer_patience{250};
+/// Each probe of an idle broker delays the backlog of another by a round trip.
+constexpr std::chrono::milliseconds probe_interval{250};
 
 }  // namespace
 
 share_machine::share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed)
-    : context_{std::move(config), std::move(wake), random_source(seed)} {
+    : context_{std::move(config), std::make_shared<share_link>(std::move(wake)), random_source(seed)} {
   uuid id;
   for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
   context_.member_id = id.str();
+}
+
+bool share_machine::want(share_demand demand) {
+  const std::lock_guard lock(demand_mutex_);
+  const share_demand before = std::exchange(demand_, demand);
+  return before.records != demand.records || before.is_exact != demand.is_exact;
+}
+
+void share_machine::end_demand_at(steady_time until) {
+  const std::lock_guard lock(demand_mutex_);
+  demand_.until = std::min(demand_.until, until);
+}
+
+void share_machine::resume() {
+  if (!context_.link->is_stopping) return;
+  // With the lock, so that a step which has seen the flag cannot drop the demand that follows.
+  const std::lock_guard lock(demand_mutex_);
+  context_.link->is_stopping = false;
+}
+
+share_demand share_machine::present_demand() {
+  const std::lock_guard lock(demand_mutex_);
+  if (demand_.until <= context_.now || context_.link->is_stopping) demand_ = {};
+  return demand_;
 }
 
 void share_machine::follow_user(const turn& core) {
@@ -75,24 +98,43 @@ void share_machine::fetch(const turn& core, share_demand demand) {
   }
   // One broker at a time, or each would return as many as are wanted in all.
   if (!context_.has_reached(asked_until_)) return;
-  const auto wait = std::min<std::chrono::milliseconds>(wait_max / std::ssize(sessions_),
-                                                        share_session::short_wait(core.now - acquired_at_));
-  auto next = sessions_.upper_bound(asked_node_);
-  for (std::size_t left = sessions_.size(); left > 0; --left, ++next) {
-    if (next == sessions_.end()) next = sessions_.begin();
-    if (!next->second.fetch(core, demand, wait)) continue;
-    asked_node_ = next->first;
-    asked_until_ = core.now + wait + answer_patience;
-    context_.deadline = std::min(context_.deadline, asked_until_);
+  if (std::ranges::none_of(sessions_, [](auto& one) { return one.second.has_backlog(); })) {
+    fetch_from_next(core, demand, false,
+                    std::min<std::chrono::milliseconds>(wait_max / std::ssize(sessions_),
+                                                        share_session::short_wait(core.now - acquired_at_)));
     return;
   }
+  if (!context_.has_reached(probe_at_) || !fetch_from_next(core, demand, false, {}))
+    fetch_from_next(core, demand, true, {});
+}
+
+bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool with_backlog,
+                                    std::chrono::milliseconds wait) {
+  std::vector<std::pair<request_id, std::int32_t>> in_turn;
+  for (auto& [id, session] : sessions_) {
+    if (session.has_backlog() == with_backlog) in_turn.emplace_back(session.last_fetch(), id);
+  }
+  std::ranges::sort(in_turn);
+  for (const auto& [last, id] : in_turn) {
+    if (!sessions_.at(id).fetch(core, demand, wait)) continue;
+    asked_node_ = id;
+    asked_until_ = core.now + wait + share_session::response_grace;
+    context_.deadline = std::min(context_.deadline, asked_until_);
+    if (!with_backlog) probe_at_ = core.now + probe_interval;
+    return true;
+  }
+  return false;
 }
 
 void share_machine::end_flushes() {
+  // The end of a loop must see all records that are still on their way to it.
+  const bool expects_records = !flushes_.empty() && context_.link->is_stopping &&
+                               std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
   for (waiting_flush& one : flushes_) {
-    if (one.number == 0) one.number = ++context_.flushes;
+    if (one.number == 0 && (!expects_records || context_.has_reached(one.until))) one.number = ++context_.flushes;
   }
   std::erase_if(flushes_, [&](const waiting_flush& one) {
+    if (one.number == 0) return false;
     const auto open =
         std::ranges::find_if(sessions_, [&](auto& each) { return each.second.ledger().delays_flush(one.number); });
     if (open != sessions_.end() && !context_.has_reached(one.until)) return false;
@@ -135,8 +177,12 @@ void share_machine::step(const turn& core) {
   context_.now = core.now;
   context_.deadline = never;
   if (has_ended_) return;
-  const std::int32_t demand = demand_;
-  if (demand != 0) context_.active_at = core.now;
+  const share_demand demand = present_demand();
+  const bool is_wanted = demand.records > 0;
+  if (is_wanted) {
+    context_.active_at = core.now;
+    context_.unshown_timeout = demand.unshown_timeout;
+  }
   follow_user(core);
   member_.step(core);
   place_partitions(core);
@@ -148,15 +194,15 @@ void share_machine::step(const turn& core) {
   end_flushes();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-  } else if (demand != 0) {
-    fetch(core, {std::abs(demand), demand < 0});
+  } else if (is_wanted) {
+    fetch(core, demand);
   }
   for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
   std::erase_if(sessions_, [](const auto& one) { return one.second.is_over(); });
 
   while (!topics_.empty() && context_.has_reached(check_at_)) {
     check_at_ = core.now + stall_check;
-    look_for_outages(core, demand != 0);
+    look_for_outages(core, is_wanted);
     for (outage& one : outages_.take(core.now)) {
       context_.out.log.push_back(line_of(one));
       if (one.why) context_.out.problems.push_back(std::move(one.why));
@@ -174,13 +220,18 @@ std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, stead
   if (member_.awaits(answer.id)) return member_.on_reply(answer);
   for (auto& [id, session] : sessions_) {
     if (!session.awaits(answer.id)) continue;
-    if (id == asked_node_) asked_until_ = {};
+    if (id == asked_node_ && answer.id == session.last_fetch()) {
+      asked_until_ = {};
+      // From its end, or slow probes would follow each other.
+      if (!session.has_backlog()) probe_at_ = now + probe_interval;
+    }
     return session.on_reply(answer, topics);
   }
   return {};
 }
 
 void share_machine::fail_all(const error& why) {
+  mark_closed();
   for (auto& [id, session] : sessions_) {
     session.lose(why.with_outcome(write_outcome::unknown));
     session.ledger().release_all();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <atomic>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -21,18 +21,28 @@ class share_machine final : public attached_machine {
   /// `wake`: asks for a step; any thread may call it, also after the end of the machine.
   share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed);
 
-  /// For users who rely on locks to expire. Records that wait for polls are still renewed.
-  void let_locks_expire() noexcept { context_.renews_in_hand = false; }
+  ~share_machine() override { mark_closed(); }
+
+  /// For users who rely on locks to expire.
+  void let_locks_expire() noexcept { context_.renews_locks = false; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
-  /// Any thread. Stays until the next call, so whoever takes records from the results ends it. Returns whether it
-  /// changed.
-  bool want(share_demand demand) noexcept {
-    const std::int32_t packed = demand.is_exact ? -demand.records : demand.records;
-    return demand_.exchange(packed) != packed;
-  }
+  /// Any thread. Stays until its time or the next call, so whoever takes records from the results ends it. Returns
+  /// whether a step must follow.
+  bool want(share_demand demand);
+  /// Any thread. The present demand ends then at the latest.
+  void end_demand_at(steady_time until);
+  /// See share_link::is_stopping. A flush then also waits for the fetches in flight. Async-signal-safe.
+  void stop() noexcept { context_.link->is_stopping = true; }
+  /// Ends stop(). Any thread.
+  void resume();
+  /// From now on, all records say that they are lost. Any thread.
+  void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.push_back({operation, until}); }
   /// Sends the decisions, releases all other records, ends the sessions and leaves.
-  void close(steady_time until) { close_by_ = std::min(until, close_by_.value_or(never)); }
+  void close(steady_time until) {
+    mark_closed();
+    close_by_ = std::min(until, close_by_.value_or(never));
+  }
   [[nodiscard]] share_results take_results() { return std::exchange(context_.out, {}); }
 
   void step(const turn& core) override;
@@ -50,7 +60,10 @@ class share_machine final : public attached_machine {
 
   void follow_user(const turn& core);
   void place_partitions(const turn& core);
+  [[nodiscard]] share_demand present_demand();
   void fetch(const turn& core, share_demand demand);
+  /// Asks one broker for an exact number of records: of those with a backlog, or of the others.
+  bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
   void end_flushes();
   void look_for_outages(const turn& core, bool is_wanted);
 
@@ -58,8 +71,8 @@ class share_machine final : public attached_machine {
   buffer_pool pool_;
   share_member member_{context_};
   std::map<std::int32_t, share_session> sessions_;
-  /// Negative: exactly so many.
-  std::atomic<std::int32_t> demand_{0};
+  std::mutex demand_mutex_;
+  share_demand demand_;
   /// Until the next step.
   std::optional<std::set<std::string>> subscription_;
   std::set<std::string> topics_;
@@ -71,6 +84,8 @@ class share_machine final : public attached_machine {
   std::int32_t asked_node_ = -1;
   steady_time asked_until_{};
   steady_time acquired_at_{};
+  /// While a broker has a backlog: when one of the others is asked next.
+  steady_time probe_at_{};
   std::vector<waiting_flush> flushes_;
   std::optional<steady_time> close_by_;
   bool has_ended_ = false;

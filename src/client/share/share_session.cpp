@@ -22,6 +22,14 @@ constexpr milliseconds short_wait_max = 100ms;
 /// The least values that brokers allow for share.record.lock.duration.ms and share.partition.max.record.locks.
 constexpr milliseconds lock_duration_min = 1s;
 constexpr std::int64_t record_locks_min = 100;
+constexpr milliseconds settling = 1s;
+/// Brokers count in whole milliseconds.
+constexpr milliseconds timer_error = 2ms;
+/// A fetch asks for one more record per so many offsets passed. What it acquires beyond the demand stays small, and the
+/// number of fetches grows with the logarithm of the range.
+constexpr std::int64_t skipped_per_extra_record = 32;
+/// The pause between such fetches grows by a millisecond per so many, in case a broker never waits.
+constexpr std::int64_t skips_per_millisecond = 128;
 
 template <class Topic>
 auto& partitions_under(compact_vector<Topic>& topics, const uuid& id) {
@@ -118,6 +126,8 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   }
   share_ledger::ranges named = ledger_.send();
   sent_decisions_ = !named.empty();
+  if (skipped_.fetches > 0) wait = short_wait_max;  // long enough to recognize a response that comes early
+  wait = std::min(wait, std::chrono::ceil<milliseconds>(demand.until - context_.now));
   // The results of these decisions, and later decisions, wait as long as the fetch.
   if (sent_decisions_) wait = std::min(wait, short_wait_max);
   if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));
@@ -127,11 +137,23 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
   request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
   request.max_bytes = context_.config.fetch_bytes_max;
-  request.max_records = request.batch_size = demand.records;
+  asked_records_ = static_cast<std::int32_t>(std::min<std::int64_t>(
+      demand.records + skipped_.offsets / skipped_per_extra_record, std::max(demand.records, demand.records_max)));
+  request.max_records = request.batch_size = asked_records_;
   request.share_acquire_mode = demand.is_exact ? 1 : 0;
   update_partitions(request, named);
   send(core, asking::records, std::move(request), std::move(named));
+  last_fetch_ = request_;
   return true;
+}
+
+bool share_session::has_backlog() noexcept {
+  if (!has_backlog_ || partitions_.empty() || epoch_ == 0 || failure_ || send_at_ > context_.now) return false;
+  return request_ == 0 || !context_.has_reached(sent_at_ + wait_ + response_grace);
+}
+
+bool share_session::is_fetching() noexcept {
+  return request_ != 0 && asked_ == asking::records && !context_.has_reached(sent_at_ + wait_ + 4 * response_grace);
 }
 
 void share_session::maintain(const turn& core, bool hurries) {
@@ -199,6 +221,7 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
   if (epoch_ == 0) {
     connection_ = answer.connection;
     version_ = answer.version;
+    settled_at_ = context_.now + settling;
   }
   epoch_ = epoch_ == INT32_MAX ? 1 : epoch_ + 1;
   if (response.acquisition_lock_timeout_ms > 0)
@@ -238,10 +261,13 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
 
 void share_session::on_records(share_fetch_response& response, const reply& answer) {
   bool has_acquired = false;
+  bool has_failed = false;
+  const std::size_t chunks = context_.out.records.size();
   const std::size_t problems = context_.out.problems.size();
   for (auto& topic : response.responses) {
     for (auto& one : topic.partitions) {
       const share_key key{topic.topic_id, one.partition_index};
+      has_failed = has_failed || one.error_code != 0;
       if (one.error_code == 0 && !one.acquired_records.empty()) {
         has_acquired = true;
         acquire(key, one, answer);
@@ -257,10 +283,23 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
     one.failures = 0;
     one.failure = {};
   }
-  // A broker may answer at once without records, as it does while it initializes partitions.
+  if (has_acquired) settled_at_ = {};
+  const bool is_unreadable = context_.out.problems.size() != problems;
+  const bool has_records = context_.out.records.size() != chunks;
+  // A broker that has passed aborted records responds before the wait is over, and does not say so. It does the same
+  // while it initializes partitions.
+  const bool is_early = context_.now - sent_at_ + timer_error < wait_ && context_.now >= settled_at_ && !has_failed;
+  const bool has_skipped = !has_records && !is_unreadable && (has_acquired || is_early);
+  has_backlog_ = !is_unreadable && (has_records || has_skipped);
+  if (has_skipped) {
+    skipped_.offsets += asked_records_;
+    fetch_at_ = context_.now + std::min(short_wait_max, milliseconds(++skipped_.fetches / skips_per_millisecond));
+    return;
+  }
+  skipped_ = {};
   if (!has_acquired && !sent_decisions_) fetch_at_ = sent_at_ + std::min(wait_, short_wait_max);
   // Others get the first chance at what this member could not read.
-  if (context_.out.problems.size() != problems) fetch_at_ = context_.now + context_.config.connection.retry_backoff_max;
+  if (is_unreadable) fetch_at_ = context_.now + context_.config.connection.retry_backoff_max;
 }
 
 void share_session::acquire(const share_key& key, share_fetch_response::partition& fetched, const reply& answer) {
@@ -270,7 +309,7 @@ void share_session::acquire(const share_key& key, share_fetch_response::partitio
                             "ShareFetch to " + answer.broker + " has records of a partition that nobody asked for"});
   }
   acquisition read = read_acquisition(
-      fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.wake}),
+      fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.link}),
       {context_.config.decompressed_batch_bytes_max}, pool_);
   for (const error& problem : read.problems)
     context_.report(problem.with_context("ShareFetch of " + to_string(read.from->partition()) + " to " + answer.broker),

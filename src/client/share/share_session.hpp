@@ -17,6 +17,8 @@ namespace kafka::client {
 class share_session {
  public:
   using turn = attached_machine::turn;
+  /// After this time beyond its wait, nothing else waits for a response.
+  static constexpr std::chrono::milliseconds response_grace{250};
 
   share_session(share_context& context, buffer_pool& pool, std::int32_t node)
       : context_(context), pool_(pool), node_(node), ledger_(context) {}
@@ -34,6 +36,12 @@ class share_session {
   void lose(const error& why);
 
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
+  /// Whether the last fetch found something, and the next one can follow now or after a response that is due.
+  [[nodiscard]] bool has_backlog() noexcept;
+  /// Whether a response is due that may bring records.
+  [[nodiscard]] bool is_fetching() noexcept;
+  /// Grows with each fetch of any session.
+  [[nodiscard]] request_id last_fetch() const noexcept { return last_fetch_; }
   /// Nothing is to be read, and the broker holds nothing for this member.
   [[nodiscard]] bool is_over() const noexcept { return partitions_.empty() && ledger_.empty() && epoch_ == 0; }
   [[nodiscard]] share_ledger& ledger() noexcept { return ledger_; }
@@ -84,6 +92,17 @@ class share_session {
   steady_time sent_at_{};
   std::chrono::milliseconds wait_{};
   bool sent_decisions_ = false;
+
+  request_id last_fetch_ = 0;
+  std::int32_t asked_records_ = 0;
+  bool has_backlog_ = false;
+  /// The latest fetches in a row that only passed aborted or compacted offsets.
+  struct {
+    std::int64_t fetches = 0;
+    std::int64_t offsets = 0;
+  } skipped_;
+  /// Until then, the broker may still initialize the partitions.
+  steady_time settled_at_{};
 
   error failure_;
   unsigned failures_ = 0;

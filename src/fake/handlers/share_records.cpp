@@ -138,10 +138,10 @@ broker_errc begin_share_fetch(call& one, const share_fetch_request& request, con
   return broker_errc::none;
 }
 
-/// Returns the partitions with records or errors.
+/// Returns the partitions with records or errors. `has_skipped`: set if aborted records were passed.
 std::map<share_key, share_fetch_response::partition> acquire_all(call& one, const share_fetch_request& request,
                                                                  const session_name& name,
-                                                                 std::vector<event_id>& events) {
+                                                                 std::vector<event_id>& events, bool& has_skipped) {
   const share_coordinator::session& session = *one.state().shares().find(name);
   std::vector<share_key> keys(session.partitions.begin(), session.partitions.end());
   if (!keys.empty()) std::ranges::rotate(keys, keys.begin() + session.epoch % std::ssize(keys));
@@ -157,7 +157,7 @@ std::map<share_key, share_fetch_response::partition> acquire_all(call& one, cons
     if (!one.resumed()) part.error_code = number_of(code);
     share_partition* const shared = one.state().shares().find(name.group, key);
     if (code == broker_errc::none && shared) {
-      shared->acquire(request, records, bytes, one.now(), part);
+      if (shared->acquire(request, records, bytes, one.now(), part)) has_skipped = true;
       events.push_back(partition_at(one, key)->changed);
     }
     if (part.error_code != 0 || !part.acquired_records.empty()) out.emplace(key, std::move(part));
@@ -180,8 +180,9 @@ void handle_share_fetch(call& one) {
     one.state().shares().end(name, one.now());
   } else {
     std::vector<event_id> events;
-    parts = acquire_all(one, request, name, events);
-    if (parts.empty() && !session->partitions.empty() && request.max_wait_ms > 0 && !one.timed_out())
+    bool has_skipped = false;
+    parts = acquire_all(one, request, name, events, has_skipped);
+    if (parts.empty() && !has_skipped && !session->partitions.empty() && request.max_wait_ms > 0 && !one.timed_out())
       return one.wait(
           one.resumed() ? one.wait_until() : one.now().steady + std::chrono::milliseconds(request.max_wait_ms),
           std::move(events));

@@ -24,6 +24,18 @@ bool is_aborted(const partition_state& partition, const protocol::record_batch& 
                              [&](const aborted_range& one) { return one.producer_id == batch.header().producer_id; });
 }
 
+/// The batches that have one of these offsets.
+shared_bytes batches_between(const shared_bytes& read, std::int64_t first, std::int64_t last) {
+  std::size_t begin = 0;
+  std::size_t end = 0;
+  protocol::record_batch_reader batches(read);
+  while (batches.next() == protocol::batch_step::batch && batches.batch().base_offset() <= last) {
+    end = batches.valid_bytes();
+    if (batches.batch().last_offset() < first) begin = end;
+  }
+  return read.slice(begin, end - begin);
+}
+
 void copy_content(const partition_log& log, std::int64_t offset, buffer_pool& buffers, fake_record& to) {
   protocol::record_batch_reader reader(log.read(offset, log.end_offset(), 0, true));
   protocol::batch_records opened;
@@ -50,7 +62,9 @@ struct share_partition::taking {
   std::int64_t locks_max;
   compact_vector<protocol::share_fetch_response::acquired_range>& ranges;
   std::int64_t next = 0;
+  /// Aborted records count, too.
   std::int64_t count = 0;
+  std::int64_t aborted = 0;
 };
 
 share_partition::share_partition(cluster_state& state, const std::string& group, share_key key, std::int64_t start)
@@ -100,11 +114,16 @@ bool share_partition::take(const protocol::record_batch& batch, taking& pass) {
   for (bool begins = true; pass.next <= batch.last_offset();
        pass.next = first_available(pass.next + 1), begins = false) {
     const bool is_new = pass.next == end();
-    if ((begins || pass.is_exact) && (pass.count >= pass.wanted || (is_new && std::ssize(records_) >= pass.locks_max)))
+    // Only a batch is completed, not the hole before it.
+    const bool is_border = begins || pass.next <= batch.base_offset();
+    if ((is_border || pass.is_exact) &&
+        (pass.count >= pass.wanted || (is_new && std::ssize(records_) >= pass.locks_max)))
       return false;
     record& one = is_new ? records_.emplace_back() : at(pass.next);
-    if (is_hidden || pass.next < batch.base_offset()) {
+    if (is_hidden && pass.next >= batch.base_offset()) {
       one.now = status::archived;
+      ++pass.count;
+      ++pass.aborted;
       continue;
     }
     // Records that come back again and again go out in smaller portions, and at last alone, so that one does not take
@@ -121,7 +140,7 @@ bool share_partition::take(const protocol::record_batch& batch, taking& pass) {
     ++pass.count;
     auto* const last = pass.ranges.empty() ? nullptr : &pass.ranges.back();
     if (last && last->last_offset + 1 == pass.next && last->delivery_count == one.attempts &&
-        !(begins && pass.next - last->first_offset >= pass.range_size)) {
+        !(pass.next == batch.base_offset() && pass.next - last->first_offset >= pass.range_size)) {
       ++last->last_offset;
     } else {
       pass.ranges.push_back({pass.next, pass.next, static_cast<std::int16_t>(one.attempts)});
@@ -130,12 +149,12 @@ bool share_partition::take(const protocol::record_batch& batch, taking& pass) {
   return pass.count < pass.wanted;
 }
 
-void share_partition::acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes,
+bool share_partition::acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes,
                               instant now, protocol::share_fetch_response::partition& out) {
   if (start_ < 0) start_ = initial_offset(now);
   refresh();
   loaded_epoch_ = partition_.leader_epoch;
-  if (records <= 0 || bytes <= 0 || first_available(start_) >= partition_.log.high_watermark()) return;
+  if (records <= 0 || bytes <= 0 || first_available(start_) >= partition_.log.high_watermark()) return false;
   taking pass{.owner = std::make_shared<std::string>(request.member_id.value_or("")),
               .expires = now.steady + settings_.time("share.record.lock.duration.ms"),
               .wanted = records,
@@ -146,20 +165,23 @@ void share_partition::acquire(const protocol::share_fetch_request& request, std:
               .locks_max = settings_.number("share.partition.max.record.locks"),
               .ranges = out.acquired_records};
   const std::int64_t limit = pass.reads_committed ? partition_.last_stable_offset() : partition_.log.high_watermark();
-  // A read may find only what is aborted.
-  for (std::int64_t from = -1; pass.count == 0 && from != pass.next; refresh()) {
-    from = pass.next = first_available(start_);
-    const shared_bytes read = partition_.log.read(from, limit, static_cast<std::size_t>(bytes), true);
-    protocol::record_batch_reader batches(read);
-    for (bool goes_on = true; goes_on && batches.next() == protocol::batch_step::batch;) {
-      const std::int64_t before = pass.count;
-      goes_on = take(batches.batch(), pass);
-      if (pass.count > before) out.records = read.slice(0, batches.valid_bytes());
-    }
+  pass.next = first_available(start_);
+  const shared_bytes read = partition_.log.read(pass.next, limit, static_cast<std::size_t>(bytes), true);
+  protocol::record_batch_reader batches(read);
+  for (bool is_first = true; batches.next() == protocol::batch_step::batch; is_first = false) {
+    // A hole before the first batch of a read is passed. Those between batches are acquired like records.
+    for (; is_first && pass.next < batches.batch().base_offset(); pass.next = first_available(pass.next + 1))
+      (pass.next == end() ? records_.emplace_back() : at(pass.next)).now = status::archived;
+    if (!take(batches.batch(), pass)) break;
   }
-  records -= pass.count;
+  refresh();
+  if (!pass.ranges.empty()) {
+    out.records = batches_between(read, pass.ranges.front().first_offset, pass.ranges.back().last_offset);
+    deadline_ = std::min(deadline_, pass.expires);
+  }
+  records -= pass.count - pass.aborted;
   bytes -= static_cast<std::int64_t>(out.records.size());
-  if (pass.count > 0) deadline_ = std::min(deadline_, pass.expires);
+  return pass.aborted > 0;
 }
 
 refusal share_partition::acknowledge(const std::string& member,

@@ -31,8 +31,9 @@ class share_partition {
   /// `start`: -1 until the first fetch applies share.auto.offset.reset.
   share_partition(cluster_state& state, const std::string& group, share_key key, std::int64_t start = -1);
 
-  /// `records`, `bytes`: what is left of the request's limits; they shrink.
-  void acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes, instant now,
+  /// `records`, `bytes`: what is left of the request's limits; they shrink. Returns whether it has passed aborted
+  /// records, after which a broker responds at once.
+  bool acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes, instant now,
                protocol::share_fetch_response::partition& out);
   /// All or nothing. The ranges are well-formed.
   [[nodiscard]] refusal acknowledge(const std::string& member,
@@ -61,7 +62,8 @@ class share_partition {
   [[nodiscard]] record& at(std::int64_t offset) { return records_[static_cast<std::size_t>(offset - start_)]; }
   [[nodiscard]] std::int64_t first_available(std::int64_t from);
   [[nodiscard]] std::int64_t initial_offset(instant now) const;
-  /// Takes from `pass.next` up to the end of the batch. False: no further batch.
+  /// Takes from `pass.next` up to the end of the batch, also offsets before it that compaction has removed. False: no
+  /// further batch.
   [[nodiscard]] bool take(const protocol::record_batch& batch, taking& pass);
   /// Follows a new leader, which knows no locks, and moves the start over what is finished or deleted.
   void refresh();

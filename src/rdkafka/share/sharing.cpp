@@ -101,6 +101,7 @@ rd_kafka_error_t* rd_kafka_share_s::poll(int timeout_ms, rd_kafka_messages_t*& o
                                     ? new_error(RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED,
                                                 "no poll for longer than max.poll.interval.ms; the next one continues")
                                     : wait_for_records(timeout_ms, out);
+  engine_->end_poll();
   polled_at_ = std::chrono::steady_clock::now();
   return why;
 }
@@ -114,7 +115,7 @@ rd_kafka_error_t* rd_kafka_share_s::wait_for_records(int timeout_ms, rd_kafka_me
   for (const kafka::steady_time end = until(timeout_ms);;) {
     std::string why;
     if (const rd_kafka_resp_err_t code = client->fatal_error(&why)) return new rd_kafka_error_t{code, why, true};
-    auto polled = engine_->poll_now({engine_->usual_demand(), true});
+    auto polled = engine_->poll_now({engine_->usual_demand(end), true});
     if (!polled.records.empty()) {
       out = hand_over(std::move(polled.records));
       call_back();

@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+// with_dead_letters for coroutines.
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <kafka/async.hpp>
+
+#include "client/share/dead_letter.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+struct letter_rules {
+  producer& writer;
+  dead_letter_options options;
+  share_consumer::record_handler handler;
+};
+
+// The coroutine owns its arguments, because the function that starts it may end first.
+// NOLINTNEXTLINE(performance-unnecessary-value-param)
+boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const letter_rules> rules, acquired_record record) {
+  client::dead_letter letter(rules->options, record);
+  std::exception_ptr thrown;
+  try {
+    if (letter.needs_handler()) co_await rules->handler(record);
+  } catch (...) {
+    thrown = std::current_exception();
+  }
+  if (letter.is_due(thrown)) {
+    co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
+    const message written = letter.to_message();
+    error failure;
+    boost::system::error_code code;
+    co_await rules->writer.async_send(written, failure, boost::asio::redirect_error(boost::asio::use_awaitable, code));
+    letter.on_written(failure);
+  }
+  if (thrown) std::rethrow_exception(thrown);
+}
+
+}  // namespace
+
+share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
+                                                 share_consumer::record_handler handler) {
+  client::dead_letter::check(options, static_cast<bool>(handler));
+  return [rules = std::make_shared<const letter_rules>(letter_rules{writer, std::move(options), std::move(handler)})](
+             const acquired_record& record) { return handle_or_write(rules, record); };
+}
+
+}  // namespace kafka::async

@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: Apache-2.0
+// async::share_consumer::async_run: the loop of share_workers, with coroutines in place of threads.
+#include <boost/asio/any_completion_executor.hpp>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/dispatch.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <kafka/async.hpp>
+#include <list>
+
+#include "client/loops/share_loop.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+/// Calls the completion handler on its own executor, never inside this call.
+void complete_share_loop(const boost::asio::any_io_executor& client_executor, plain_handler done, error* failure,
+                         error why) {
+  auto work = boost::asio::make_work_guard(
+      boost::asio::any_completion_executor(boost::asio::get_associated_executor(done, client_executor)));
+  boost::asio::post(
+      client_executor, [work = std::move(work), done = std::move(done), failure, why = std::move(why)]() mutable {
+        boost::asio::dispatch(work.get_executor(), [done = std::move(done), failure, why = std::move(why)]() mutable {
+          boost::asio::get_associated_cancellation_slot(done).clear();
+          boost::system::error_code code;
+          if (why) code = why.code();
+          if (why == client_errc::cancelled) code = boost::asio::error::operation_aborted;
+          if (failure) *failure = std::move(why);
+          std::move(done)(code);
+        });
+      });
+}
+
+/// One async_run, on a strand of its own. Only handlers on the executor own it, so it ends with the context, too.
+class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
+ public:
+  coroutine_loop(std::shared_ptr<client::share_engine> engine, plain_handler done, share_consumer::run_options options,
+                 share_consumer::record_handler handler, error* failure)
+      : engine_(std::move(engine)),
+        options_(std::move(options)),
+        handler_(std::move(handler)),
+        strand_(boost::asio::make_strand(executor_of(*engine_))),
+        owner_(strand_, never),
+        work_(boost::asio::any_completion_executor(boost::asio::get_associated_executor(done, executor_of(*engine_)))),
+        done_(std::move(done)),
+        failure_(failure) {}
+
+  void start() {
+    if (auto slot = boost::asio::get_associated_cancellation_slot(done_); slot.is_connected()) {
+      slot.assign([weak = weak_from_this()](boost::asio::cancellation_type how) {
+        if (how == boost::asio::cancellation_type::none) return;
+        on_strand(weak, [how](coroutine_loop& loop) {
+          loop.end_with({client_errc::cancelled, "the operation's cancellation slot was signalled"});
+          if ((how & boost::asio::cancellation_type::terminal) != boost::asio::cancellation_type::none) loop.abort();
+        });
+      });
+    }
+    owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
+    engine_->begin_loop(waker());
+    waker()();
+  }
+
+ private:
+  enum class phase : std::uint8_t {
+    polling,
+    stopping,   ///< The handlers in progress end.
+    flushing,   ///< Decisions are sent, and fetches in flight return.
+    last_jobs,  ///< Records that cannot be released are handled.
+    last_flush,
+    over,
+  };
+  struct job {
+    std::shared_ptr<client::share_supply> owner;
+    const acquired_record* record = nullptr;
+    steady_time began_at;
+    boost::asio::cancellation_signal cancel;
+  };
+
+  /// Any thread. The loop advances afterwards.
+  template <class Change>
+  static void on_strand(const std::weak_ptr<coroutine_loop>& weak, Change change) {
+    if (const auto self = weak.lock()) {
+      boost::asio::post(self->strand_, [self, change = std::move(change)] {
+        if (self->phase_ == phase::over) return;
+        change(*self);
+        self->advance();
+      });
+    }
+  }
+  std::function<void()> waker() {
+    return [weak = weak_from_this()] { on_strand(weak, [](coroutine_loop&) {}); };
+  }
+
+  void advance() {
+    if (phase_ == phase::polling) take_jobs();
+    if (engine_->is_closed()) {
+      end_with({client_errc::closed, "the consumer was closed"});
+      abort();
+    }
+    if (phase_ == phase::last_jobs && !is_aborted_) start_jobs();
+    if (phase_ == phase::polling || !jobs_.empty()) return;
+    if (supply_) std::exchange(supply_, nullptr)->put_back(*engine_);
+    if (is_aborted_) return complete();
+    if (phase_ == phase::stopping) flush(phase::flushing);
+    if (phase_ == phase::last_jobs) flush(phase::last_flush);
+  }
+
+  void take_jobs() {
+    while (phase_ == phase::polling) {
+      start_jobs();
+      if (is_interrupted()) return end_with({});
+      if (jobs_.size() >= options_.concurrency) return;
+      if (ended_jobs_ > 0) appetite_.learn(std::exchange(spent_, {}), std::exchange(succeeded_, 0));
+      ended_jobs_ = 0;
+      supply_.reset();
+      (void)engine_->take_wakeup();  // it is meant for polls
+      auto polled = engine_->poll_now({appetite_.demand(*engine_, options_.concurrency - jobs_.size()),
+                                       static_cast<bool>(options_.on_error), false});
+      if (polled.is_final) return end_with(std::move(polled.failure));
+      if (polled.failure) {
+        report(polled.failure);
+      } else if (polled.records.empty()) {
+        return engine_->on_ready(waker());
+      }
+      supply_ = std::make_shared<client::share_supply>(std::move(polled.records));
+    }
+  }
+
+  [[nodiscard]] bool is_interrupted() const noexcept {
+    return engine_->is_closed() || (phase_ == phase::polling && engine_->loops_stopped());
+  }
+
+  /// As a coroutine, so that a handler which throws before it has made its own fails like any other.
+  static boost::asio::awaitable<void> call(const share_consumer::record_handler& handler,
+                                           const acquired_record& record) {
+    co_await handler(record);
+  }
+
+  void start_jobs() {
+    while (supply_ && jobs_.size() < options_.concurrency && !is_interrupted()) {
+      const acquired_record* const record = supply_->take();
+      if (!record) return;
+      const auto started = jobs_.emplace(jobs_.end());
+      started->owner = supply_;
+      started->record = record;
+      started->began_at = std::chrono::steady_clock::now();
+      const auto on_end = [self = shared_from_this(), started](const std::exception_ptr& thrown) {
+        // Later, because the coroutine still refers to the job's signal.
+        boost::asio::post(self->strand_, [self, started, thrown] {
+          self->end_job(started, thrown);
+          self->advance();
+        });
+      };
+      boost::asio::co_spawn(strand_, call(handler_, *record),
+                            boost::asio::bind_cancellation_slot(started->cancel.slot(), on_end));
+    }
+  }
+
+  void end_job(std::list<job>::iterator ended, const std::exception_ptr& thrown) {
+    ++ended_jobs_;
+    spent_ += std::chrono::steady_clock::now() - ended->began_at;
+    if (thrown) {
+      report(client::retry_after(*ended->record, thrown));
+    } else {
+      ended->record->accept();
+      ++succeeded_;
+    }
+    jobs_.erase(ended);
+  }
+
+  void report(const error& problem) {
+    if (engine_->is_abandoned()) return;
+    if (!options_.on_error) return engine_->config().log(log_level::error, problem.message());
+    try {
+      options_.on_error(problem);
+    } catch (...) {
+      end_with(client::error_of_handler(std::current_exception()));
+    }
+  }
+
+  /// The first error counts.
+  void end_with(error why) {
+    if (!outcome_) outcome_ = std::move(why);
+    if (phase_ != phase::polling) return;
+    phase_ = phase::stopping;
+    engine_->stop_acquiring();
+  }
+
+  /// Cancels the handlers, and waits for nothing else.
+  void abort() {
+    if (std::exchange(is_aborted_, true)) return;
+    for (job& one : jobs_) one.cancel.emit(boost::asio::cancellation_type::terminal);
+  }
+
+  void flush(phase as) {
+    phase_ = as;
+    engine_->flush(client::after(engine_->config().connection.request_timeout),
+                   [weak = weak_from_this()](const error& late) {
+                     on_strand(weak, [late](coroutine_loop& loop) { loop.on_flushed(late); });
+                   });
+  }
+
+  void on_flushed(const error& late) {
+    if (late) report(late);
+    if (phase_ == phase::flushing) {
+      supply_ = std::make_shared<client::share_supply>(engine_->take_rest());
+      phase_ = phase::last_jobs;
+      if (!supply_->is_used_up()) return;
+    }
+    if (options_.on_error) {
+      for (const error& problem : engine_->take_problems()) report(problem);
+    }
+    is_aborted_ = true;  // nothing is left to wait for
+  }
+
+  void complete() {
+    phase_ = phase::over;
+    engine_->end_loop();
+    engine_->end_poll();
+    // What the user's functions hold must not outlast the operation.
+    handler_ = nullptr;
+    options_.on_error = nullptr;
+    complete_share_loop(executor_of(*engine_), std::move(done_), failure_, std::move(outcome_));
+    work_.reset();
+    owner_.cancel();
+  }
+
+  const std::shared_ptr<client::share_engine> engine_;
+  share_consumer::run_options options_;
+  share_consumer::record_handler handler_;
+  const boost::asio::any_io_executor strand_;
+  /// Its wait owns the loop.
+  boost::asio::steady_timer owner_;
+  boost::asio::executor_work_guard<boost::asio::any_completion_executor> work_;
+  plain_handler done_;
+  error* const failure_;
+
+  phase phase_ = phase::polling;
+  bool is_aborted_ = false;
+  error outcome_;
+  std::shared_ptr<client::share_supply> supply_;
+  std::list<job> jobs_;
+  client::share_appetite appetite_;
+  // Since the appetite last learned.
+  std::size_t ended_jobs_ = 0;
+  std::size_t succeeded_ = 0;
+  steady_time::duration spent_{};
+};
+
+}  // namespace
+
+void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options,
+                               record_handler handler, error* failure) {
+  error refusal;
+  if (options.concurrency == 0 || !handler) {
+    refusal = {client_errc::invalid_argument, "a handler and a concurrency of at least 1 are needed"};
+  } else if (!engine->begin_poll()) {
+    refusal = {client_errc::invalid_state, "another poll waits"};
+  }
+  if (refusal) return complete_share_loop(executor_of(*engine), std::move(done), failure, std::move(refusal));
+  std::make_shared<coroutine_loop>(engine, std::move(done), std::move(options), std::move(handler), failure)->start();
+}
+
+void share_consumer::stop() {
+  engine_->stop_loops();
+  engine_->interrupt_loop();
+}
+
+}  // namespace kafka::async

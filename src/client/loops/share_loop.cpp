@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/loops/share_loop.hpp"
+
+#include <algorithm>
+
+namespace kafka::client {
+
+namespace {
+
+/// A worker asks for as many records as it handles in this time. More would wait here while other members are idle.
+constexpr std::chrono::nanoseconds work_ahead = std::chrono::milliseconds(100);
+/// A few quick records say little about the next ones.
+constexpr std::size_t appetite_growth_max = 8;
+/// From these numbers on, per worker and for all free ones, even a large batch is done before its records are
+/// withdrawn.
+constexpr std::size_t whole_batch_appetite = 100;
+constexpr std::size_t whole_batch_demand = 500;
+
+}  // namespace
+
+share_supply::share_supply(acquired_records polled) : owner_(std::move(polled)) {
+  records_.reserve(owner_.size());
+  for (const acquired_record& record : owner_) records_.push_back(record);
+}
+
+void share_appetite::learn(steady_time::duration spent, std::size_t succeeded) noexcept {
+  if (succeeded == 0) {
+    records_ = 1;
+    return;
+  }
+  const auto each = spent / static_cast<std::int64_t>(succeeded);
+  const auto fitting = static_cast<std::size_t>(work_ahead / (each + std::chrono::nanoseconds(1)));
+  records_ = std::clamp<std::size_t>(fitting, 1, std::max(records_, appetite_growth_max * succeeded));
+}
+
+share_demand share_appetite::demand(const share_engine& engine, std::size_t free_workers) const noexcept {
+  share_demand out = engine.usual_demand();
+  const auto most = static_cast<std::size_t>(out.records);
+  const std::size_t wanted = records_ * std::min(free_workers, most);
+  out.records = static_cast<std::int32_t>(std::min(most, wanted));
+  out.is_exact = out.is_exact || records_ < whole_batch_appetite || wanted < whole_batch_demand;
+  return out;
+}
+
+error error_of_handler(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const error& known) {
+    return known;
+  } catch (const std::exception& other) {
+    return {client_errc::handler_failed, other.what()};
+  } catch (...) {
+    return client_errc::handler_failed;
+  }
+}
+
+error retry_after(const acquired_record& record, const std::exception_ptr& thrown) {
+  record.retry();
+  return error_of_handler(thrown).with_context(
+      "attempt " + std::to_string(record.attempt()) + " at offset " + std::to_string(record.offset()) + " of " +
+      to_string(topic_partition{std::string(record.topic()), record.partition()}));
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+
+#include "client/share/share_lease.hpp"
+
+namespace kafka::client {
+
+/// Fits demands to the way in which the user polls, so that few records are acquired only to be released again. Pure.
+class poll_pace {
+ public:
+  /// A poll looks for records, for the first time or again.
+  [[nodiscard]] share_demand adapt(share_demand demand, steady_time now) noexcept {
+    if (began_at_ == never) begin(now);
+    demand.is_exact = demand.is_exact || is_slow_;
+    demand.until = std::max(demand.until, began_at_ + demand_min);
+    demand.unshown_timeout = unshown_timeout_;
+    return demand;
+  }
+  /// The poll returns so many records. Returns when its demand ends; never if no poll had begun.
+  steady_time end(std::size_t records, steady_time now) noexcept {
+    if (began_at_ == never) return never;
+    const steady_time until = std::exchange(began_at_, never) + demand_min;
+    was_short_ = now < until;
+    returned_ = static_cast<std::int64_t>(records);
+    ended_at_ = now;
+    return until;
+  }
+  void on_withdrawn() noexcept { is_slow_ = true; }
+
+ private:
+  /// Polls that hardly wait would otherwise never get a record.
+  static constexpr std::chrono::milliseconds demand_min{100};
+  /// At this pace, a large batch is processed well within the time that its records may wait.
+  static constexpr std::chrono::microseconds quick_record{100};
+  static constexpr std::chrono::seconds unshown_timeout_max{20};
+
+  void begin(steady_time now) noexcept {
+    began_at_ = now;
+    const steady_time::duration pause = now - ended_at_;
+    if (returned_ > 0) {
+      is_slow_ = is_slow_ && pause >= returned_ * quick_record;
+    } else {
+      // A program that only glances now and then gets its records at the next glance.
+      unshown_timeout_ = std::clamp<steady_time::duration>(was_short_ ? 2 * pause : steady_time::duration(),
+                                                           unshown_timeout_min, unshown_timeout_max);
+    }
+  }
+
+  steady_time began_at_ = never;
+  // Of the last poll.
+  steady_time ended_at_{};
+  std::int64_t returned_ = 0;
+  bool was_short_ = false;
+
+  bool is_slow_ = false;
+  steady_time::duration unshown_timeout_ = unshown_timeout_min;
+};
+
+}  // namespace kafka::client

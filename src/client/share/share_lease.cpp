@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_lease.hpp"
+
+#include <algorithm>
+
+namespace kafka::client {
+
+void skip_records(record_chunk& chunk, std::size_t count) {
+  protocol::record_cursor rest = chunk.cursor;
+  protocol::record_ref passed;
+  for (std::size_t left = count; left > 0; --left) (void)(rest.next_checked(passed) || rest.next(passed));
+  chunk.cursor = rest;
+  chunk.count -= count;
+}
+
+bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept {
+  if (what == acknowledged::reject) what = acknowledged::rejecting;
+  if (what == acknowledged::release || what == acknowledged::retry) what = acknowledged::releasing;
+  // A decision that still waits for its letter when the records end must not be sent, so the record is released.
+  for (acknowledged before = state;
+       before == acknowledged::guarded || (before > acknowledged::guarded && what == acknowledged::unused);) {
+    if (state.compare_exchange_weak(before, what)) return true;
+  }
+  // The guard may have ended meanwhile.
+  if (what == acknowledged::rejecting) what = acknowledged::reject;
+  if (what == acknowledged::releasing) what = acknowledged::retry;
+  acknowledged undecided = acknowledged::not_yet;
+  return state.compare_exchange_strong(undecided, what);
+}
+
+void share_lease::unshow(std::int64_t offset, std::size_t count) noexcept {
+  const auto first = static_cast<std::size_t>(offset - first_offset);
+  std::size_t end = first + count;
+  shown_.compare_exchange_strong(end, first);
+}
+
+void share_lease::withdraw() noexcept {
+  const std::size_t count = shown_.fetch_or(withdrawn) & ~withdrawn;
+  set(first_offset + static_cast<std::int64_t>(count), states.size() - count, acknowledged::unused);
+}
+
+record_chunk share_lease::records_from(std::int64_t offset, std::size_t count) {
+  std::unique_lock lock(mutex_);
+  record_chunk out = records_;
+  lock.unlock();
+  if (out.count > 0) skip_records(out, static_cast<std::size_t>(offset - first_offset));
+  out.count = std::min(out.count, count);
+  return out;
+}
+
+void share_lease::forget_records() {
+  const std::lock_guard lock(mutex_);
+  records_ = {};
+}
+
+bool share_lease::keep(std::int64_t offset, acknowledged before, std::optional<unwritten_letter> unwritten) {
+  auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);
+  next->is_successor = true;
+  next->attempt = unwritten ? attempt : attempt + 1;
+  if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
+  {
+    // The ledger finds the successor as soon as it sees the state.
+    const std::lock_guard lock(mutex_);
+    successors_.reserve(successors_.size() + 1);
+    if (!state_of(offset).compare_exchange_strong(before, acknowledged::kept)) return false;
+    successors_.push_back(std::move(next));
+  }
+  announce();
+  return true;
+}
+
+std::vector<std::shared_ptr<share_lease>> share_lease::take_successors() {
+  const std::lock_guard lock(mutex_);
+  return std::exchange(successors_, {});
+}
+
+}  // namespace kafka::client
