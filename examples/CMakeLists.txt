@@ -62,6 +62,7 @@ kafka_example(slow_and_fast EXPECT "90 pictures done before the first of 10 vide
 # Share groups.
 kafka_example(worker_pool EXPECT "1000 pictures resized")
 kafka_example(slow_job EXPECT "locks last 2 s.*converted at attempt 1")
+kafka_example(coroutine_pool EXPECT "500 pages downloaded, 1 retried")
 kafka_example(poison_record EXPECT "booked 30.*failed: a sack of gold.*offset=1.*delivery.count=5")
 
 # Programs that the pages under docs/ quote, in addition to those above.

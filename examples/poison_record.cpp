@@ -11,7 +11,10 @@ int main(int argc, char** argv) try {
   kafka::producer producer({.bootstrap_servers = brokers});
   for (const char* sum : {"20", "a sack of gold", "10"}) producer.send("sums", "alice", sum);
 
-  kafka::share_consumer sums(brokers, "sums", "bookkeepers");
+  // By default, the five attempts would take 15 seconds.
+  kafka::share_consumer sums(
+      {.bootstrap_servers = brokers, .group_id = "bookkeepers", .share_retry_backoff = std::chrono::milliseconds(50)});
+  sums.subscribe({"sums"});
   const int attempts = kafka::delivery_count_limit(admin, "bookkeepers");
   int total = 0;
   int calls = 0;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Share groups: members, sessions, the states of records, and start offsets.
+#include "protocol/messages/configs.hpp"
 #include "protocol/messages/group_descriptions.hpp"
 #include "protocol/messages/group_lists.hpp"
 #include "protocol/messages/group_members.hpp"
@@ -15,9 +16,17 @@ using acknowledgements = compact_vector<protocol::acknowledged_range>;
 
 /// A share group that begins at the first of two batches of three records.
 struct sharing {
-  explicit sharing(stage& where) : on(where), by(where) {
-    await_groups(by, group);
+  explicit sharing(stage& where) : sharing(where, "", {}) {
     for (int batch = 0; batch < 2; ++batch) append(by, on, topic, ids, batch_of({{}, {}, {}}));
+  }
+  /// The same on an empty topic with these settings.
+  sharing(stage& where, const std::string& name, const settings& configs)
+      : on(where),
+        by(where),
+        group(on.name(name + "group")),
+        topic(on.name(name + "topic")),
+        ids(make_topic(by, topic, 1, configs)) {
+    await_groups(by, group);
     by.prepare(start_at(0), [](const auto& done) {
       return !done.responses.empty() && done.responses[0].partitions.at(0).error_code == 0;
     });
@@ -63,9 +72,9 @@ struct sharing {
 
   stage& on;
   client by;
-  const std::string group = on.name("group");
-  const std::string topic = on.name("topic");
-  const both<uuid> ids = make_topic(by, topic);
+  const std::string group;
+  const std::string topic;
+  const both<uuid> ids;
 };
 
 void ask_share_heartbeat(stage& on, std::int16_t version) {
@@ -84,7 +93,70 @@ void ask_share_heartbeat(stage& on, std::int16_t version) {
   with.by.ask(version, protocol::share_group_heartbeat_request{on.name("nowhere"), "c", 3});
 }
 
+/// Offsets 1 to 6 and 8 to 10 are compacted away with their batches.
+void share_fetch_compacted(stage& on, std::int16_t version) {
+  sharing with(on, "compacted-",
+               {{"cleanup.policy", "compact"}, {"segment.ms", "1000"}, {"min.cleanable.dirty.ratio", "0.01"}});
+  const std::int64_t before = start_time() - 3'600'000;
+  const text_record goes{"same", "1", before};
+  const std::vector<std::vector<text_record>> batches{{{"a", "1", before}}, {goes, goes, goes}, {goes, goes, goes},
+                                                      {{"b", "1", before}}, {goes, goes, goes}, {goes},
+                                                      {{"z", "1"}}};  // so much later that a segment begins with it
+  on.step("to be compacted");
+  for (const auto& one : batches) append(with.by, on, with.topic, with.ids, batch_of(one));
+  on.embedded().compact(with.topic, 0);
+  with.by.prepare(
+      [&](side at) {
+        protocol::fetch_request request;
+        request.topics.emplace_back().topic_id = with.ids[at];
+        request.topics[0].partitions.emplace_back().fetch_offset = 1;
+        request.topics[0].partitions[0].partition_max_bytes = 1 << 20;
+        return request;
+      },
+      [](const protocol::fetch_response& response) {
+        const auto& records = response.responses.at(0).partitions.at(0).records;
+        return records && describe_batches(*records).starts_with("[offset 7 ");
+      });
+  with.fetch("offsets of a hole after the last batch", version, "a", 0, 3);
+  with.fetch("a read that begins in a hole, and ends in the next", version, "a", 1, version >= 2 ? -2 : 2,
+             {{0, 0, {1}}, {1, 2, {0}}});
+  with.fetch("the rest of a compacted log", version, "a", 2, 10, {{7, 7, {1}}, {8, 8, {0}}});
+}
+
+/// Offsets 0 to 2 are aborted, 4 is committed, and 3 and 5 are markers.
+void share_fetch_aborted(stage& on, std::int16_t version) {
+  sharing with(on, "aborted-", {});
+  constexpr std::int8_t group_resource = 32;
+  on.step("a group that reads committed records");
+  with.by.ask(1, protocol::incremental_alter_configs_request{
+                     {{group_resource, with.group, {{"share.isolation.level", 0, "read_committed"}}}}});
+  const std::string id = on.name("id");
+  for (const bool commits : {false, true}) {
+    const auto producer = make_producer(with.by, id);
+    on.step("a transaction");
+    const std::int16_t newest = on.newest(api_key::produce);
+    with.by.ask(newest, [&](side at) {
+      auto request = produce_of(newest, with.topic, with.ids[at],
+                                batch_of(std::vector<text_record>(commits ? 1 : 3), producer[at]));
+      request.transactional_id = id;
+      return request;
+    });
+    with.by.ask(on.newest(api_key::end_txn), [&](side at) {
+      return protocol::end_txn_request{id, producer[at].producer_id, producer[at].producer_epoch, commits};
+    });
+  }
+  make_producer(with.by, id);  // succeeds when the markers are written
+  std::int32_t epoch = 0;
+  with.fetch("a session", version, "a", epoch++, 0);
+  if (version >= 2) with.fetch("one aborted record, and no wait", version, "a", epoch++, -1);
+  with.fetch("the aborted batch, and no wait", version, "a", epoch++, 1);
+  with.fetch("the marker of the aborted transaction", version, "a", epoch++, 1);
+  with.fetch("the committed record and its marker", version, "a", epoch, 10, {{3, 3, {0}}});
+}
+
 void ask_share_fetch(stage& on, std::int16_t version) {
+  share_fetch_compacted(on, version);
+  share_fetch_aborted(on, version);
   sharing with(on);
   with.fetch("no session", version, "a", 1, 1);
   with.fetch("decisions while opening", version, "a", 0, 1, {{0, 0, {1}}});

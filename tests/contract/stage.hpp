@@ -23,6 +23,7 @@
 #include "protocol/codec.hpp"
 #include "protocol/frame.hpp"
 #include "protocol/messages/fetch.hpp"
+#include "protocol/messages/share_records.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka::contract {
@@ -45,7 +46,7 @@ struct answer {
   bool closed = false;
   shared_bytes body{};
   std::string json{};
-  /// Of Fetch: see describe_batches().
+  /// Of Fetch and ShareFetch: see describe_batches().
   std::vector<std::string> batches{};
 };
 
@@ -208,6 +209,12 @@ class client {
           out.batches.push_back(describe_batches(partition.records.value_or(shared_bytes())));
           if (partition.records) partition.records = shared_bytes();
         }
+      }
+    }
+    if constexpr (std::is_same_v<Response, protocol::share_fetch_response>) {
+      for (auto& topic : response.responses) {
+        for (auto& partition : topic.partitions)
+          out.batches.push_back(describe_batches(std::exchange(partition.records, {})));
       }
     }
     out.json = protocol::to_json(response, version);

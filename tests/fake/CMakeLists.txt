@@ -30,7 +30,7 @@ kafka_add_test(fake_positions SOURCES
   TOGETHER)
 # Alone, so that the address sanitizer or valgrind has little to do.
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_workers_test.cpp)
-kafka_add_test(fake_share SOURCES share_consumer_test.cpp)
+kafka_add_test(fake_share SOURCES share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_facades fake_positions fake_ends fake_share)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)

@@ -10,6 +10,7 @@
 #include <kafka/fake_cluster.hpp>
 #include <kafka/kafka.hpp>
 
+#include "fake/job_queue.hpp"
 #include "support/catch.hpp"
 #include "support/coroutine.hpp"
 
@@ -17,27 +18,6 @@ namespace kafka::test {
 namespace {
 
 using namespace std::chrono_literals;
-
-struct job_queue {
-  explicit job_queue(std::size_t jobs) {
-    cluster.create_topic("t");
-    cluster.append("t", 0, std::vector(jobs, fake_record{.key = "k", .value = "v", .headers = {{"own", "header"}}}));
-    REQUIRE_FALSE(manager.alter_share_group_offsets("g", {{{"t", 0}, 0}}).at(0).failure);
-  }
-  [[nodiscard]] consumer_config config() const {
-    return {
-        .bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g", .log = [](log_level, std::string_view) {}};
-  }
-  [[nodiscard]] share_consumer member(decision_handler on_decided = {}) const {
-    share_consumer out(config(), std::move(on_decided));
-    out.subscribe({"t"});
-    return out;
-  }
-  [[nodiscard]] fake_share_state state() const { return cluster.share_state("g", "t", 0); }
-
-  fake_cluster cluster;
-  admin manager{{.bootstrap_servers = cluster.bootstrap_servers()}};
-};
 
 TEST_CASE("run accepts what returned, and releases and reports what threw") {
   const job_queue jobs(3);
@@ -148,6 +128,7 @@ TEST_CASE("the end of a share consumer sends its decisions, and its records stay
   }
   REQUIRE(jobs.state().start_offset == 1);
   REQUIRE((*++found.begin()).value().view() == "v");
+  REQUIRE((*++found.begin()).is_lost());
   REQUIRE_FALSE((*++found.begin()).accept());
 }
 
@@ -182,31 +163,6 @@ TEST_CASE("wrong use of a share consumer is refused with the reason") {
   REQUIRE(worker.poll(1h, failure).empty());
   REQUIRE(failure == client_errc::closed);
   REQUIRE(worker.flush().empty());
-}
-
-TEST_CASE("with_dead_letters stores a record at its last attempt, and only then rejects it") {
-  job_queue jobs(1);
-  jobs.cluster.create_topic("failed");
-  REQUIRE(delivery_count_limit(jobs.manager, "g") == 5);
-  jobs.cluster.control(
-      api_key::produce, [](fake_request& request) { return request.fail(broker_errc::topic_authorization_failed); }, 1);
-  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
-  share_consumer worker = jobs.member();
-  worker.run(with_dead_letters(writer, {"failed", "g", 2}, [&](const acquired_record& job) {
-    if (job.attempt() == 3) worker.stop();
-    throw std::runtime_error("poison");
-  }));
-  REQUIRE(worker.metrics().released == 2);
-  REQUIRE(worker.metrics().rejected == 1);
-  const fake_record letter = jobs.cluster.records("failed", 0).at(0);
-  REQUIRE(letter.value == "v");
-  REQUIRE(letter.headers == decltype(letter.headers){{"own", "header"},
-                                                     {"__dlq.errors.topic", "t"},
-                                                     {"__dlq.errors.partition", "0"},
-                                                     {"__dlq.errors.offset", "0"},
-                                                     {"__dlq.errors.group", "g"},
-                                                     {"__dlq.errors.delivery.count", "3"},
-                                                     {"__dlq.errors.message", "poison"}});
 }
 
 TEST_CASE("the offsets of a share group are listed, and changed only while it has no members") {

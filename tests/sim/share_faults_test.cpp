@@ -190,7 +190,7 @@ TEST_CASE("impossible acquisitions are reported, and cost no record") {
   const int fault = GENERATE(range(0, 6));
   spoil(world, [&](fetched_share& part) {
     if (fault == 0) part.acquired_records.push_back({1, 1, 1});
-    if (fault == 1) part.records = {};
+    if (fault == 1) part.records = part.records.slice(0, 5);
     if (fault == 2) part.acquired_records[0].last_offset = std::int64_t{1} << 40U;
     if (fault == 3) part.partition_index = -1;
     if (fault == 4) part.acquired_records[0].first_offset = INT64_MIN;
@@ -214,6 +214,8 @@ TEST_CASE("records whose locks ended while the process stood still are not hande
   share_world world;
   share_user user(world);
   REQUIRE(user.poll().empty());
+  REQUIRE(user.poll_now().empty());
+  user.wait(1s);
   user.client.set_stopped(true);
   world.fill(1);
   world.network.run_for(30s);

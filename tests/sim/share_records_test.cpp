@@ -198,15 +198,16 @@ TEST_CASE("an exact number of records holds for all brokers together") {
   REQUIRE(user.drain().size() == 13);
 }
 
-TEST_CASE("records of a large batch keep their locks while they wait for polls") {
+TEST_CASE("redelivered records of a large batch keep their locks while they wait for polls") {
   share_world world;
   world.fill(10'000);
+  REQUIRE(share_user(world).poll().size() == 500);
   share_user user(world);
   for (int round = 0; round < 20; ++round) {
     const acquired_records found = user.poll();
     REQUIRE(found.size() == 500);
     REQUIRE(first_of(found).offset() == round * 500);
-    REQUIRE(first_of(found).attempt() == 1);
+    REQUIRE(first_of(found).attempt() == 2);
     user.wait(40s);
     found.accept_all();
   }
@@ -229,7 +230,8 @@ TEST_CASE("a decision waits for a fetch that is in flight, which is short then")
   world.fill(1);
   share_user user(world, {.fetch_wait_max = 10s});
   const acquired_records found = user.poll();
-  REQUIRE(user.poll(1234ms).empty());
+  REQUIRE(user.poll_now().empty());
+  user.wait(1234ms);
   found.accept_all();
   REQUIRE(user.until([&] { return !user.decided.empty(); }, 200ms));
   REQUIRE_FALSE(user.decided[0].failure);

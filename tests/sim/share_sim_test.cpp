@@ -3,6 +3,7 @@
 #include <list>
 #include <map>
 
+#include "client/share/dead_letter.hpp"
 #include "sim/seeds.hpp"
 #include "sim/share_world.hpp"
 
@@ -43,6 +44,7 @@ class share_run : share_world {
 
  private:
   static constexpr int partitions = 3;
+  static constexpr std::chrono::milliseconds retry_delay{200};
   using place = std::pair<std::int32_t, std::int64_t>;
   struct history {
     /// Decisions to accept or reject that were not reported as certainly void.
@@ -50,14 +52,20 @@ class share_run : share_world {
     bool is_confirmed = false;
     wall_time written;
     std::int32_t leader_epoch = 0;
+    bool has_letter = false;
   };
   struct worker : share_user {
     using share_user::share_user;
     std::list<acquired_records> held;
     /// Decisions without a report.
     std::multiset<std::pair<place, decision>> owed;
+    /// Of the retries among them: before which time nothing but a lost lock may release the record.
+    std::multimap<place, steady_time> not_before;
     steady_time wakes_at{};
     bool is_closing = false;
+    /// It has stopped once, which ends all delays.
+    bool has_stopped = false;
+    steady_time resumes_at{};
   };
 
   int below(int bound) { return static_cast<int>(random_.below(static_cast<std::uint64_t>(bound))); }
@@ -69,7 +77,9 @@ class share_run : share_world {
                           consumer_config{.connection = {.request_timeout = 3s},
                                           .max_poll_interval = below(3) == 0 ? 2s : 60s,
                                           .poll_records_max = 1 + random_.below(20),
-                                          .exact_records = below(2) == 0});
+                                          .exact_records = below(2) == 0,
+                                          .share_retry_backoff = retry_delay,
+                                          .share_retry_backoff_max = retry_delay});
   }
 
   void disturb() {
@@ -86,7 +96,12 @@ class share_run : share_world {
     const std::chrono::milliseconds time(below(4000));
     const int node = 1 + below(3);
     const api_key key = keys[below(4)];
-    switch (below(10)) {
+    switch (below(11)) {
+      case 10:
+        victim->has_stopped = true;
+        victim->resumes_at = now() + time;
+        victim->machine.stop();
+        break;
       case 0:
         workers_.erase(victim);
         break;
@@ -137,8 +152,13 @@ class share_run : share_world {
   void work(worker& one) {
     if (one.is_closing) one.machine.close(now() + 2s);
     if (one.is_closing || std::exchange(one.wakes_at, {}) != steady_time()) one.tick();
-    if (one.held.size() < 3 && !one.is_closing) {
-      for (const acquired_record& record : one.held.emplace_back(one.poll_now())) check_delivery(record);
+    if (one.held.size() < 3 && !one.is_closing && now() >= one.resumes_at) {
+      acquired_records found = one.poll_now(now() + std::chrono::milliseconds(100 + below(2000)));
+      if (below(10) == 0) {
+        one.put_back(std::move(found));
+      } else {
+        for (const acquired_record& record : one.held.emplace_back(std::move(found))) check_delivery(record);
+      }
     }
     std::erase_if(one.held, [&](const acquired_records& found) {
       if (!is_calm_ && below(4) != 0) return found.empty();
@@ -155,6 +175,10 @@ class share_run : share_world {
         check_report(one, result, {result.partition.partition, offset});
     }
     if (one.end) REQUIRE(one.owed.empty());
+    for (const acquired_records& found : one.held) {
+      for (const acquired_record& record : found)
+        demand(record.is_lost() || !one.is_closing, "is not lost after closing", {record.partition(), record.offset()});
+    }
     if (one.refusal) FAIL(one.refusal.what());
   }
 
@@ -168,15 +192,47 @@ class share_run : share_world {
   void decide(worker& one, const acquired_record& record) {
     const place at{record.partition(), record.offset()};
     const auto what = static_cast<decision>(is_calm_ ? 1 : std::max(1, below(4)));
-    if (!record.decide(what)) return;
+    if (what == decision::reject) return reject_with_letter(one, record);
+    const bool retries = what == decision::release && below(2) == 0;
+    if (!(retries ? record.retry() : record.decide(what))) return;
+    if (what == decision::release) one.not_before.emplace(at, retries && is_fresh(at) ? now() + retry_delay : now());
     one.owed.emplace(at, what);
     if (what != decision::release) ++records_[at].endings;
   }
 
+  /// A retry is cut short near the end of its lock. A lock is younger than its record, and lasts a second at least.
+  bool is_fresh(place at) { return network.now().wall + retry_delay < records_[at].written + 600ms; }
+
+  /// Every other write fails.
+  void reject_with_letter(worker& one, const acquired_record& record) {
+    const place at{record.partition(), record.offset()};
+    const dead_letter_options options{"dlq", "g", 30'000};
+    client::dead_letter letter(options, record);
+    if (letter.needs_handler()) record.reject();
+    if (!letter.is_due(nullptr)) return;
+    if (below(2) == 0) {
+      REQUIRE_THROWS_AS(letter.on_written(client_errc::timed_out), error);
+      return;
+    }
+    records_[at].has_letter = true;
+    letter.on_written({});
+    if (one.is_closing) return;  // closing has released the record before
+    one.owed.emplace(at, decision::reject);
+    ++records_[at].endings;
+  }
+
   void check_report(worker& one, const decided_range& result, place at) {
     demand(!one.owed.extract({at, result.decision}).empty(), "is reported, but was not decided so", at);
-    if (result.decision == decision::release) return;
+    if (result.decision == decision::release) {
+      const auto [first, end] = one.not_before.equal_range(at);
+      const auto earliest = std::min_element(first, end);
+      demand(earliest->second <= now() || result.failure || one.is_closing || one.has_stopped,
+             "is released before its delay has passed", at);
+      one.not_before.erase(earliest);
+      return;
+    }
     history& known = records_[at];
+    demand(result.decision != decision::reject || known.has_letter, "is rejected without a dead letter", at);
     if (result.failure) {
       if (result.failure.outcome() == write_outcome::not_written) --known.endings;
       return;

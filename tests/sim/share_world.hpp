@@ -78,6 +78,7 @@ class share_user {
     problems.insert(problems.end(), results.problems.begin(), results.problems.end());
     if (results.refusal) refusal = results.refusal;
     if (!results.flushes.empty()) flushed_ = results.flushes.back().second;
+    if (results.given_up) given_up = results.given_up;
     if (results.end) end = results.end;
   }
   void tick() {
@@ -91,17 +92,22 @@ class share_user {
     until([] { return false; }, time);
   }
 
-  acquired_records poll_now() {
+  /// If nothing is there, the demand stays until `end_of_demand`.
+  acquired_records poll_now(steady_time end_of_demand = never) {
+    demand.until = end_of_demand;
+    machine.resume();
     for (take();; tick()) {
       acquired_records out = queue_.take(static_cast<std::size_t>(demand.records));
-      if (!out.empty() || !machine.want(demand)) return out;
+      if (!out.empty()) machine.want({});
+      if (!out.empty() || demand.until <= world_.now() || !machine.want(demand)) return out;
     }
   }
   acquired_records poll(std::chrono::milliseconds limit = 10s) {
     acquired_records out;
-    until([&] { return !(out = poll_now()).empty(); }, limit);
+    until([&, deadline = world_.now() + limit] { return !(out = poll_now(deadline)).empty(); }, limit);
     return out;
   }
+  void put_back(acquired_records taken) { queue_.put_back(std::move(taken), true); }
   /// Accepts records until none comes for this long, and returns their offsets.
   std::vector<std::int64_t> drain(std::chrono::milliseconds quiet = 10s) {
     std::vector<std::int64_t> out;
@@ -153,6 +159,7 @@ class share_user {
   std::vector<decided_range> decided;
   std::vector<error> problems;
   error refusal;
+  error given_up;
   std::optional<error> end;
   std::string log;
 };

@@ -56,7 +56,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
         if (how == boost::asio::cancellation_type::none) return;
         on_strand(weak, [how](coroutine_loop& loop) {
           loop.end_with({client_errc::cancelled, "the operation's cancellation slot was signalled"});
-          if ((how & boost::asio::cancellation_type::terminal) != boost::asio::cancellation_type::none) loop.abort();
+          if ((how & boost::asio::cancellation_type::terminal) != boost::asio::cancellation_type::none)
+            loop.cancel_all();
         });
       });
     }
@@ -100,12 +101,12 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (phase_ == phase::polling) take_jobs();
     if (engine_->is_closed()) {
       end_with({client_errc::closed, "the consumer was closed"});
-      abort();
+      cancel_all();
     }
-    if (phase_ == phase::last_jobs && !is_aborted_) start_jobs();
+    if (phase_ == phase::last_jobs && !ends_at_once_) start_jobs();
     if (phase_ == phase::polling || !jobs_.empty()) return;
     if (supply_) std::exchange(supply_, nullptr)->put_back(*engine_);
-    if (is_aborted_) return complete();
+    if (ends_at_once_) return complete();
     if (phase_ == phase::stopping) flush(phase::flushing);
     if (phase_ == phase::last_jobs) flush(phase::last_flush);
   }
@@ -192,8 +193,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   }
 
   /// Cancels the handlers, and waits for nothing else.
-  void abort() {
-    if (std::exchange(is_aborted_, true)) return;
+  void cancel_all() {
+    if (std::exchange(ends_at_once_, true)) return;
     for (job& one : jobs_) one.cancel.emit(boost::asio::cancellation_type::terminal);
   }
 
@@ -215,7 +216,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (options_.on_error) {
       for (const error& problem : engine_->take_problems()) report(problem);
     }
-    is_aborted_ = true;  // nothing is left to wait for
+    ends_at_once_ = true;
   }
 
   void complete() {
@@ -241,7 +242,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   error* const failure_;
 
   phase phase_ = phase::polling;
-  bool is_aborted_ = false;
+  bool ends_at_once_ = false;
   error outcome_;
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;

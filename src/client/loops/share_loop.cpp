@@ -11,6 +11,8 @@ namespace {
 constexpr std::chrono::nanoseconds work_ahead = std::chrono::milliseconds(100);
 /// A few quick records say little about the next ones.
 constexpr std::size_t appetite_growth_max = 8;
+/// Nor do those before a pause: what comes next may be the slow records that another member has just released.
+constexpr std::chrono::milliseconds appetite_lifetime{500};
 /// From these numbers on, per worker and for all free ones, even a large batch is done before its records are
 /// withdrawn.
 constexpr std::size_t whole_batch_appetite = 100;
@@ -24,10 +26,9 @@ share_supply::share_supply(acquired_records polled) : owner_(std::move(polled)) 
 }
 
 void share_appetite::learn(steady_time::duration spent, std::size_t succeeded) noexcept {
-  if (succeeded == 0) {
-    records_ = 1;
-    return;
-  }
+  const steady_time now = std::chrono::steady_clock::now();
+  if (std::exchange(valid_until_, now + appetite_lifetime) < now || succeeded == 0) records_ = 1;
+  if (succeeded == 0) return;
   const auto each = spent / static_cast<std::int64_t>(succeeded);
   const auto fitting = static_cast<std::size_t>(work_ahead / (each + std::chrono::nanoseconds(1)));
   records_ = std::clamp<std::size_t>(fitting, 1, std::max(records_, appetite_growth_max * succeeded));
@@ -39,6 +40,8 @@ share_demand share_appetite::demand(const share_engine& engine, std::size_t free
   const std::size_t wanted = records_ * std::min(free_workers, most);
   out.records = static_cast<std::int32_t>(std::min(most, wanted));
   out.is_exact = out.is_exact || records_ < whole_batch_appetite || wanted < whole_batch_demand;
+  out.shrinks_at = valid_until_;
+  out.records_later = static_cast<std::int32_t>(std::min(free_workers, most));
   return out;
 }
 

@@ -40,6 +40,7 @@ class share_appetite {
 
  private:
   std::size_t records_ = 1;
+  steady_time valid_until_{};
 };
 
 /// Retries a record whose handler has thrown, unless it has a decision. Returns what to report.

@@ -36,6 +36,9 @@ struct share_demand {
   /// The demand ends then, and no fetch waits longer.
   steady_time until = never;
   steady_time::duration unshown_timeout = unshown_timeout_min;
+  /// From then on, exactly `records_later` are wanted.
+  steady_time shrinks_at = never;
+  std::int32_t records_later = 0;
 };
 
 /// What all leases of a consumer know of it. Any thread.

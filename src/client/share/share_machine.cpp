@@ -42,6 +42,11 @@ void share_machine::resume() {
 share_demand share_machine::present_demand() {
   const std::lock_guard lock(demand_mutex_);
   if (demand_.until <= context_.now || context_.link->is_stopping) demand_ = {};
+  if (demand_.shrinks_at <= context_.now) {
+    demand_.records = demand_.records_later;
+    demand_.is_exact = true;
+    demand_.shrinks_at = never;
+  }
   return demand_;
 }
 

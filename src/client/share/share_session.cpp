@@ -127,7 +127,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   share_ledger::ranges named = ledger_.send();
   sent_decisions_ = !named.empty();
   if (skipped_.fetches > 0) wait = short_wait_max;  // long enough to recognize a response that comes early
-  wait = std::min(wait, std::chrono::ceil<milliseconds>(demand.until - context_.now));
+  wait = std::min(wait, std::chrono::ceil<milliseconds>(std::min(demand.until, demand.shrinks_at) - context_.now));
   // The results of these decisions, and later decisions, wait as long as the fetch.
   if (sent_decisions_) wait = std::min(wait, short_wait_max);
   if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));

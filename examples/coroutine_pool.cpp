@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+// A queue with a share group in coroutines: one thread has up to 50 downloads in progress. One of them fails at first,
+// and is tried again a second later.
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <iostream>
+#include <kafka/async.hpp>
+
+namespace asio = boost::asio;
+using namespace std::chrono_literals;
+
+asio::awaitable<void> download(std::string_view address, int attempt) {
+  asio::steady_timer transfer(co_await asio::this_coro::executor, 20ms);
+  co_await transfer.async_wait(asio::use_awaitable);
+  if (address == "page 7" && attempt == 1) throw std::runtime_error("the server is busy");
+}
+
+asio::awaitable<void> crawl(kafka::async::share_consumer& pages) {
+  int done = 0;
+  const auto visit = [&](const kafka::acquired_record& page) -> asio::awaitable<void> {
+    co_await download(page.value().view(), page.attempt());
+    if (++done == 500) pages.stop();
+  };
+  co_await pages.async_run(50, visit);
+  std::cout << pages.metrics().accepted << " pages downloaded, " << pages.metrics().released << " retried\n";
+  co_await pages.async_close();
+}
+
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
+  kafka::admin admin({.bootstrap_servers = brokers});
+  admin.create_topics({{.name = "pages", .partitions = 1}});
+  admin.alter_share_group_offsets("crawlers", {{{"pages", 0}, 0}});
+  kafka::producer producer({.bootstrap_servers = brokers});
+  for (int number = 0; number < 500; ++number)
+    producer.send({.topic = "pages", .value = "page " + std::to_string(number)}, kafka::detached);
+  producer.flush();
+
+  asio::io_context context;
+  kafka::async::share_consumer pages(context, {.bootstrap_servers = brokers, .group_id = "crawlers"});
+  pages.subscribe({"pages"});
+  asio::co_spawn(context, crawl(pages), [](const std::exception_ptr& thrown) {
+    if (thrown) std::rethrow_exception(thrown);
+  });
+  context.run();
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
+}

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: Apache-2.0
+// The loops of share consumers, on threads and in coroutines: retries, stopping and dead letters.
+#include <atomic>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <latch>
+#include <thread>
+
+#include <kafka/async.hpp>
+
+#include "fake/job_queue.hpp"
+
+namespace kafka::test {
+namespace {
+
+using namespace std::chrono_literals;
+using job_state = fake_share_state::record;
+using job_status = fake_share_state::status;
+using boost::asio::awaitable;
+
+/// Runs a handler in one of the two loops until `stop`. With dead letters in `failed` if `attempts` is not 0.
+struct either_loop : job_queue {
+  using job_queue::job_queue;
+
+  share_metrics run(const std::function<void(const acquired_record&)>& handler, int attempts = 0) {
+    const producer_config writing{.bootstrap_servers = cluster.bootstrap_servers()};
+    const auto on_error = [this](const error& problem) { problems.push_back(problem); };
+    if (!is_asynchronous) {
+      producer writer(writing);
+      share_consumer worker = member(on_decided);
+      stop = [&] { worker.stop(); };
+      worker.run(attempts > 0 ? with_dead_letters(writer, {"failed", "g", attempts}, handler) : handler, {}, on_error);
+      return worker.metrics();
+    }
+    boost::asio::io_context context;
+    async::producer writer(context, writing);
+    async::share_consumer worker(context, config(), on_decided);
+    worker.subscribe({"t"});
+    stop = [&] { worker.stop(); };
+    async::share_consumer::record_handler each = [&](const acquired_record& job) -> awaitable<void> {
+      handler(job);
+      co_return;
+    };
+    if (attempts > 0) each = async::with_dead_letters(writer, {"failed", "g", attempts}, each);
+    std::optional<boost::system::error_code> ended;
+    worker.async_run({.on_error = on_error}, each, [&](boost::system::error_code code) { ended = code; });
+    while (!ended) context.run_one();
+    REQUIRE_FALSE(*ended);
+    return worker.metrics();
+  }
+  void stop_at_first_rejection() {
+    on_decided = [this](const decided_range& result) {
+      if (result.decision == decision::reject) stop();
+    };
+  }
+  void fail_writes(std::size_t times) {
+    cluster.create_topic("failed");
+    cluster.control(
+        api_key::produce, [](fake_request& request) { return request.fail(broker_errc::message_too_large); }, times);
+  }
+
+  const bool is_asynchronous = GENERATE(false, true);
+  decision_handler on_decided;
+  std::function<void()> stop;
+  std::vector<error> problems;
+};
+
+TEST_CASE("a loop retries a record that threw or was released after the delay, and handles others meanwhile") {
+  either_loop jobs(3);
+  jobs.retry_backoff = 1s;
+  const bool throws = GENERATE(true, false);
+  std::vector<std::int64_t> offsets;
+  std::vector<std::chrono::steady_clock::time_point> times;
+  jobs.run([&](const acquired_record& job) {
+    offsets.push_back(job.offset());
+    times.push_back(std::chrono::steady_clock::now());
+    if (offsets.size() == 4) jobs.stop();
+    if (offsets.size() > 1) return;
+    if (throws) throw std::runtime_error("the database is away");
+    job.release();
+  });
+  REQUIRE(offsets == std::vector<std::int64_t>{0, 1, 2, 0});
+  REQUIRE(times[3] - times[0] >= 1s);
+  REQUIRE(jobs.problems.size() == (throws ? 1 : 0));
+  REQUIRE(jobs.state().start_offset == 3);
+}
+
+TEST_CASE("a loop that has stopped holds neither waiting retries nor records that it has not started") {
+  either_loop jobs(50);
+  jobs.retry_backoff = 10s;
+  int calls = 0;
+  const share_metrics counted = jobs.run([&](const acquired_record&) {
+    if (++calls == 2) throw std::runtime_error("later");
+    if (calls == 3) jobs.stop();
+  });
+  REQUIRE(calls == 3);
+  REQUIRE(counted.accepted == 2);
+  REQUIRE(counted.released == 1);
+}
+
+TEST_CASE("a member that stopped during a long job acquires no further record") {
+  job_queue jobs(1);
+  share_consumer ending = jobs.member();
+  std::stop_source stop;
+  const bool by_token = GENERATE(false, true);
+  std::latch has_stopped(1);
+  std::latch may_end(1);
+  const std::jthread work([&] {
+    ending.run_parallel(
+        4,
+        [&](const acquired_record&) {
+          by_token ? (void)stop.request_stop() : ending.stop();
+          ending.flush();  // and with it the fetch in flight
+          has_stopped.count_down();
+          may_end.wait();
+        },
+        stop.get_token());
+  });
+  has_stopped.wait();
+  jobs.cluster.append("t", 0, {{.value = "urgent"}});
+  const acquired_records found = jobs.member().poll(20s);
+  may_end.count_down();
+  REQUIRE(found.size() == 1);
+  REQUIRE((*found.begin()).attempt() == 1);
+}
+
+TEST_CASE("records that a loop took for quick jobs go to another member when a job is slow") {
+  const job_queue jobs(100);
+  share_consumer worker = jobs.member();
+  std::size_t by_other = 0;
+  worker.run([&](const acquired_record& job) {
+    if (job.offset() < 20) return;
+    share_consumer other = jobs.member();
+    for (const auto end = std::chrono::steady_clock::now() + 20s;
+         by_other < 79 && std::chrono::steady_clock::now() < end;) {
+      const acquired_records found = other.poll(1s);
+      found.accept_all();
+      by_other += found.size();
+    }
+    worker.stop();
+  });
+  REQUIRE(by_other == 79);
+}
+
+TEST_CASE("with_dead_letters writes the letter before it rejects, however the handler fails and though writes fail") {
+  either_loop jobs(1);
+  REQUIRE(delivery_count_limit(jobs.manager, "g") == 5);
+  jobs.fail_writes(2);
+  jobs.stop_at_first_rejection();
+  const auto [how, reason, attempts] = GENERATE(std::tuple(decision::renew, "poison", 5),
+                                                std::tuple(decision::reject, "the handler rejected the record", 1),
+                                                std::tuple(decision::release, "the handler released the record", 5));
+  int calls = 0;
+  const share_metrics counted = jobs.run(
+      [&, what = how](const acquired_record& job) {
+        ++calls;
+        if (!job.decide(what)) throw std::runtime_error("poison");
+      },
+      5);
+  REQUIRE(calls == attempts);
+  REQUIRE(counted.rejected == 1);
+  REQUIRE(std::ranges::count_if(jobs.problems,
+                                [](const error& one) { return one == broker_errc::message_too_large; }) == 2);
+  const std::vector<fake_record> letters = jobs.cluster.records("failed", 0);
+  REQUIRE(letters.size() == 1);
+  REQUIRE(letters[0].value == "v");
+  REQUIRE(letters[0].headers ==
+          decltype(fake_record::headers){{"own", "header"},
+                                         {"__dlq.errors.topic", "t"},
+                                         {"__dlq.errors.partition", "0"},
+                                         {"__dlq.errors.offset", "0"},
+                                         {"__dlq.errors.group", "g"},
+                                         {"__dlq.errors.delivery.count", std::to_string(attempts)},
+                                         {"__dlq.errors.message", reason}});
+}
+
+TEST_CASE("a record whose letter cannot be written at the last attempt is delivered again after the member has ended") {
+  either_loop jobs(1);
+  jobs.fail_writes(SIZE_MAX);
+  jobs.run(
+      [&](const acquired_record& job) {
+        if (job.attempt() == 5) jobs.stop();
+        throw std::runtime_error("poison");
+      },
+      5);
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 4}});
+}
+
+TEST_CASE("close returns the error of a dead letter that it has to give up") {
+  job_queue jobs(1);
+  jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+  REQUIRE(jobs.member().poll(30s).size() == 1);
+  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  share_consumer worker = jobs.member();
+  worker.run(with_dead_letters(writer, {"no topic", "g", 2}, [&](const acquired_record&) {
+    worker.stop();
+    throw std::runtime_error("poison");
+  }));
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 2}});
+  REQUIRE(worker.close().message().find("without a dead letter") != std::string::npos);
+}
+
+/// An async_run whose handlers wait until they are let go or cancelled.
+struct waiting_handlers : job_queue {
+  waiting_handlers() : job_queue(10) {
+    worker->subscribe({"t"});
+    worker->async_run(
+        3, [this](const acquired_record&) { return wait(); }, failure,
+        boost::asio::bind_cancellation_slot(cancel.slot(),
+                                            [this, held = token](boost::system::error_code code) { ended = code; }));
+    while (started < 3) context->run_one();
+  }
+  awaitable<void> wait() {
+    ++started;
+    boost::asio::steady_timer timer(co_await boost::asio::this_coro::executor);
+    while (!may_end) {
+      timer.expires_after(1ms);
+      co_await timer.async_wait(boost::asio::use_awaitable);
+    }
+  }
+  boost::system::error_code run_to_end() {
+    while (!ended) context->run_one();
+    return *ended;
+  }
+
+  int started = 0;
+  bool may_end = false;
+  error failure;
+  std::shared_ptr<int> token = std::make_shared<int>();
+  std::optional<boost::system::error_code> ended;
+  boost::asio::cancellation_signal cancel;
+  std::optional<boost::asio::io_context> context{std::in_place};
+  std::optional<async::share_consumer> worker{std::in_place, *context, config()};
+};
+
+TEST_CASE("async_run keeps to its concurrency, and lets its handlers finish after stop or total cancellation") {
+  waiting_handlers loop;
+  error second;
+  loop.worker->async_poll(second, [](boost::system::error_code, const acquired_records&) {});
+  const bool cancels = GENERATE(false, true);
+  cancels ? loop.cancel.emit(boost::asio::cancellation_type::total) : loop.worker->stop();
+  loop.context->poll();
+  loop.may_end = true;
+  REQUIRE(loop.run_to_end() == (cancels ? boost::asio::error::operation_aborted : boost::system::error_code()));
+  REQUIRE(second == client_errc::invalid_state);
+  REQUIRE(loop.started == 3);
+  REQUIRE(loop.state().start_offset == 3);
+  REQUIRE(loop.state().records.empty());
+}
+
+TEST_CASE("terminal cancellation and the end of the consumer cancel the handlers of async_run") {
+  waiting_handlers loop;
+  const bool cancels = GENERATE(false, true);
+  cancels ? loop.cancel.emit(boost::asio::cancellation_type::terminal) : loop.worker.reset();
+  REQUIRE(loop.run_to_end());
+  REQUIRE(loop.failure == (cancels ? client_errc::cancelled : client_errc::closed));
+  const std::vector released(3, job_state{job_status::available, 1});
+  while (loop.state().records != released) loop.context->run_one_for(10ms);
+  REQUIRE(loop.started == 3);
+}
+
+TEST_CASE("nothing of async_run remains after its context is destroyed") {
+  waiting_handlers loop;
+  loop.worker.reset();
+  loop.context.reset();
+  REQUIRE(loop.token.use_count() == 1);
+}
+
+}  // namespace
+}  // namespace kafka::test
