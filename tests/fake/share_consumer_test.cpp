@@ -132,6 +132,33 @@ TEST_CASE("the end of a share consumer sends its decisions, and its records stay
   REQUIRE_FALSE((*++found.begin()).accept());
 }
 
+TEST_CASE("the rest of a batch goes to another member if no poll takes it") {
+  const job_queue jobs(10);
+  share_consumer slow = jobs.member();
+  slow.set_poll_records_max(4);
+  const acquired_records in_work = slow.poll(30s);
+  share_consumer other = jobs.member();
+  const acquired_records rest = other.poll(30s);
+  REQUIRE(rest.size() == 6);
+  in_work.accept_all();
+  REQUIRE(slow.flush().empty());
+  REQUIRE(jobs.state().start_offset == 4);
+}
+
+TEST_CASE("after a poll, release does not wait, and neither a flush nor close waits for the delay of a retry") {
+  const job_queue jobs(2);
+  consumer_config config = jobs.config();
+  config.share_retry_backoff = config.share_retry_backoff_max = 1h;
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  for (const acquired_record& job : worker.poll(30s)) REQUIRE((job.offset() == 0 ? job.retry() : job.release()));
+  REQUIRE(worker.flush().empty());
+  REQUIRE(worker.metrics().released == 1);
+  REQUIRE(jobs.state().records.at(0).now == fake_share_state::status::acquired);
+  REQUIRE_FALSE(worker.close());
+  REQUIRE(worker.metrics().released == 2);
+}
+
 TEST_CASE("a handler may destroy its share consumer") {
   const job_queue jobs(2);
   auto worker = std::make_unique<share_consumer>(jobs.member());

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The loops of share consumers, on threads and in coroutines: retries, stopping and dead letters.
-#include <atomic>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/io_context.hpp>
@@ -124,6 +123,24 @@ TEST_CASE("a member that stopped during a long job acquires no further record") 
   may_end.count_down();
   REQUIRE(found.size() == 1);
   REQUIRE((*found.begin()).attempt() == 1);
+}
+
+TEST_CASE("a loop that stops still handles a record at its last delivery, which a release would skip") {
+  job_queue jobs(1);
+  share_consumer worker = jobs.member();
+  for (int attempt = 1; attempt < 5; ++attempt) REQUIRE(worker.poll(30s).size() == 1);
+  REQUIRE(worker.flush().empty());
+  jobs.cluster.control(
+      api_key::share_fetch,
+      [&](fake_request& request) {
+        worker.stop();
+        return request.pass();
+      },
+      1);
+  std::vector<int> attempts;
+  worker.run([&](const acquired_record& job) { attempts.push_back(job.attempt()); });
+  REQUIRE(attempts == std::vector{5});
+  REQUIRE(worker.metrics().accepted == 1);
 }
 
 TEST_CASE("records that a loop took for quick jobs go to another member when a job is slow") {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A share group as a queue of jobs: retries, records that wait for the user, dead letters, and ranges without jobs.
 #include "client/share/dead_letter.hpp"
+#include "client/share/poll_pace.hpp"
 #include "sim/share_world.hpp"
 
 namespace kafka::test {
@@ -99,6 +100,42 @@ TEST_CASE("records that no poll takes for two seconds go to other members") {
   REQUIRE(slow.flush().empty());
   REQUIRE(slow.poll().empty());
   REQUIRE(world.state().start_offset == 10);
+}
+
+TEST_CASE("a member that lets locks expire renews none of the records that wait for its polls") {
+  share_world world;
+  world.set("share.record.lock.duration.ms", "1000");
+  world.fill(2);
+  REQUIRE(share_user(world).poll().size() == 2);
+  share_user stuck(world, {.poll_records_max = 1});
+  stuck.machine.let_locks_expire();
+  const acquired_records held = stuck.poll();
+  REQUIRE(share_user(world).drain(2s).size() == 2);
+}
+
+TEST_CASE("demands are exact after records were withdrawn, until polls are quick again") {
+  client::poll_pace pace;
+  steady_time now{1h};
+  const auto poll_after = [&](std::chrono::milliseconds pause) {
+    const client::share_demand demand = pace.adapt({500}, now += pause);
+    pace.end(500, now);
+    return demand;
+  };
+  REQUIRE_FALSE(poll_after(0s).is_exact);
+  pace.on_withdrawn();
+  REQUIRE(poll_after(3s).is_exact);
+  REQUIRE(poll_after(1s).is_exact);
+  REQUIRE_FALSE(poll_after(10ms).is_exact);
+}
+
+TEST_CASE("a poll that does not wait leaves a short demand, whose records wait for the next such poll") {
+  client::poll_pace pace;
+  steady_time now{1h};
+  REQUIRE(pace.adapt({.records = 1, .until = now}, now).until == now + 100ms);
+  REQUIRE(pace.end(0, now) == now + 100ms);
+  REQUIRE(pace.adapt({1}, now += 3s).unshown_timeout == 6s);
+  pace.end(0, now += 1s);
+  REQUIRE(pace.adapt({1}, now += 3s).unshown_timeout == 2s);
 }
 
 TEST_CASE("records that are put back come with the next poll, in order and at the same attempt") {
