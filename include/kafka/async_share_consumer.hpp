@@ -45,8 +45,8 @@ class share_consumer {
   }
   share_consumer(share_consumer&&) noexcept = default;
   share_consumer& operator=(share_consumer&& other) noexcept;
-  /// Begins to close, unless async_close has: the executor has work for up to five more seconds. `on_decided` hears
-  /// nothing of that.
+  /// Begins to close: the executor has work for up to five more seconds, also if async_close had more time.
+  /// `on_decided` hears nothing of that.
   ~share_consumer();
 
   [[nodiscard]] executor_type get_executor() const noexcept { return executor_of(*engine_); }

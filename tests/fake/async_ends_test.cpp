@@ -78,7 +78,7 @@ void succeed(asio::io_context& context, const std::function<void(const any_handl
 }
 
 enum class needs : std::uint8_t { nothing, transaction, membership, acquired };
-enum class at_timeout : std::uint8_t { fails, ends };
+enum class at_timeout : std::uint8_t { fails, ends, has_none };
 
 struct operation {
   /// The header's name and the function's.
@@ -244,6 +244,12 @@ std::vector<operation> consumer_operations() {
          all.share.async_poll(limit, done);
        },
        needs::nothing, at_timeout::ends},
+      {"share_consumer async_run",
+       [](clients& all, milliseconds, const any_handler& done) {
+         all.share.subscribe({"t"});
+         all.share.async_run(2, [](const acquired_record&) -> asio::awaitable<void> { co_return; }, done);
+       },
+       needs::nothing, at_timeout::has_none},
       {"share_consumer async_flush",
        [](clients& all, milliseconds limit, const any_handler& done) { all.share.async_flush(limit, done); },
        needs::acquired, at_timeout::ends},
@@ -416,6 +422,7 @@ TEST_CASE("the handler of each asynchronous operation is destroyed with the cont
 
 TEST_CASE("each asynchronous operation ends at its timeout") {
   for (const operation& one : all_operations()) {
+    if (one.late == at_timeout::has_none) continue;
     INFO(one.name);
     // Preparing a share consumer takes an admin call, which must not time out.
     waiting_operation waiting(one, one.before == needs::acquired ? 2s : 20ms);

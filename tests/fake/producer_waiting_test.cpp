@@ -197,7 +197,7 @@ TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits
   asio::io_context context;
   async::producer sender(
       context,
-      {.bootstrap_servers = cluster.bootstrap_servers(), .request_bytes_max = 2'000'000, .buffer_memory = 3'000'000});
+      {.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 3'000'000, .request_bytes_max = 2'000'000});
   const std::string value(1'800'000, 'x');
   asio::cancellation_signal signal;
   error second;

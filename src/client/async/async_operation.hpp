@@ -77,13 +77,19 @@ class async_operation final : public open_operation {
   [[nodiscard]] bool may_be_cancelled() const {
     return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
   }
-  /// Call it before anything can complete the operation. `cancel` runs where the user signals one of `types`, and must
-  /// lead to complete(). It must own neither the operation nor the client.
-  void on_cancel(std::function<void()> cancel,
-                 boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
+  /// Call it before anything can complete the operation. `cancel` runs where the user signals the slot, and must lead
+  /// to complete(). It must own neither the operation nor the client.
+  void on_cancel_with_type(std::function<void(boost::asio::cancellation_type)> cancel) {
     auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
     if (!slot.is_connected()) return;
-    slot.assign([cancel = std::move(cancel), types](boost::asio::cancellation_type type) {
+    slot.assign([cancel = std::move(cancel)](boost::asio::cancellation_type type) {
+      if (type != boost::asio::cancellation_type::none) cancel(type);
+    });
+  }
+  /// The same for an operation that reacts to all of `types` alike, and to no others.
+  void on_cancel(std::function<void()> cancel,
+                 boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
+    on_cancel_with_type([cancel = std::move(cancel), types](boost::asio::cancellation_type type) {
       if ((type & types) != boost::asio::cancellation_type::none) cancel();
     });
   }

@@ -185,12 +185,23 @@ void share_engine::end_loop() {
 
 // --- flushing and closing
 
-void share_engine::flush(steady_time until, std::function<void(error)> done) {
+operation_id share_engine::flush(steady_time until, std::function<void(error)> done) {
   auto guard = lock();
-  if (!has_left_)
-    return command([id = flushes_.add(std::move(done)), until](share_machine& machine) { machine.flush(id, until); });
-  guard.unlock();
-  done({});
+  if (has_left_) {
+    guard.unlock();
+    done({});
+    return 0;
+  }
+  const operation_id id = flushes_.add(std::move(done));
+  command([id, until](share_machine& machine) { machine.flush(id, until); });
+  return id;
+}
+
+void share_engine::cancel_flush(operation_id id) {
+  const auto done = flushes_.take(id);
+  if (!done) return;
+  command([id](share_machine& machine) { machine.cancel_flush(id); });
+  done(cancelled_by_user());
 }
 
 error share_engine::flush_and_wait(steady_time until, const std::stop_token& stop) {

@@ -70,7 +70,9 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void end_loop();
 
   /// `done` is called once, on any thread.
-  void flush(steady_time until, std::function<void(error)> done);
+  operation_id flush(steady_time until, std::function<void(error)> done);
+  /// Calls its `done` now, with `cancelled`. The decisions are sent all the same.
+  void cancel_flush(operation_id id);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<decided_range> take_failed() { return report_all(failed_); }
   [[nodiscard]] std::deque<error> take_problems() { return report_all(problems_); }

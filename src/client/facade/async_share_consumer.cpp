@@ -81,6 +81,11 @@ void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::m
   });
 }
 
+/// Also shortens a close that has begun.
+void close_soon(share_engine& engine) {
+  close_on_strand(engine.shared_from_this(), share_engine::ending_patience, nullptr);
+}
+
 }  // namespace
 
 boost::asio::any_io_executor executor_of(const share_engine& of) noexcept {
@@ -101,7 +106,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
 share_consumer::~share_consumer() {
   if (!engine_) return;
   engine_->abandon();
-  if (!engine_->is_closed()) close_on_strand(engine_, share_engine::ending_patience, nullptr);
+  close_soon(*engine_);
 }
 
 void share_consumer::subscribe(const std::vector<std::string>& topics) {
@@ -124,25 +129,18 @@ void share_consumer::start_poll(const engine_ptr& engine, result_handler<acquire
 
 void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
                                  std::chrono::milliseconds timeout, error* failure) {
-  const auto done = client::async_operation<std::vector<decided_range>>::open(*engine, std::move(handler), failure);
-  // On the strand, so that failed decisions are taken only for a handler that gets them.
-  done->on_cancel([weak = std::weak_ptr(done), strand = client::strand_of(engine->running())] {
-    if (const auto alive = weak.lock())
-      boost::asio::post(strand, [alive] { alive->fail(client::cancelled_by_user()); });
-  });
-  engine->flush(client::after(timeout), [done, caller = engine.get()](error why) {
-    if (why || done->over()) return void(done->fail(std::move(why)));
-    done->complete({}, caller->take_failed());
-  });
+  client::start_call<std::vector<decided_range>>(
+      engine, std::move(handler), failure, &share_engine::cancel_flush, [&](const auto& done, const std::stop_token&) {
+        // Failed decisions are taken only for a handler that gets them.
+        return engine->flush(client::after(timeout), [done, caller = engine.get()](const error& why) {
+          done(why, why ? std::vector<decided_range>() : caller->take_failed());
+        });
+      });
 }
 
 void share_consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                                  error* failure) {
-  // The member goes on leaving for as long as after its destructor.
-  const auto shorten = [](share_engine& closing) {
-    close_on_strand(closing.shared_from_this(), share_engine::ending_patience, nullptr);
-  };
-  close_on_strand(engine, timeout, client::open_close<share_engine>(engine, std::move(handler), failure, shorten));
+  close_on_strand(engine, timeout, client::open_close(engine, std::move(handler), failure, close_soon));
 }
 
 }  // namespace kafka::async

@@ -1,66 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 // async::share_consumer::async_run: the loop of share_workers, with coroutines in place of threads.
-#include <boost/asio/any_completion_executor.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/dispatch.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 #include <kafka/async.hpp>
 #include <list>
 
+#include "client/async/async_operation.hpp"
 #include "client/loops/share_loop.hpp"
 
 namespace kafka::async {
 
 namespace {
 
-/// Calls the completion handler on its own executor, never inside this call.
-void complete_share_loop(const boost::asio::any_io_executor& client_executor, plain_handler done, error* failure,
-                         error why) {
-  auto work = boost::asio::make_work_guard(
-      boost::asio::any_completion_executor(boost::asio::get_associated_executor(done, client_executor)));
-  boost::asio::post(
-      client_executor, [work = std::move(work), done = std::move(done), failure, why = std::move(why)]() mutable {
-        boost::asio::dispatch(work.get_executor(), [done = std::move(done), failure, why = std::move(why)]() mutable {
-          boost::asio::get_associated_cancellation_slot(done).clear();
-          boost::system::error_code code;
-          if (why) code = why.code();
-          if (why == client_errc::cancelled) code = boost::asio::error::operation_aborted;
-          if (failure) *failure = std::move(why);
-          std::move(done)(code);
-        });
-      });
-}
+using loop_operation = std::shared_ptr<client::async_operation<>>;
 
 /// One async_run, on a strand of its own. Only handlers on the executor own it, so it ends with the context, too.
 class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  public:
-  coroutine_loop(std::shared_ptr<client::share_engine> engine, plain_handler done, share_consumer::run_options options,
-                 share_consumer::record_handler handler, error* failure)
+  coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, share_consumer::run_options options,
+                 share_consumer::record_handler handler)
       : engine_(std::move(engine)),
         options_(std::move(options)),
         handler_(std::move(handler)),
         strand_(boost::asio::make_strand(executor_of(*engine_))),
         owner_(strand_, never),
-        work_(boost::asio::any_completion_executor(boost::asio::get_associated_executor(done, executor_of(*engine_)))),
-        done_(std::move(done)),
-        failure_(failure) {}
+        done_(std::move(done)) {}
 
   void start() {
-    if (auto slot = boost::asio::get_associated_cancellation_slot(done_); slot.is_connected()) {
-      slot.assign([weak = weak_from_this()](boost::asio::cancellation_type how) {
-        if (how == boost::asio::cancellation_type::none) return;
-        on_strand(weak, [how](coroutine_loop& loop) {
-          loop.end_with({client_errc::cancelled, "the operation's cancellation slot was signalled"});
-          if ((how & boost::asio::cancellation_type::terminal) != boost::asio::cancellation_type::none)
-            loop.cancel_all();
-        });
+    done_->on_cancel_with_type([weak = weak_from_this()](boost::asio::cancellation_type how) {
+      on_strand(weak, [how](coroutine_loop& loop) {
+        loop.end_with(client::cancelled_by_user());
+        if ((how & boost::asio::cancellation_type::terminal) != boost::asio::cancellation_type::none) loop.cancel_all();
       });
-    }
+    });
     owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
     engine_->begin_loop(waker());
     waker()();
@@ -226,8 +202,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     // What the user's functions hold must not outlast the operation.
     handler_ = nullptr;
     options_.on_error = nullptr;
-    complete_share_loop(executor_of(*engine_), std::move(done_), failure_, std::move(outcome_));
-    work_.reset();
+    done_->complete(std::move(outcome_));
     owner_.cancel();
   }
 
@@ -237,9 +212,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   const boost::asio::any_io_executor strand_;
   /// Its wait owns the loop.
   boost::asio::steady_timer owner_;
-  boost::asio::executor_work_guard<boost::asio::any_completion_executor> work_;
-  plain_handler done_;
-  error* const failure_;
+  const loop_operation done_;
 
   phase phase_ = phase::polling;
   bool ends_at_once_ = false;
@@ -263,8 +236,9 @@ void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run
   } else if (!engine->begin_poll()) {
     refusal = {client_errc::invalid_state, "another poll waits"};
   }
-  if (refusal) return complete_share_loop(executor_of(*engine), std::move(done), failure, std::move(refusal));
-  std::make_shared<coroutine_loop>(engine, std::move(done), std::move(options), std::move(handler), failure)->start();
+  const loop_operation operation = client::async_operation<>::open(*engine, std::move(done), failure);
+  if (refusal) return void(operation->fail(std::move(refusal)));
+  std::make_shared<coroutine_loop>(engine, operation, std::move(options), std::move(handler))->start();
 }
 
 void share_consumer::stop() {

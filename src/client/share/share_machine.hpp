@@ -38,6 +38,9 @@ class share_machine final : public attached_machine {
   /// From now on, all records say that they are lost. Any thread.
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.push_back({operation, until}); }
+  void cancel_flush(operation_id operation) {
+    std::erase_if(flushes_, [operation](const waiting_flush& one) { return one.operation == operation; });
+  }
   /// Sends the decisions, releases all other records, ends the sessions and leaves.
   void close(steady_time until) {
     mark_closed();
