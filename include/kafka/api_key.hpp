@@ -9,7 +9,7 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// The requests of the Kafka protocol that this library supports (60), by the number in the request header.
+/// The requests of the Kafka protocol that this library supports, by the number in the request header.
 enum class api_key : std::int16_t {
   produce = 0,
   fetch = 1,

@@ -11,6 +11,7 @@
 #include "protocol/messages/configs.hpp"
 #include "protocol/messages/consumer_protocol.hpp"
 #include "protocol/messages/delete_records.hpp"
+#include "protocol/messages/describe_topic_partitions.hpp"
 #include "protocol/messages/fetch.hpp"
 #include "protocol/messages/find_coordinator.hpp"
 #include "protocol/messages/group_descriptions.hpp"
@@ -44,7 +45,7 @@ struct message_list {
   }
 };
 
-/// The requests of all 59 APIs, by key; a response is `Request::response`.
+/// The requests of all APIs, by key; a response is `Request::response`.
 using all_requests = message_list<
     produce_request, fetch_request, list_offsets_request, metadata_request, offset_commit_request, offset_fetch_request,
     find_coordinator_request, join_group_request, heartbeat_request, leave_group_request, sync_group_request,
@@ -59,9 +60,9 @@ using all_requests = message_list<
     alter_user_scram_credentials_request, describe_quorum_request, update_features_request, describe_cluster_request,
     describe_producers_request, describe_transactions_request, list_transactions_request,
     consumer_group_heartbeat_request, consumer_group_describe_request, get_telemetry_subscriptions_request,
-    push_telemetry_request, share_group_heartbeat_request, share_group_describe_request, share_fetch_request,
-    share_acknowledge_request, streams_group_describe_request, describe_share_group_offsets_request,
-    alter_share_group_offsets_request, delete_share_group_offsets_request>;
+    push_telemetry_request, describe_topic_partitions_request, share_group_heartbeat_request,
+    share_group_describe_request, share_fetch_request, share_acknowledge_request, streams_group_describe_request,
+    describe_share_group_offsets_request, alter_share_group_offsets_request, delete_share_group_offsets_request>;
 
 /// What belongs to no API.
 using other_messages =

@@ -5,6 +5,7 @@
 #include "protocol/messages/classic_members.hpp"
 #include "protocol/messages/cluster_states.hpp"
 #include "protocol/messages/configs.hpp"
+#include "protocol/messages/describe_topic_partitions.hpp"
 #include "protocol/messages/transactions.hpp"
 
 namespace kafka::protocol {
@@ -19,5 +20,7 @@ KAFKA_INSTANTIATE_CODEC(incremental_alter_configs_request)
 KAFKA_INSTANTIATE_CODEC(incremental_alter_configs_response)
 KAFKA_INSTANTIATE_CODEC(describe_cluster_request)
 KAFKA_INSTANTIATE_CODEC(describe_cluster_response)
+KAFKA_INSTANTIATE_CODEC(describe_topic_partitions_request)
+KAFKA_INSTANTIATE_CODEC(describe_topic_partitions_response)
 
 }  // namespace kafka::protocol

@@ -19,8 +19,8 @@ constexpr api_spec example{.key = api_key::fetch, .versions = {4, 10}, .stable_m
 
 }  // namespace
 
-TEST_CASE("the table holds the 61 APIs by key, in 255 versions") {
-  CHECK(all_apis().size() == 61);
+TEST_CASE("the table holds the 62 APIs by key, in 256 versions") {
+  CHECK(all_apis().size() == 62);
   int versions = 0;
   std::int16_t last = -1;
   for (const api_spec& api : all_apis()) {
@@ -29,7 +29,7 @@ TEST_CASE("the table holds the 61 APIs by key, in 255 versions") {
     CHECK(find_api(api.key) == &api);
     versions += api.versions.max - api.versions.min + 1;
   }
-  CHECK(versions == 255);
+  CHECK(versions == 256);
 }
 
 TEST_CASE("an API that we do not speak is not found and has no name") {

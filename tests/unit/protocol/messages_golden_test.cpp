@@ -98,7 +98,7 @@ std::size_t cut_off_everywhere(bool (*chosen)(const vector&)) {
 }  // namespace
 
 TEST_CASE("every message of Kafka's is decoded and encoded to the same bytes") {
-  CHECK(vectors().size() == 3546);
+  CHECK(vectors().size() == 3560);
   for (const vector& next : vectors()) {
     INFO(next.text);
     REQUIRE(next.type);

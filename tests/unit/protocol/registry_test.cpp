@@ -26,7 +26,7 @@ TEST_CASE("every API has its request and its response, and all messages have nam
     CHECK(find_message(type->name) == type);
     names.insert(type->name);
   }
-  CHECK(names.size() == 126);
+  CHECK(names.size() == 128);
 }
 
 TEST_CASE("what is unknown is not found") {

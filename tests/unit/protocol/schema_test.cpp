@@ -292,7 +292,7 @@ TEST_CASE("every field of every message has the attributes that Kafka's definiti
     INFO(ours.name);
     CHECK(printed(ours.fields) == printed(kafka.at(ours.name).facts()));
   }
-  CHECK(our_messages().size() == 126);
+  CHECK(our_messages().size() == 128);
 }
 
 TEST_CASE("every message has the key, the versions and the flexible versions that Kafka's definitions give it") {
@@ -360,5 +360,5 @@ TEST_CASE("the README names every API of Kafka that we do not speak") {
     INFO(api);
     CHECK(readme.str().find(api + " " + theirs.get("apiKey")) != std::string::npos);
   }
-  CHECK(unspoken == 30);
+  CHECK(unspoken == 29);
 }
