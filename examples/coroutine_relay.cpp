@@ -21,9 +21,9 @@ asio::awaitable<void> relay(std::string brokers) {  // by value: a coroutine out
   while (copied < 3) {
     const kafka::records records = co_await consumer.async_poll();
     for (const kafka::record_view& record : records) {
-      while (!producer.try_send({.topic = "out", .key = record.key(), .value = record.value()})) {
-        co_await producer.async_room();
-      }
+      const kafka::message copy{
+          .topic = "out", .key = record.key(), .value = record.value(), .headers = record.headers()};
+      while (!producer.try_send(copy)) co_await producer.async_room();
     }
     co_await producer.async_flush();  // throws unless all of them were acknowledged
     copied += records.size();

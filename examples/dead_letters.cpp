@@ -6,9 +6,11 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 #include <mutex>
+#include <span>
 #include <stdexcept>
 #include <string>
 #include <thread>
+#include <vector>
 
 namespace {
 
@@ -37,8 +39,10 @@ int main(int argc, char** argv) try {
         return book(payment);
       } catch (const std::exception& failure) {
         if (pause > std::chrono::milliseconds(400)) {
-          const kafka::header why[] = {{"error", failure.what()}};
-          producer.send({.topic = "payments.failed", .key = payment.key(), .value = payment.value(), .headers = why});
+          const std::span<const kafka::header> own = payment.headers();
+          std::vector<kafka::header> all(own.begin(), own.end());
+          all.push_back({"error", failure.what()});
+          producer.send({.topic = "payments.failed", .key = payment.key(), .value = payment.value(), .headers = all});
           return;  // only now: the record counts as handled when it is safe in the other topic
         }
       }
@@ -58,7 +62,7 @@ int main(int argc, char** argv) try {
   kafka::consumer failed({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   failed.assign({{.topic = "payments.failed", .partition = 0, .from = kafka::position::oldest()}});
   for (const kafka::records some = failed.poll(std::chrono::seconds(10)); const kafka::record_view& payment : some) {
-    std::cout << "failed: " << payment.value().view() << ", " << (*payment.headers().begin()).value.view() << '\n';
+    std::cout << "failed: " << payment.value().view() << ", " << payment.headers().find("error").value_or("") << '\n';
   }
   return 0;
 } catch (const std::exception& failure) {

@@ -84,6 +84,7 @@ int main(int argc, char** argv) try {
       for (const kafka::header& header : record.headers()) {
         std::cout << header.key << ": " << (header.value.is_null() ? "null" : header.value.view()) << '\n';
       }
+      if (const auto unit = record.headers().find("unit")) std::cout << "measured in " << *unit << '\n';
     }
     count += records.size();
   }

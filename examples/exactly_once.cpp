@@ -25,7 +25,7 @@ int main(int argc, char** argv) try {
   int calls = 0;
   const auto invoice = [&](const kafka::record_view& order, kafka::transactional_output& output) {
     const std::string text = "invoice for " + order.value().str();
-    output.send({.topic = "invoices", .key = order.key(), .value = text});
+    output.send({.topic = "invoices", .key = order.key(), .value = text, .headers = order.headers()});
     // The second order fails once. Its transaction is aborted, and no read_committed consumer ever sees what it wrote.
     if (++calls == 2) throw std::runtime_error("out of paper");
     if (order.value().view() == "plums") stop.request_stop();

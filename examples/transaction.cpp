@@ -17,7 +17,8 @@ bool write_invoices(kafka::producer& producer, const kafka::records& orders) {
     if (failure) break;
     const std::string invoice = "invoice for " + order.value().str();
     try {
-      producer.send({.topic = "invoices", .key = order.key(), .value = invoice}, kafka::detached);
+      producer.send({.topic = "invoices", .key = order.key(), .value = invoice, .headers = order.headers()},
+                    kafka::detached);
     } catch (const kafka::error& refused) {
       failure = refused;
     }

@@ -35,6 +35,7 @@ struct message {
   bytes_view key = {};
   /// Null: a tombstone.
   bytes_view value = {};
+  /// To pass on those of a received record: `.headers = record.headers()`.
   std::span<const header> headers = {};
   /// Milliseconds since the epoch. -1: the time of sending.
   timestamp_ms timestamp = -1;
@@ -78,16 +79,31 @@ class header_range {
 
   header_range() noexcept = default;
   /// `encoded` contains `count` headers in the format of record batches v2, already validated.
-  header_range(std::string_view encoded, std::int32_t count) noexcept : encoded_(encoded), count_(count) {}
+  header_range(std::string_view encoded, std::int32_t count) noexcept
+      : data_(encoded.data()), bytes_(static_cast<std::uint32_t>(encoded.size())), count_(count) {}
 
-  [[nodiscard]] iterator begin() const { return {encoded_, count_}; }
+  [[nodiscard]] iterator begin() const { return {{data_, bytes_}, count_}; }
   [[nodiscard]] std::default_sentinel_t end() const noexcept { return {}; }
   [[nodiscard]] std::size_t size() const noexcept { return static_cast<std::size_t>(count_); }
   [[nodiscard]] bool empty() const noexcept { return count_ == 0; }
 
+  /// The value of the last header with this key, which may be null. Empty if there is no such header. Allocates no
+  /// memory.
+  [[nodiscard]] std::optional<bytes_view> find(std::string_view key) const;
+
+  /// All headers as an array, as message::headers takes them. The array belongs to the records and is valid as long as
+  /// they are. The first conversion decodes the headers of the record's whole batch; the others allocate no memory.
+  /// Thread-safe. Throws kafka::error (invalid_state) for a range that was constructed from bytes.
+  operator std::span<const header>() const { return empty() ? std::span<const header>() : decoded(); }
+
  private:
-  std::string_view encoded_;
+  friend class records;
+  [[nodiscard]] std::span<const header> decoded() const;
+
+  const char* data_ = nullptr;
+  std::uint32_t bytes_ = 0;
   std::int32_t count_ = 0;
+  const client::record_chunk* chunk_ = nullptr;
 };
 
 /// A record that owns its data; record_view::retain returns it. Independent of the records it came from.

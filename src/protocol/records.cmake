@@ -8,6 +8,7 @@ target_sources(asio_kafka_client PRIVATE
   ${CMAKE_CURRENT_LIST_DIR}/compression/compression_zstd.cpp
   ${CMAKE_CURRENT_LIST_DIR}/crc32c.cpp
   ${CMAKE_CURRENT_LIST_DIR}/crc32c_hardware.cpp
+  ${CMAKE_CURRENT_LIST_DIR}/records/header_table.cpp
   ${CMAKE_CURRENT_LIST_DIR}/records/legacy_message.cpp
   ${CMAKE_CURRENT_LIST_DIR}/murmur2.cpp
   ${CMAKE_CURRENT_LIST_DIR}/records/record_batch_format.cpp

@@ -7,6 +7,7 @@
 
 #include <kafka/types.hpp>
 
+#include "protocol/records/header_table.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 
 namespace kafka::client {
@@ -24,6 +25,8 @@ struct record_chunk {
   std::size_t count = 0;
   /// The fetched size of the whole batch; 0 for the rest of a batch that an earlier poll returned in part.
   std::size_t fetched_bytes = 0;
+  /// Filled only when the chunk belongs to a `records`, where it neither moves nor changes.
+  protocol::header_table headers;
 };
 
 }  // namespace kafka::client

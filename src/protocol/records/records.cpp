@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <kafka/record.hpp>
 #include <new>
 #include <type_traits>
@@ -7,6 +8,23 @@
 #include "protocol/records/record_chunk.hpp"
 
 namespace kafka {
+
+std::optional<bytes_view> header_range::find(std::string_view key) const {
+  std::optional<bytes_view> last;
+  for (const header& one : *this) {
+    if (one.key == key) last.emplace(one.value);
+  }
+  return last;
+}
+
+std::span<const header> header_range::decoded() const {
+  if (!chunk_) throw error(client_errc::invalid_state, "these headers do not belong to a received record");
+  const std::span<const header> all = chunk_->headers.of(chunk_->cursor, chunk_->count);
+  // The keys point into one buffer, at ascending addresses.
+  const auto first =
+      std::partition_point(all.begin(), all.end(), [&](const header& one) { return one.key.data() < data_; });
+  return {first, size()};
+}
 
 record record_view::retain() const {
   record out;
@@ -51,7 +69,9 @@ void records::iterator::advance() {
     self.current_.timestamp_ = next.timestamp;
     self.current_.key_ = next.key;
     self.current_.value_ = next.value;
-    self.current_.headers_ = next.headers;
+    self.current_.headers_.data_ = next.headers.data_;
+    self.current_.headers_.bytes_ = next.headers.bytes_;
+    self.current_.headers_.count_ = next.headers.count_;
   };
   auto* const simple = std::launder(reinterpret_cast<protocol::record_cursor*>(cursor_));
   protocol::record_ref next;
@@ -76,6 +96,7 @@ void records::iterator::advance() {
       self.current_.partition_ = chunk.partition;
       self.current_.leader_epoch_ = chunk.leader_epoch;
       self.current_.timestamp_type_ = chunk.timestamp_type;
+      self.current_.headers_.chunk_ = &chunk;
     }
   };
   go_on(*this, show);
