@@ -80,24 +80,34 @@ bool http_answer::advance() {
   return false;
 }
 
-/// Parses one line of the head.
-bool http_answer::read_head() {
-  const std::size_t end = rest().find("\r\n");
+bool http_answer::take_line(std::string_view& line) {
+  constexpr std::string_view line_end = "\r\n";
+  const std::string_view searched = rest().substr(0, line_bytes_max + line_end.size());
+  const std::size_t end = searched.find(line_end);
   if (end == std::string_view::npos) {
-    // A peer with another protocol may never end its first line.
-    constexpr std::string_view begin = "HTTP/1.";
-    const std::string_view start = rest().substr(0, begin.size());
-    if (status_ == 0 && !begin.starts_with(start)) {
-      const bool is_tls_alert = start.starts_with("\x15\x03");
-      fail(client_errc::malformed_response,
-           is_tls_alert ? "it does not speak HTTP; the port may be for https" : "it does not speak HTTP",
-           is_tls_alert ? remedy::https : remedy::none);
-    }
-    if (rest().size() > line_bytes_max) fail(client_errc::limit_exceeded, "a line of its answer is longer than 16 KiB");
+    if (searched.size() == line_bytes_max + line_end.size())
+      fail(client_errc::limit_exceeded, "a line of its answer is longer than 16 KiB");
     return false;
   }
-  const std::string_view line = rest().substr(0, end);
-  at_ += end + 2;
+  line = searched.substr(0, end);
+  at_ += end + line_end.size();
+  return true;
+}
+
+/// Parses one line of the head.
+bool http_answer::read_head() {
+  // A peer with another protocol may never end its first line.
+  constexpr std::string_view begin = "HTTP/1.";
+  constexpr std::string_view tls_alert = "\x15\x03";
+  if (status_ == 0 && !begin.starts_with(rest().substr(0, begin.size())) && rest() != tls_alert.substr(0, 1)) {
+    const bool is_tls_alert = rest().starts_with(tls_alert);
+    fail(client_errc::malformed_response,
+         is_tls_alert ? "it does not speak HTTP; the port may be for https" : "it does not speak HTTP",
+         is_tls_alert ? remedy::https : remedy::none);
+    return false;
+  }
+  std::string_view line;
+  if (!take_line(line)) return false;
   if (status_ == 0) {
     read_status(line);
   } else if (!line.empty()) {
@@ -147,13 +157,8 @@ bool http_answer::read_sized_body() {
 }
 
 bool http_answer::read_chunk_size() {
-  const std::size_t end = rest().find("\r\n");
-  if (end == std::string_view::npos) {
-    if (rest().size() > line_bytes_max) fail(client_errc::limit_exceeded, "a line of its answer is longer than 16 KiB");
-    return false;
-  }
-  const std::string_view line = rest().substr(0, end);
-  at_ += end + 2;
+  std::string_view line;
+  if (!take_line(line)) return false;
   if (!read_size(without_padding(line.substr(0, line.find(';'))), 16, size_)) {
     fail(client_errc::malformed_response, "a chunk of its answer has no size");
   } else if (size_ > answer_bytes_max) {

@@ -61,6 +61,8 @@ class http_answer {
 
   /// Parses as far as the received bytes allow. False when it needs more.
   bool advance();
+  /// False if the line is not complete yet, or too long.
+  bool take_line(std::string_view& line);
   bool read_head();
   void read_status(std::string_view line);
   void read_field(std::string_view line);

@@ -167,9 +167,12 @@ TEST_CASE("a provider that repeats the credentials of the request does not get t
 }
 
 TEST_CASE("a port for https that gets a request without TLS is told as one") {
-  for (const std::string_view received : {"", "\x15\x03\x03"}) {
+  const std::size_t first_read = GENERATE(0U, 1U);
+  for (const std::string_view received : {"", "\x15\x03\x03", "\x15\x03\r\n"}) {
     net::http_answer answer("token endpoint idp.example:8443", false);
-    (void)answer.received(received);
+    const std::size_t first = std::min(first_read, received.size());
+    (void)answer.received(received.substr(0, first));
+    (void)answer.received(received.substr(first));
     answer.ended();
     CHECK_THAT(answer.failure().cause(), Catch::Matchers::EndsWith("; the port may be for https"));
   }
