@@ -19,6 +19,8 @@ namespace {
 constexpr unsigned resets_before_version_0 = 2;
 /// How long lost connections count. A broker that only restarted or was upgraded soon gets the newest version again.
 constexpr std::chrono::minutes resets_remembered{5};
+/// After this many connections that ended at their first request, a client without a login asks whether it needs one.
+constexpr unsigned unheard_before_login_check = 2;
 /// Since this version, the request contains the name of the client software.
 constexpr std::int16_t software_name_since = 3;
 /// Since this version, it also names the intended broker. Nothing else is new in it.
@@ -40,6 +42,12 @@ error refused(std::int16_t code, std::int16_t version) {
 
 std::string_view text_of(const shared_bytes& bytes) noexcept {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
+}
+
+std::string mechanisms_of(const protocol::sasl_handshake_response& response) {
+  std::string offered;
+  for (const std::string& one : response.mechanisms) offered += (offered.empty() ? "" : ", ") + one;
+  return offered.empty() ? "no mechanism" : offered;
 }
 
 }  // namespace
@@ -89,6 +97,7 @@ handshake::step handshake::ask_api_versions(std::int16_t version) {
 }
 
 handshake::step handshake::answered(const shared_bytes& body, steady_time now) {
+  if (state_ == state::login_check) return take_login_check(body);
   if (state_ == state::mechanism) return take_mechanism(body);
   if (state_ == state::login) return take_login(body);
   return take_versions(body, now);
@@ -114,22 +123,38 @@ handshake::step handshake::take_versions(const shared_bytes& body, steady_time) 
   if (version_ > 0) forget_resets();
   versions_ = protocol::api_versions(response);
   pause_ = std::chrono::milliseconds(response.throttle_time_ms);
-  if (login_.machine) return ask_for_mechanism();
+  if (login_.machine) return ask_for_mechanism(state::mechanism, login_.mechanism);
+  if (memory_.unheard >= unheard_before_login_check && versions_.at_least(api_key::sasl_handshake, framed_login_since))
+    return ask_for_mechanism(state::login_check, "NONE");
   state_ = state::finished;
   return versions_;
 }
 
 handshake::step handshake::log_in_again(login_attempt login) {
   login_ = std::move(login);
-  return ask_for_mechanism();
+  return ask_for_mechanism(state::mechanism, login_.mechanism);
 }
 
-handshake::step handshake::ask_for_mechanism() {
-  state_ = state::mechanism;
+handshake::step handshake::ask_for_mechanism(state next, std::string mechanism) {
+  state_ = next;
   question asked{api_key::sasl_handshake, framed_login_since, {}};
-  const protocol::sasl_handshake_request request{login_.mechanism};
+  const protocol::sasl_handshake_request request{std::move(mechanism)};
   if (error failure = protocol::encode(request, asked.version, asked.body)) return fail(std::move(failure));
   return asked;
+}
+
+handshake::step handshake::take_login_check(const shared_bytes& body) {
+  protocol::sasl_handshake_response response;
+  if (error failure = protocol::decode(body, framed_login_since, response)) return fail(std::move(failure));
+  state_ = state::finished;
+  if (static_cast<broker_errc>(response.error_code) != broker_errc::unsupported_sasl_mechanism) {
+    memory_.unheard = 0;
+    return versions_;
+  }
+  return error_parts::mended_by(
+      remedy::none,
+      {client_errc::authentication_failed, "the port expects a login with SASL: it takes " + mechanisms_of(response)},
+      " (security.protocol, sasl.mechanism)");
 }
 
 handshake::step handshake::take_mechanism(const shared_bytes& body) {
@@ -138,10 +163,8 @@ handshake::step handshake::take_mechanism(const shared_bytes& body) {
   const auto code = static_cast<broker_errc>(response.error_code);
   if (code == broker_errc::none) return send_login(login_.machine->start());
   if (code == broker_errc::unsupported_sasl_mechanism) {
-    std::string offered;
-    for (const std::string& one : response.mechanisms) offered += (offered.empty() ? "" : ", ") + one;
-    return refused_login("the broker takes " + (offered.empty() ? "no mechanism" : offered) + " here",
-                         remedy::mechanism, " (sasl.mechanism)");
+    return refused_login("the broker takes " + mechanisms_of(response) + " here", remedy::mechanism,
+                         " (sasl.mechanism)");
   }
   if (code == broker_errc::illegal_sasl_state) {
     return refused_login("this listener asks for no login", remedy::protocol, " (security.protocol)");
@@ -212,6 +235,10 @@ handshake::step handshake::fail(error why) {
 
 std::string_view handshake::lost(std::error_code reason, steady_time now) {
   if (is_logging_in()) return "the connection ended during the login";
+  if (state_ == state::login_check) {
+    memory_.unheard = 0;  // the peer may not know this request, so the next connection goes without it
+    return "the connection ended when the peer was asked whether its port expects SASL (security.protocol)";
+  }
   if (state_ != state::api_versions) return {};
   state_ = state::finished;
   if (answered_) return {};

@@ -33,8 +33,8 @@ struct handshake_memory {
   steady_time last_reset{};
   /// Whether a request was ever answered here.
   bool worked = false;
-  /// Consecutive connections that the peer closed without answering a request. Its port probably expects another
-  /// security.protocol: see session::was_unheard() and session::lost_early().
+  /// Consecutive connections that ended at their first request, while none was ever answered. Brokers that expect a
+  /// login do that, but so do proxies whose broker restarts: the handshake asks which it is.
   unsigned unheard = 0;
 };
 
@@ -67,6 +67,10 @@ struct login_attempt {
 /// that version responds in version 0 with error 35, and may name its highest version. A broker that does not accept
 /// the software name responds with error 42. Some brokers reset the connection. A broker other than the intended one
 /// responds with REBOOTSTRAP_REQUIRED: the address now belongs to another broker.
+///
+/// If a client without a login keeps losing connections at their first request, it sends SaslHandshake with a mechanism
+/// that does not exist. A listener that expects a login responds with its mechanisms; any other one responds with
+/// ILLEGAL_SASL_STATE and keeps the connection open.
 class handshake {
  public:
   /// A request to send. The body of its response goes to answered().
@@ -104,12 +108,13 @@ class handshake {
   [[nodiscard]] std::chrono::milliseconds session_lifetime() const noexcept { return session_lifetime_; }
 
  private:
-  enum class state : std::uint8_t { idle, api_versions, mechanism, login, finished };
+  enum class state : std::uint8_t { idle, api_versions, login_check, mechanism, login, finished };
 
   [[nodiscard]] step ask_api_versions(std::int16_t version);
   [[nodiscard]] step ask_lower_version(const shared_bytes& body);
   [[nodiscard]] step take_versions(const shared_bytes& body, steady_time now);
-  [[nodiscard]] step ask_for_mechanism();
+  [[nodiscard]] step ask_for_mechanism(state next, std::string mechanism);
+  [[nodiscard]] step take_login_check(const shared_bytes& body);
   [[nodiscard]] step take_mechanism(const shared_bytes& body);
   [[nodiscard]] step send_login(const secret& message);
   [[nodiscard]] step take_login(const shared_bytes& body);

@@ -24,8 +24,6 @@ constexpr std::chrono::milliseconds renewal_pause_min{1000};
 constexpr std::chrono::seconds rest_max{60};
 /// A broker that is merely slow loses no more than this one connection.
 constexpr std::chrono::milliseconds probe_patience{5000};
-/// A broker that restarts may also close some connections without a response.
-constexpr unsigned unheard_max = 4;
 
 steady_time after(steady_time now, std::chrono::milliseconds wait) noexcept {
   return wait < never - now ? now + wait : never;
@@ -189,10 +187,8 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
     }
     return take_step(std::move(next), now);
   }
-  if (!std::exchange(heard_, true)) {
-    memory_.worked = true;
-    memory_.unheard = 0;
-  }
+  memory_.worked = true;
+  memory_.unheard = 0;
   events_.emplace_back(event::response{expected->id, std::move(body)});
 }
 
@@ -308,26 +304,12 @@ steady_time session::deadline() const noexcept {
 
 void session::lost(std::error_code reason, steady_time now) {
   if (is_closed()) return;
-  if (was_unheard(reason) && ++memory_.unheard >= unheard_max) {
-    return end(error_parts::mended_by(remedy::protocol,
-                                      {client_errc::authentication_failed,
-                                       "the broker closes the connection at the first request: its port probably "
-                                       "expects a login"},
-                                      " (security.protocol, sasl.mechanism)"),
-               refusal::login);
-  }
+  if (was_ready() && !memory_.worked && inflight_.size() != 0) ++memory_.unheard;
   end({client_errc::connection_lost, how_lost(reason, now)});
 }
 
 void session::lost_early(const error& why) {
-  if (is_closed()) return;
-  const bool is_certain = !memory_.worked && ++memory_.unheard >= unheard_max;
-  if (!is_certain) return end(why);
-  end(error_parts::mended_by(error_parts::remedy_of(why), {client_errc::not_kafka, why.cause()}), refusal::protection);
-}
-
-bool session::was_unheard(std::error_code reason) const noexcept {
-  return !reason && state_ == state::ready && !heard_ && !memory_.worked && inflight_.size() != 0;
+  if (!is_closed()) end(why);
 }
 
 std::string session::how_lost(std::error_code reason, steady_time now) {

@@ -107,7 +107,7 @@ class session {
 
   /// The transport ended; `reason` is empty if the peer closed it in order.
   void lost(std::error_code reason, steady_time now);
-  /// The transport ended before it could carry requests. `why` is the reason, unless the broker is only restarting.
+  /// The transport ended before it could carry requests.
   void lost_early(const error& why);
   /// Ends the session from this side: after a failed connect, after a response that the client could not decode, or on
   /// purpose (no error).
@@ -152,8 +152,6 @@ class session {
   [[nodiscard]] error wrong_correlation_id(std::int32_t got) const;
   [[nodiscard]] bool is_idle() const noexcept;
   [[nodiscard]] std::string how_lost(std::error_code reason, steady_time now);
-  /// The peer accepted requests and closed the connection without a response, as brokers do that expect a login.
-  [[nodiscard]] bool was_unheard(std::error_code reason) const noexcept;
 
   session_options options_;
   handshake_memory& memory_;
@@ -173,7 +171,6 @@ class session {
   std::vector<request> held_;  // see holds()
   bool probing_ = false;
   steady_time paused_until_{};  // the broker reads nothing before; known from the handshake only
-  bool heard_ = false;          // whether a request was answered
   std::optional<error> why_closed_;
   refusal refused_ = refusal::none;
   bool reported_closed_ = false;

@@ -109,7 +109,7 @@ class admin_world : public cluster_fixture {
     if (victim_ != 0 && ailment_ == 0) cluster.stop_node(victim_);
   }
 
-  /// Has each broker answer once. Otherwise a broker that closes connections would count as one that expects a login.
+  /// Has each broker answer once, so that calls begin on open connections.
   void meet_all() {
     healed_ = true;
     client.post(client::event::admin_call_started{++last_, client::admin_calls::describe_log_dirs({}).operation,

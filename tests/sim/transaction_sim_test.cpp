@@ -55,8 +55,7 @@ class transaction_world : public producer_fixture {
     for (int attempt = 0; attempt < 200; ++attempt) {
       outcome = transact(what, std::chrono::seconds(3));
       if (!outcome || outcome.severity() == error_class::abortable) return true;
-      // A broker that closes its first connections at their first request looks like one that expects a login.
-      if (outcome.severity() == error_class::fatal && outcome != client_errc::authentication_failed) return false;
+      if (outcome.severity() == error_class::fatal) return false;
       if (attempt == 50) heal();
     }
     return false;

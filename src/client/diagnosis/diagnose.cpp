@@ -41,6 +41,9 @@ constexpr std::int16_t describe_groups_last = 5;
 constexpr std::int16_t find_coordinator_last = 3;
 /// The pause before a cluster that has no coordinator yet is asked again.
 constexpr std::chrono::milliseconds coordinator_pause{100};
+/// A peer that closes connections gets this many. That is enough for the handshake to fall back to the oldest
+/// ApiVersions, and then to ask whether the port expects a login.
+constexpr int connections_max = 8;
 
 /// Measures the time between calls of lap().
 class stopwatch {
@@ -92,6 +95,18 @@ class diagnosis {
   }
 
  private:
+  /// One connection to a server, and the response to its first request.
+  struct contact {
+    int number = 0;
+    server_visit visit;
+    std::unique_ptr<probe> connection;
+    protocol::metadata_response cluster;
+    error failure;
+    std::chrono::microseconds time{0};
+
+    [[nodiscard]] bool is_connected() const { return !visit.failed && visit.login_skipped.empty(); }
+  };
+
   /// Checks one server, from the look-up of its name to what it knows of its cluster.
   bool examine(const node& server) {
     if (loop_.is_late()) {
@@ -101,15 +116,35 @@ class diagnosis {
                .text = "not tried: no time was left"});
       return false;
     }
-    server_visit visit;
-    visit.server = server;
-    visit.login = login_;
-    std::unique_ptr<probe> reached = connect(visit);
-    for (const finding& each : explain(visit, used_.security)) report_(each);
-    const bool works = !visit.failed && visit.login_skipped.empty() && examine_cluster(*reached, server);
+    contact made = reach(server);
+    for (const finding& each : explain(made.visit, used_.security)) report_(each);
+    const bool works = made.is_connected() && examine_cluster(made);
     worked_.emplace(address_of(server), works);
-    if (works && !first_) first_ = std::move(reached);
+    if (works && !first_) first_ = std::move(made.connection);
     return works;
+  }
+
+  /// Connects and requests metadata. Like a client, it connects again when the peer closes the connection, except
+  /// during a login: wrong logins lock accounts.
+  contact reach(const node& server) {
+    contact best;
+    for (int number = 1; number <= connections_max; ++number) {
+      contact made;
+      made.number = number;
+      made.visit.server = server;
+      made.visit.login = login_;
+      made.connection = connect(made.visit);
+      if (made.is_connected()) ask_metadata(made);
+      const error why = made.visit.failed ? made.visit.failure : made.failure;
+      const bool is_final = why != client_errc::connection_lost || made.visit.failed == step::login;
+      if (made.visit.failed == step::api_versions && best.connection && best.is_connected()) {
+        best.failure = why;  // the handshake has tried to find out why the first request failed
+      } else {
+        best = std::move(made);
+      }
+      if (is_final || loop_.is_late()) break;
+    }
+    return best;
   }
 
   /// Connects to the server and logs in; null if its name has no address.
@@ -138,9 +173,11 @@ class diagnosis {
     }
 
     const bool knows_cluster = used_.check_cluster && visit.server.id >= 0;
+    auto& memory = memories_[address_of(visit.server)];
+    if (!memory) memory = std::make_shared<net::endpoint_memory>();
     auto made = std::make_unique<probe>(loop_, options, visit.server,
                                         net::broker_identity{knows_cluster ? cluster_id_ : "", visit.server.id},
-                                        found.addresses);
+                                        found.addresses, memory);
     const bool is_over = loop_.until([&] {
       update_progress(*made, options->login != nullptr, visit, watch);
       return made->end() || made->conversation().is_ready();
@@ -239,26 +276,35 @@ class diagnosis {
     return visit.done.contains(step::api_versions) ? step::login : step::api_versions;
   }
 
-  bool examine_cluster(probe& reached, const node& server) {
+  void ask_metadata(contact& made) {
+    probe& reached = *made.connection;
     const auto version = reached.conversation().greeting().versions().best(api_key::metadata).value_or(0);
     const bool asks_topic = !options_.topic.empty() && !first_ && version >= creates_nothing_since;
     protocol::metadata_request question;
     if (asks_topic) question.topics->push_back({.name = options_.topic});
     question.allow_auto_topic_creation = version < creates_nothing_since;
     question.include_topic_authorized_operations = asks_topic && version >= topic_rights_since;
-    protocol::metadata_response cluster;
     stopwatch watch;
-    if (const error failed = reached.ask(question, used_.connect_timeout, cluster)) {
-      add_finding(explain_failure(step::metadata, server, failed, used_.security), watch.lap());
+    made.failure = reached.ask(question, used_.connect_timeout, made.cluster);
+    made.time = watch.lap();
+  }
+
+  bool examine_cluster(const contact& made) {
+    const node& server = made.visit.server;
+    const protocol::metadata_response& cluster = made.cluster;
+    if (made.failure) {
+      add_finding(explain_failure(step::metadata, server, made.failure, used_.security), made.time);
       return false;
     }
-    const finding found = explain(server, cluster, cluster_id_);
-    add_finding(found, watch.lap());
+    finding found = explain(server, cluster, cluster_id_);
+    if (made.number > 1)
+      found.text += "; on connection " + std::to_string(made.number) + ", the peer closed the others";
+    add_finding(found, made.time);
     if (found.verdict == verdict::failed) return false;
     if (first_) return true;
     cluster_id_ = cluster.cluster_id.value_or("");
     for (const auto& each : cluster.brokers) brokers_.push_back({each.node_id, each.host, each.port, each.rack});
-    if (!options_.topic.empty()) examine_topic(cluster, reached);
+    if (!options_.topic.empty()) examine_topic(cluster, *made.connection);
     return true;
   }
 
@@ -353,6 +399,7 @@ class diagnosis {
 
   std::string login_failed_at_;  // address of a server
   std::map<std::string, bool> worked_;
+  std::map<std::string, std::shared_ptr<net::endpoint_memory>> memories_;
   /// The connection to the first server that worked, and what that server reported.
   std::unique_ptr<probe> first_;
   std::string cluster_id_;

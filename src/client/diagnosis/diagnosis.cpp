@@ -134,9 +134,9 @@ std::string mend_step(step failed, const node& server, const error& why, const s
         return "see whether the token is meant for this cluster, and whether its owner may use it";
       return "correct the user name or the password (sasl.username and sasl.password, or sasl.jaas.config)";
     case step::metadata:
-      if (why == client_errc::connection_lost && !has_login(used)) {
-        return std::string("the port probably expects a login: set security.protocol to ") +
-               (has_tls(used) ? "SASL_SSL" : "SASL_PLAINTEXT or SASL_SSL") + ", and sasl.mechanism";
+      if (why == client_errc::authentication_failed && !has_login(used)) {
+        return std::string("set security.protocol to ") + (has_tls(used) ? "SASL_SSL" : "SASL_PLAINTEXT") +
+               ", and sasl.mechanism";
       }
       return "look into the broker's log";
     default:

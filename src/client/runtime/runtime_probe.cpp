@@ -29,9 +29,10 @@ bool waiting_loop::pause(std::chrono::milliseconds length) {
 }
 
 probe::probe(waiting_loop& loop, std::shared_ptr<const net::connection_options> options, const node& server,
-             net::broker_identity meant, std::vector<std::string> addresses)
+             net::broker_identity meant, std::vector<std::string> addresses,
+             std::shared_ptr<net::endpoint_memory> memory)
     : loop_(loop),
-      memory_(std::make_shared<net::endpoint_memory>()),
+      memory_(std::move(memory)),
       names_(loop.executor(),
              [known = net::resolution{std::move(addresses), {}}](const std::string&) { return known; }),
       connection_(std::make_shared<net::connection>(loop.executor(), std::move(options), memory_, only_connection,

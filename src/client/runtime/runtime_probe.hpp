@@ -66,9 +66,9 @@ class waiting_loop {
 /// One connection, opened at once. It consists of the same parts as the connections of clients.
 class probe final : net::connection_owner {
  public:
-  /// `addresses`: those of the server.
+  /// `addresses`: those of the server. `memory`: what earlier connections to it have learned.
   probe(waiting_loop& loop, std::shared_ptr<const net::connection_options> options, const node& server,
-        net::broker_identity meant, std::vector<std::string> addresses);
+        net::broker_identity meant, std::vector<std::string> addresses, std::shared_ptr<net::endpoint_memory> memory);
   probe(const probe&) = delete;
   probe& operator=(const probe&) = delete;
   ~probe();

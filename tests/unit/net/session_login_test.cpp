@@ -207,43 +207,56 @@ TEST_CASE("a request does not wait beyond its deadline for a login") {
   CHECK(failed.outcome == write_outcome::not_written);
 }
 
-TEST_CASE("a broker that closes every connection at its first request probably expects a login") {
-  net::handshake_memory memory;
-  error why;
-  for (int attempt = 0; attempt != 4; ++attempt) {
-    net::session one({.peer = "b1:9092"}, memory);
-    one.opened(start);
-    std::array<std::span<const std::byte>, 4> pieces;
-    const auto write = [&] {
-      std::size_t bytes = 0;
-      for (std::size_t at = 0, count = one.gather(pieces); at != count; ++at) bytes += pieces[at].size();
-      one.written(bytes, start);
-    };
-    write();
-    one.receive(bytes_of(answer(1, encoded(spoken(), 4))), start);
-    one.send(fetch(1), start);
-    write();
-    one.lost({}, start);
-    for (net::connection_event event; one.next(event);) {
-      if (const auto* end = std::get_if<net::event::closed>(&event)) why = end->why;
-    }
-    CHECK((why == client_errc::authentication_failed) == (attempt == 3));
-  }
-  CHECK(why.message().find("sasl.mechanism") != std::string::npos);
+TEST_CASE("a connection that ends at its first request is counted, and is no failed login") {
+  guarded with;
+  with.memory.unheard = 1;
+  with.session.opened(with.now);
+  with.say_versions();
+  REQUIRE(std::holds_alternative<net::event::ready>(with.event()));
+  with.session.send(fetch(1), with.now);
+  (void)with.written();
+  with.session.lost({}, with.now);
+  const auto end = std::get<net::event::closed>(with.events().back());
+  CHECK(end.why == client_errc::connection_lost);
+  CHECK(end.refused == refusal::none);
+  CHECK(with.memory.unheard == 2);
 }
 
-TEST_CASE("a port that ends every connection instead of answering with TLS is no broker's port for TLS") {
+TEST_CASE("after two such connections, the broker's response decides whether a login is missing") {
+  guarded with;
+  with.memory.unheard = 2;
+  with.session.opened(with.now);
+  with.say_versions();
+  SECTION("it names its mechanisms") {
+    with.say_mechanism(static_cast<std::int16_t>(broker_errc::unsupported_sasl_mechanism), {"PLAIN", "GSSAPI"});
+    const error why = with.closed();
+    CHECK(why == client_errc::authentication_failed);
+    CHECK(why.message().find("PLAIN, GSSAPI (security.protocol, sasl.mechanism)") != std::string::npos);
+  }
+  SECTION("it expects no login") {
+    with.say_mechanism(static_cast<std::int16_t>(broker_errc::illegal_sasl_state), {});
+    CHECK(with.session.is_ready());
+    CHECK(with.memory.unheard == 0);
+  }
+  SECTION("it closes the connection") {
+    with.session.lost({}, with.now);
+    CHECK(with.closed() == client_errc::connection_lost);
+    CHECK(with.memory.unheard == 0);
+  }
+}
+
+TEST_CASE("a port that ends connections instead of answering with TLS is retried, however often it does") {
   net::handshake_memory memory;
-  for (int attempt = 0; attempt != 4; ++attempt) {
+  for (int attempt = 0; attempt != 10; ++attempt) {
     net::session one({.peer = "b1:9092"}, memory);
     one.opened(start);
     one.lost_early({client_errc::connection_lost, "probably is a plain one"});
-    error why;
-    for (net::connection_event event; one.next(event);) {
-      if (const auto* end = std::get_if<net::event::closed>(&event)) why = end->why;
-    }
-    CHECK(why.retriable() == (attempt != 3));
-    CHECK(why.message().find("b1:9092: probably is a plain one") != std::string::npos);
+    net::connection_event event;
+    REQUIRE(one.next(event));
+    const auto& end = std::get<net::event::closed>(event);
+    CHECK(end.why.retriable());
+    CHECK(end.refused == refusal::none);
+    CHECK(end.why.cause() == "b1:9092: probably is a plain one");
   }
 }
 

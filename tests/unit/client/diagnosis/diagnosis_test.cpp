@@ -157,11 +157,11 @@ TEST_CASE("an address that brokers tell and nobody reaches is theirs to change")
   CHECK(own.mend.find("each client's own machine") != std::string::npos);
 }
 
-TEST_CASE("a port that ends the first request of a client without a login probably wants one") {
-  const finding found = explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::ssl));
-  CHECK(found.mend == "the port probably expects a login: set security.protocol to SASL_SSL, and sasl.mechanism");
-  CHECK(explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::sasl_ssl)).mend.find("login") ==
-        std::string::npos);
+TEST_CASE("a login is recommended for a port that asks for one, not for one that only closes connections") {
+  const finding found = explain_failure(step::metadata, bootstrap, refused("x"), with(security_protocol::ssl));
+  CHECK(found.mend == "set security.protocol to SASL_SSL, and sasl.mechanism");
+  CHECK(explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::ssl)).mend ==
+        "look into the broker's log");
 }
 
 TEST_CASE("a visit is told step by step, with its times and up to what failed") {
