@@ -97,6 +97,9 @@ struct described_member {
   bool is_classic = false;
   /// Why the assignment is unknown. In classic groups the members themselves encode it, and it could not be decoded.
   error failure{};
+  /// The topics that the member subscribes to, without those of a regular expression that the coordinator evaluates. In
+  /// a classic group only while the group is stable.
+  std::vector<std::string> topics{};
 };
 
 struct group_description {

@@ -136,6 +136,38 @@ class Groups(GroupsTest):
                          {"topic": topic, "partition": 0, "committed": 4, "end": 10, "lag": 6})
         self.assertEqual(self.objects("groups", "lag", "late", "-s", "--json"), [{"group": "late", "lag": 6}])
 
+    def test_lag_shows_partitions_that_nobody_has_read(self):
+        topic = self.filled(partitions=1)
+        self.reset("unaware", "-t", topic, "--to-latest", "--yes")
+        self.run_cli("topics", "add-partitions", topic, "3")
+        self.assertEqual(self.lag("unaware"), [["10", "10", "0"], ["-", "0", "0"], ["-", "0", "0"]])
+        self.assertEqual(self.rows("groups", "lag", "unaware", "-s"), [["unaware", "0"]])
+        self.run_cli("produce", topic, "-p", "2", stdin=b"a\nb\n")
+        self.assertEqual(self.lag("unaware")[2], ["-", "2", "-"])
+        self.assertEqual(self.rows("groups", "lag", "unaware", "-s"), [["unaware", "-"]])
+        self.assertEqual(self.rows("groups", "lag", "unaware", "--by-topic"), [["unaware", topic, "-"]])
+        self.assertEqual([row[2] for row in self.rows("groups", "lag", "unaware", "--lag", ">0")], ["2"])
+        self.assertEqual(self.rows("groups", "lag", "unaware", "-s", "--lag", ">0"), [["unaware", "-"]])
+        self.assertEqual(self.rows("groups", "lag", "unaware", "-s", "--lag", "=0"), [])
+        shown = self.objects("groups", "lag", "unaware", "--json")[0]
+        self.assertIsNone(shown["lag"])
+        self.assertEqual(shown["partitions"][2], {"topic": topic, "partition": 2, "committed": None, "end": 2, "lag": None, "unread": 2})
+
+    def test_lag_shows_a_subscribed_topic_that_no_member_has_found_yet(self):
+        topic = self.topic()
+        member = self.member(topic, "waiting", "-t", "arrives-later")
+        member.send_signal(signal.SIGSTOP)
+        self.run_cli("topics", "create", "arrives-later", "--partitions", "1")
+        self.run_cli("produce", "arrives-later", stdin=b"a\n")
+        self.assertEqual([row[1:6] for row in self.rows("groups", "lag", "waiting", "-t", "arrives-later")], [["arrives-later", "0", "-", "1", "-"]])
+        self.assertEqual(self.rows("groups", "lag", "waiting", "-s"), [["waiting", "-"]])
+
+    def test_lag_of_a_share_group_shows_partitions_that_nobody_has_read(self):
+        topic = self.filled()
+        self.reset("sharing", "--share", "-t", f"{topic}:0", "--to-latest", "--yes")
+        self.assertEqual(self.lag("sharing"), [["10", "10", "0"], ["-", "10", "-"]])
+        self.assertEqual(self.rows("groups", "lag", "sharing", "-s"), [["sharing", "-"]])
+
     def long_lines(self, count):
         topic = self.topic()
         lines = [b"%06d " % number + b"x" * 92 for number in range(count)]
@@ -261,7 +293,7 @@ class Resets(GroupsTest):
         _, told = self.run_cli(*words, "-t", old, code=2)
         self.assertIn(f"{old}:0,1 would be deleted: say --yes", told)
         self.run_cli(*words, "-t", f"{old}:1", "--yes")
-        self.assertEqual([row[1:3] for row in self.rows("groups", "lag", "forgetful")], [[kept, "0"], [old, "0"]])
+        self.assertEqual([row[1:4] for row in self.rows("groups", "lag", "forgetful")], [[kept, "0", "0"], [old, "0", "0"], [old, "1", "-"]])
         self.run_cli(*words, "-t", old, "--yes")
         self.assertEqual([row[1] for row in self.rows("groups", "lag", "forgetful")], [kept])
         _, told = self.run_cli(*words, "-t", old, "--yes")

@@ -198,7 +198,7 @@ class OldWords(CliTest):
         read = self.out(*example, "-offset", "2", "-n", "2").splitlines()
         self.assertEqual([json.loads(line)["value"] for line in read], ["c", "d"])
         lag = json.loads(self.out("groups", "lag", f"g-{name}", "--json"))["partitions"]
-        self.assertEqual([(each["partition"], each["committed"]) for each in lag], [(0, 4)])
+        self.assertEqual([(each["partition"], each["committed"]) for each in lag], [(0, 4), (1, None)])
         # Without an offset the group goes on where it was, and with -e to where the partition ends.
         read = self.out(*example, "-offset", "1", "-e").splitlines()
         self.assertEqual([json.loads(line)["value"] for line in read], ["e"])

@@ -61,7 +61,8 @@ class GroupTools(ClusterTest):
         self.reset("gt-lag", "-t", f"{topic}:0", "--to-offset", "4", "--yes")
         self.reset("gt-lag", "-t", f"{topic}:2", "--to-latest", "--yes")
         theirs = sorted(words[:6] for words in self.java("--describe", "--group", "gt-lag"))
-        self.assertEqual([row[:6] for row in self.rows("groups", "lag", "gt-lag")], theirs)
+        unread = ["gt-lag", topic, "1", "-", "10", "-"]  # Kafka's tool leaves it out
+        self.assertEqual([row[:6] for row in self.rows("groups", "lag", "gt-lag")], sorted([*theirs, unread]))
         self.assertEqual(theirs, [["gt-lag", topic, "0", "4", "10", "6"], ["gt-lag", topic, "2", "10", "10", "0"]])
 
     def test_a_share_group_of_java_is_moved_and_shown_as_java_shows_it(self):

@@ -50,7 +50,7 @@ class Grown(ChaosTest):
         for protocol in protocols:
             # Their first positions are stored before anything is there to be read.
             lag = ("groups", "lag", f"{topic}-{protocol}")
-            self.wait_until(lambda lag=lag: self.run_cli(*lag, code=None)[0].count(b"\t0\t0\t") == 3, "three stored positions")
+            self.wait_until(lambda lag=lag: self.run_cli(*lag, code=None)[0].count(b"\t0\t0\t0\t") == 3, "three stored positions")
         return readers
 
     def check_keys(self, records):

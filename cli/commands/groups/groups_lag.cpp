@@ -42,12 +42,17 @@ struct partition_lag {
   const described_member* owner = nullptr;
   /// Of a share group, which has finished some records behind its offset, too.
   std::optional<std::int64_t> unfinished;
+  /// Where nothing is committed: the number of offsets that the log has.
+  std::optional<std::int64_t> unread;
 
+  /// Not known for unread records: the settings of the members decide whether they will be read or skipped.
   [[nodiscard]] std::optional<std::int64_t> lag() const {
     if (unfinished) return unfinished;
-    if (!committed || !end) return std::nullopt;
-    return std::max<std::int64_t>(0, *end - *committed);
+    if (committed && end) return std::max<std::int64_t>(0, *end - *committed);
+    return unread == 0 ? unread : std::nullopt;
   }
+  /// What filters compare, so that they do not hide unread records.
+  [[nodiscard]] std::optional<std::int64_t> lag_max() const { return lag() ? lag() : unread; }
 };
 
 /// Not known if either is not, because a part of a sum would look like the whole.
@@ -56,19 +61,32 @@ std::optional<std::int64_t> sum_of(std::optional<std::int64_t> one, std::optiona
   return *one + *other;
 }
 
+struct lag_sum {
+  std::optional<std::int64_t> lag = 0;
+  std::optional<std::int64_t> lag_max = 0;
+
+  void add(const partition_lag& one) {
+    lag = sum_of(lag, one.lag());
+    lag_max = sum_of(lag_max, one.lag_max());
+  }
+};
+
 struct group_lag {
   std::string group;
   std::map<topic_partition, partition_lag> partitions;
+  /// The topics that its members subscribe to.
+  std::set<std::string> subscribed = {};
 
-  /// The sum for the partitions whose lag passes the filter; nothing if there are none, or if one is not known.
-  [[nodiscard]] std::optional<std::int64_t> total(const lag_filter& filter) const {
-    std::optional<std::int64_t> sum;
-    bool is_first = true;
+  /// The sum for the partitions that pass the filter; not known if there are none.
+  [[nodiscard]] lag_sum total(const lag_filter& filter) const {
+    lag_sum sum;
+    bool has_any = false;
     for (const auto& [where, each] : partitions) {
-      if (!filter.passes(each.lag())) continue;
-      sum = std::exchange(is_first, false) ? each.lag() : sum_of(sum, each.lag());
+      if (!filter.passes(each.lag_max())) continue;
+      sum.add(each);
+      has_any = true;
     }
-    return sum;
+    return has_any ? sum : lag_sum{std::nullopt, std::nullopt};
   }
 };
 
@@ -92,7 +110,7 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
     refused[group.group_id] = group.failure;
     for (const share_offset& each : group.offsets) {
       wrong.add(each.failure);
-      stored[group.group_id][each.partition] = {known(each.start_offset), {}, nullptr, known(each.lag)};
+      stored[group.group_id][each.partition] = {known(each.start_offset), {}, nullptr, known(each.lag), {}};
     }
   }
   std::vector<group_lag> out;
@@ -101,6 +119,7 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
     group_lag& one = out.emplace_back(group_lag{group.group_id, stored[group.group_id]});
     for (const described_member& member : group.members) {
       wrong.add(member.failure);
+      one.subscribed.insert(member.topics.begin(), member.topics.end());
       for (const topic_partition& where : member.assignment) one.partitions[where].owner = &member;
     }
     if (group.type == group_type::share && one.partitions.empty())
@@ -112,12 +131,52 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
 /// Leaves these topics, and the groups that have to do with them.
 void keep_topics(const std::vector<std::string>& topics, std::vector<group_lag>& groups) {
   if (topics.empty()) return;
+  const auto is_other = [&](const std::string& topic) {
+    return std::find(topics.begin(), topics.end(), topic) == topics.end();
+  };
   for (group_lag& group : groups) {
-    std::erase_if(group.partitions, [&](const auto& each) {
-      return std::find(topics.begin(), topics.end(), each.first.topic) == topics.end();
-    });
+    std::erase_if(group.partitions, [&](const auto& each) { return is_other(each.first.topic); });
+    std::erase_if(group.subscribed, is_other);
   }
-  std::erase_if(groups, [](const group_lag& group) { return group.partitions.empty(); });
+  std::erase_if(groups, [](const group_lag& group) { return group.partitions.empty() && group.subscribed.empty(); });
+}
+
+/// Adds the partitions that have neither an offset nor an owner, of all topics that a group reads.
+void add_unread_partitions(admin_session& admin, std::vector<group_lag>& groups, failures& wrong) {
+  std::set<std::string> with_partitions;
+  std::set<std::string> names;
+  for (group_lag& group : groups) {
+    for (const auto& [where, each] : group.partitions) {
+      with_partitions.insert(where.topic);
+      group.subscribed.insert(where.topic);
+    }
+    names.insert(group.subscribed.begin(), group.subscribed.end());
+  }
+  if (names.empty()) return;
+  for (const topic_description& topic : admin->describe_topics({names.begin(), names.end()})) {
+    // A member may wait for its topic. Other partitions report their failure when their end is requested.
+    if (topic.failure != broker_errc::unknown_topic_or_partition && !with_partitions.contains(topic.name))
+      wrong.add(topic.failure);
+    for (group_lag& group : groups) {
+      if (!group.subscribed.contains(topic.name)) continue;
+      for (const partition_description& each : topic.partitions)
+        group.partitions.try_emplace({topic.name, each.partition});
+    }
+  }
+}
+
+std::map<topic_partition, std::optional<std::int64_t>> offsets_at(admin_session& admin,
+                                                                  const std::set<topic_partition>& partitions,
+                                                                  const position& wanted, failures& wrong) {
+  std::vector<assignment> queries;
+  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, wanted});
+  std::map<topic_partition, std::optional<std::int64_t>> out;
+  if (queries.empty()) return out;
+  for (const offset_result& each : admin->list_offsets(queries)) {
+    wrong.add(each.failure);
+    if (!each.failure) out[{each.topic, each.partition}] = each.offset;
+  }
+  return out;
 }
 
 void look_up_ends(admin_session& admin, std::vector<group_lag>& groups, failures& wrong) {
@@ -126,26 +185,30 @@ void look_up_ends(admin_session& admin, std::vector<group_lag>& groups, failures
     for (const auto& [where, each] : group.partitions) partitions.insert(where);
   }
   if (partitions.empty()) return;
-  const std::map<topic_partition, error> unled = without_leader(admin, partitions);
-  for (const auto& [where, why] : unled) wrong.add(why);
-  std::vector<assignment> queries;
-  for (const topic_partition& where : partitions) {
-    if (!unled.contains(where)) queries.push_back({where.topic, where.partition, position::newest()});
+  for (const auto& [where, why] : without_leader(admin, partitions)) {
+    wrong.add(why);
+    partitions.erase(where);
   }
-  if (queries.empty()) return;
-  std::map<topic_partition, std::optional<std::int64_t>> ends;
-  for (const offset_result& each : admin->list_offsets(queries)) {
-    wrong.add(each.failure);
-    if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
-  }
+  auto ends = offsets_at(admin, partitions, position::newest(), wrong);
+  std::set<topic_partition> uncommitted;
   for (group_lag& group : groups) {
-    for (auto& [where, each] : group.partitions) each.end = ends[where];
+    for (auto& [where, each] : group.partitions) {
+      each.end = ends[where];
+      if (each.end && !each.committed) uncommitted.insert(where);
+    }
+  }
+  auto starts = offsets_at(admin, uncommitted, position::oldest(), wrong);
+  for (group_lag& group : groups) {
+    for (auto& [where, each] : group.partitions) {
+      if (each.end && !each.committed && starts[where])
+        each.unread = std::max<std::int64_t>(0, *each.end - *starts[where]);
+    }
   }
 }
 
 void append_lines(std::string& out, const group_lag& group, const groups_lag_options& options) {
   for (const auto& [where, each] : group.partitions) {
-    if (!options.filter.passes(each.lag())) continue;
+    if (!options.filter.passes(each.lag_max())) continue;
     append_row(out, {group.group, where.topic, std::to_string(where.partition), text_of(each.committed),
                      text_of(each.end), text_of(each.lag()), each.owner ? each.owner->member_id : "",
                      each.owner ? each.owner->host : "", each.owner ? each.owner->client_id : ""});
@@ -154,26 +217,23 @@ void append_lines(std::string& out, const group_lag& group, const groups_lag_opt
 
 /// A line for each topic of the group.
 void append_topics(std::string& out, const group_lag& group, const groups_lag_options& options) {
-  std::map<std::string, std::optional<std::int64_t>> topics;
-  for (const auto& [where, each] : group.partitions) {
-    const auto [known, is_first] = topics.try_emplace(where.topic, each.lag());
-    if (!is_first) known->second = sum_of(known->second, each.lag());
-  }
-  for (const auto& [topic, lag] : topics) {
-    if (!options.filter.passes(lag)) continue;
-    append_line(out, options.json, {{"group", group.group}, {"topic", topic}, {"lag", lag}});
+  std::map<std::string, lag_sum> topics;
+  for (const auto& [where, each] : group.partitions) topics[where.topic].add(each);
+  for (const auto& [topic, sum] : topics) {
+    if (!options.filter.passes(sum.lag_max)) continue;
+    append_line(out, options.json, {{"group", group.group}, {"topic", topic}, {"lag", sum.lag}});
   }
 }
 
 void append_json_object(std::string& out, const group_lag& group, const groups_lag_options& options) {
   out += '{';
   append_json_text(out, "group", group.group);
-  append_json_number(out, "lag", group.total(options.filter));
+  append_json_number(out, "lag", group.total(options.filter).lag);
   append_json_name(out, "partitions");
   out += '[';
   bool first = true;
   for (const auto& [where, each] : group.partitions) {
-    if (!options.filter.passes(each.lag())) continue;
+    if (!options.filter.passes(each.lag_max())) continue;
     out += first ? "{" : ",{";
     first = false;
     append_json_text(out, "topic", where.topic);
@@ -181,6 +241,7 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
     append_json_number(out, "committed", each.committed);
     append_json_number(out, "end", each.end);
     append_json_number(out, "lag", each.lag());
+    if (each.unread) append_json_number(out, "unread", each.unread);
     if (each.owner) {
       append_json_text(out, "member_id", each.owner->member_id);
       append_json_text(out, "host", each.owner->host);
@@ -196,6 +257,7 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   const std::vector<group_description> described = admin->describe_groups(names);
   std::vector<group_lag> groups = gather(admin, described, wrong);
   keep_topics(options.topics, groups);
+  add_unread_partitions(admin, groups, wrong);
   look_up_ends(admin, groups, wrong);
   std::string& out = work.out.text;
   if (!options.json && options.by_topic) append_heading(out, {"group", "topic", "lag"});
@@ -207,8 +269,9 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
     if (options.by_topic) {
       append_topics(out, each, options);
     } else if (options.totals_only) {
-      const auto total = each.total({});
-      if (options.filter.passes(total)) append_line(out, options.json, {{"group", each.group}, {"lag", total}});
+      const lag_sum total = each.total({});
+      if (options.filter.passes(total.lag_max))
+        append_line(out, options.json, {{"group", each.group}, {"lag", total.lag}});
     } else if (options.json) {
       append_json_object(out, each, options);
     } else {
@@ -241,6 +304,8 @@ void declare_groups_lag(command_set& program) {
       "  kafka-cli groups lag -s --watch                            the sum of each group, live\n"
       "  kafka-cli groups lag billing --by-topic\n"
       "  kafka-cli groups lag -t orders                             who reads the topic\n"
+      "All partitions of the group's topics are shown. If one has records but no committed offset, its lag and the\n"
+      "sum are unknown; --lag then counts all its records, and JSON has their number as unread.\n"
       "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed. Of a share group, the\n"
       "records before the offset are finished, the lag counts what is not finished, and one of the readers is "
       "shown.\n"

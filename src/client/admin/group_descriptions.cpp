@@ -36,6 +36,7 @@ described_member member_of(const consumer_response::member& member) {
   out.rack = member.rack_id;
   out.client_id = member.client_id;
   out.host = member.client_host;
+  out.topics = member.subscribed_topic_names;
   out.assignment = partitions_of(member.assignment);
   out.target = partitions_of(member.target_assignment);
   out.epoch = member.member_epoch;
@@ -49,6 +50,7 @@ described_member member_of(const share_response::member& member) {
   out.rack = member.rack_id;
   out.client_id = member.client_id;
   out.host = member.client_host;
+  out.topics = member.subscribed_topic_names;
   out.assignment = partitions_of(member.assignment);
   out.epoch = member.member_epoch;
   return out;
@@ -81,7 +83,10 @@ described_member member_of(const classic_response::member& member, bool of_consu
     out.assignment = std::move(read.partitions);
     std::sort(out.assignment.begin(), out.assignment.end());
   }
-  out.rack = group::read_subscription(member.member_id, member.group_instance_id, member.member_metadata).rack;
+  const subscribed_member subscribed =
+      group::read_subscription(member.member_id, member.group_instance_id, member.member_metadata);
+  out.rack = subscribed.rack;
+  out.topics.assign(subscribed.topics.begin(), subscribed.topics.end());
   return out;
 }
 
