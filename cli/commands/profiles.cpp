@@ -131,27 +131,33 @@ void show_profile(const profile_options& options, context& work) {
   }
 }
 
+void add_new(const std::vector<std::string>& texts, std::vector<std::string>& to) {
+  for (const std::string& each : texts) {
+    if (std::find(to.begin(), to.end(), each) == to.end()) to.push_back(each);
+  }
+}
+
 template <class Config>
 bool load_profile(const std::string& path, const load_options& options, Config& config,
-                  std::vector<std::string>& problems) {
+                  std::vector<std::string>& problems, std::vector<std::string>& skipped) {
   const error failure = load_properties(path, config, options);
-  for (const std::string& each : *options.mistakes) {
-    if (std::find(problems.begin(), problems.end(), each) == problems.end()) problems.push_back(each);
-  }
+  add_new(*options.mistakes, problems);
+  add_new(*options.skipped, skipped);
   return !failure;
 }
 
-std::vector<std::string> problems_of(const std::string& path) {
+std::vector<std::string> problems_of(const std::string& path, std::vector<std::string>& skipped) {
   std::vector<std::string> problems;
   std::vector<std::string> mistakes;
+  std::vector<std::string> skipped_now;
   std::map<std::string, std::string> texts;
-  const load_options options{.texts = &texts, .mistakes = &mistakes};
+  const load_options options{.texts = &texts, .mistakes = &mistakes, .skipped = &skipped_now};
   producer_config producer;
   consumer_config consumer;
   admin_config settings{.bootstrap_servers = "127.0.0.1:9092"};
-  const bool is_readable = load_profile(path, options, settings, problems);
-  load_profile(path, options, producer, problems);
-  load_profile(path, options, consumer, problems);
+  const bool is_readable = load_profile(path, options, settings, problems, skipped);
+  load_profile(path, options, producer, problems, skipped);
+  load_profile(path, options, consumer, problems, skipped);
   if (!is_readable) return problems;
   try {
     // It reads the certificates, and checks whether the settings fit each other. It connects only for a call.
@@ -180,9 +186,11 @@ bool is_exposed(const std::string& path) {
 /// Prints what is wrong with a profile. Returns whether it can be used.
 bool check_profile(const std::string& name, std::string& out) {
   const std::string path = existing_profile(name);
-  const std::vector<std::string> problems = problems_of(path);
+  std::vector<std::string> skipped;
+  const std::vector<std::string> problems = problems_of(path, skipped);
   for (const std::string& each : problems) out += visible(name + ": " + each) + '\n';
   if (problems.empty()) out += visible(name) + ": ok\n";
+  for (const std::string& each : skipped) out += visible(name + ": warning: skipped " + each) + '\n';
   if (problems.empty() && is_exposed(path)) {
     out += visible(name + ": warning: others can read this file, which holds a password: chmod go= " + path) + '\n';
   }

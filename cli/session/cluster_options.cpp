@@ -9,6 +9,7 @@
 
 #include "cli/session/profiles.hpp"
 #include "cli/text/escapes.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -72,22 +73,42 @@ void limit_waits(const cluster_options& options, connection_config& config) {
   config.security.login_read_timeout = std::min(config.security.login_read_timeout, part);
 }
 
+/// The caller holds the lock of the texts.
+void warn_once(const cluster_options& options, const std::string& text) {
+  if (options.texts->warnings.insert(text).second) notice("kafka-cli: warning: " + text);
+}
+
 template <class Config>
 Config make(const cluster_options& options, Config config) {
   limit_waits(options, config.connection);
   if (const std::string file = file_of(options); !file.empty()) {
     const std::lock_guard lock(options.texts->mutex);
-    load_options from{.texts = &options.texts->by_path};
+    std::vector<std::string> skipped;
+    load_options from{.texts = &options.texts->by_path, .skipped = &skipped};
     for (const std::string& each : options.properties) {
       const auto [key, value] = split_property(each);
       from.winning.push_back({std::string(key), std::string(value)});
     }
     if (const error failure = load_properties(file, config, from)) throw usage_error(failure.cause());
+    std::string lines;
+    for (const std::string& each : skipped) {
+      if (options.texts->warnings.insert(each).second) lines += (lines.empty() ? "" : "; ") + each;
+    }
+    if (!lines.empty()) warn_once(options, file + ": skipped " + lines);
   }
   if (!options.brokers.empty()) config.bootstrap_servers = options.brokers;
   if (config.bootstrap_servers.empty()) config.bootstrap_servers = options.default_brokers;
   if (config.bootstrap_servers.empty()) config.bootstrap_servers = "127.0.0.1:9092";
   override_with(options, config);
+  if constexpr (std::is_same_v<Config, producer_config>) {
+    // The producer's own warning is shown only if its log is.
+    const bool shows_warnings =
+        options.log_level == "debug" || options.log_level == "info" || options.log_level == "warning";
+    const std::lock_guard lock(options.texts->mutex);
+    if (config.compression == compression::lz4 && config.compression_level == 9 && !shows_warnings)
+      warn_once(options,
+                "compression.level 9 selects the slow high-compression mode of lz4; remove it for the fast one");
+  }
   return config;
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -17,6 +18,8 @@ namespace kafka::cli {
 struct texts_read {
   std::mutex mutex;
   std::map<std::string, std::string> by_path;
+  /// The warnings about settings that were printed. A command may make several clients.
+  std::set<std::string> warnings;
 };
 
 /// The options that all commands that connect to a cluster share.

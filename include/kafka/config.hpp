@@ -164,6 +164,10 @@ struct producer_config {
   std::optional<std::int32_t> gzip_level = {};
   std::optional<std::int32_t> lz4_level = {};
   std::optional<std::int32_t> zstd_level = {};
+  /// With transactional_id: the producer's first call decides. After init_transactions it uses transactions; after a
+  /// send it works without them. load_properties sets this for an id that is meant for a framework's own producers,
+  /// such as Spring's transaction-id-prefix.
+  bool transactions_optional = false;
 };
 
 /// Where a group starts if it has no committed offset, and where a consumer continues if its position is outside the

@@ -54,6 +54,9 @@ struct load_options {
   std::vector<property> winning = {};
   /// Takes what is wrong with the file, one text for each place: "line 3: ...". The error has them all in one line.
   std::vector<std::string>* mistakes = nullptr;
+  /// Takes the lines that were skipped because they cannot be applied, in the same form. Null: they are logged as one
+  /// warning, with the configuration's `log` or else to standard error.
+  std::vector<std::string>* skipped = nullptr;
 };
 
 /// Reads a configuration from a file in the format of java.util.Properties, from top to bottom. Some keys are
@@ -74,7 +77,9 @@ struct load_options {
 ///
 /// An unknown key is an error, because it would otherwise be ignored silently. Two names for the same setting with
 /// different values are an error too, and so is a security.protocol that is only for somebody else, if this client
-/// would connect in plain text.
+/// would connect in plain text. But a line that is written for a framework (`consumer.NAME`, Spring's own names,
+/// channels and profiles of Quarkus) is skipped with a warning if it cannot be applied, unless it concerns this
+/// client's TLS or login.
 ///
 /// Errors: invalid_config, which names the file, and the line and key of every problem in it; invalid_argument if the
 /// file cannot be read. The configuration is then unchanged.

@@ -27,7 +27,14 @@ core::core(const core_config& config)
 core::~core() = default;
 
 void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {
-  if (!config.transactional_id.empty()) transaction_.emplace(config, config_.seed + 5);
+  const bool has_id = !config.transactional_id.empty();
+  make_producer(config, records, pool, has_id && !config.transactions_optional);
+  if (has_id && !transaction_)
+    make_transactional_ = [this, config, &records, &pool] { make_producer(config, records, pool, true); };
+}
+
+void core::make_producer(const producer_config& config, accumulator& records, buffer_pool& pool, bool transactional) {
+  if (transactional) transaction_.emplace(config, config_.seed + 5);
   producer_.emplace(config, records, pool, transaction_ ? &*transaction_ : nullptr, config_.seed + 3);
   producer_->explain_with(router_.directory().last_failure());
   const auto take_back = [this](request_id id) { return router_.take_back(id); };
@@ -92,8 +99,11 @@ void core::take(event::purge_requested& event, steady_time now) {
 
 void core::take(event::transaction_asked& event, steady_time now) {
   on_user_call(now);
+  if (make_transactional_ && std::holds_alternative<transaction_call::init>(event.call))
+    std::exchange(make_transactional_, nullptr)();
   if (!transaction_) {
-    const error why(client_errc::invalid_state, "transactional.id is not configured");
+    const error why(client_errc::invalid_state,
+                    make_transactional_ ? "init_transactions was not called" : "transactional.id is not configured");
     return out_.transaction_calls.push_back({event.operation, why});
   }
   if (auto* end = std::get_if<transaction_call::end>(&event.call)) {
@@ -314,6 +324,8 @@ void core::check_stalls(steady_time now) {
   outage_reporter::findings lasting;
   std::vector<stall> all;
   for (found_stall& one : found) {
+    const bool of_group = one.what.partition.topic.empty();
+    if (!of_group) one.what.last_error = one.what.last_error.with_partition(one.what.partition);
     if (!one.is_reported && one.what.lasts >= stall_patience) {
       lasting.emplace(to_string(one.what.partition), one.what.last_error);
     }

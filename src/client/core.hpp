@@ -339,6 +339,7 @@ class core {
   /// Whether anything could be stalled.
   [[nodiscard]] bool has_work() const;
   /// Regularly looks for what makes no progress, whatever the brokers answer.
+  void make_producer(const producer_config& config, accumulator& records, buffer_pool& pool, bool transactional);
   void check_stalls(steady_time now);
   void collect(steady_time now);
   void collect_group();
@@ -350,6 +351,8 @@ class core {
   metadata metadata_;
   admin_requests admin_;
   std::optional<transaction> transaction_;
+  /// For producer_config::transactions_optional: replaces the producer, which must not have had a record.
+  std::function<void()> make_transactional_;
   std::optional<produce_machine> producer_;
   accumulator* records_ = nullptr;
   std::optional<fetch_machine> fetcher_;

@@ -269,6 +269,10 @@ constexpr std::array producer_rows{
         1, 17, unset_default},
     producer_row{"compression.zstd.level", "zstd_level", &producer_config::zstd_level,
                  "The compression level for zstd. `compression.level` takes precedence.", -131'072, 22, unset_default},
+    producer_row{
+        "", "transactions_optional", &producer_config::transactions_optional,
+        "With `transactional.id`: the producer uses transactions only if its first call is `init_transactions`.", 0, 0,
+        truth},
 };
 
 using consumer_row = config_row<consumer_config>;

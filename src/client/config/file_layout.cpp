@@ -50,6 +50,7 @@ void sort_plain(std::string_view client, property one, int rank, layout_sorter& 
       [&](const client_prefix& each) { return one.key.starts_with(each.text) && known_name(one.key) != one.key; });
   if (prefix == client_prefixes.end()) return sorter.take(std::move(one), rank);
   const std::string_view rest = std::string_view(one.key).substr(prefix->text.size());
+  sorter.mark_optional(one, rest, prefix->client == client);
   std::string name = known_name(rest);
   if (name.empty()) return sorter.refuse_name(one, one.key, rest);
   if (prefix->client != client) return sorter.leave(std::move(one), std::string(prefix->text));
@@ -120,8 +121,8 @@ bool looks_like_yaml(std::string_view text) noexcept {
 }
 
 error read_layout(std::string_view client, std::string_view text, std::vector<property> properties,
-                  const std::vector<property>& winning, file_content& content) {
-  layout_sorter sorter;
+                  const std::vector<property>& winning, const std::set<std::size_t>& skipped, file_content& content) {
+  layout_sorter sorter(skipped);
   const bool is_for_spring =
       std::any_of(properties.begin(), properties.end(), [](const property& each) { return is_of_spring(each.key); });
   const bool is_of_application = is_for_spring || is_of_quarkus(properties);

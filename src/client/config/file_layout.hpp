@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +25,9 @@ struct file_content {
   std::vector<mistake> mistakes = {};
   /// Properties that choose security.protocol for somebody else: for another profile, or another program.
   std::vector<property> protocols_elsewhere = {};
+  /// The lines that may be skipped if they cannot be applied: they are written for another program, and have no bearing
+  /// on this client's security.
+  std::set<std::size_t> optional_lines = {};
 };
 
 /// Finds the properties of one kind of client in a file:
@@ -36,10 +40,11 @@ struct file_content {
 /// mistake.
 ///
 /// `client`: producer, consumer or admin. `text`: the file, for the marks between Spring's documents. `winning`: as in
-/// load_options.
+/// load_options. `skipped`: lines that neither set anything nor count as mistakes.
 /// Errors: invalid_config for sections without a [default], which may be for several clusters.
 [[nodiscard]] error read_layout(std::string_view client, std::string_view text, std::vector<property> properties,
-                                const std::vector<property>& winning, file_content& content);
+                                const std::vector<property>& winning, const std::set<std::size_t>& skipped,
+                                file_content& content);
 
 /// Whether the text has names whose values are indented below them, or the mark at the beginning of YAML. Flat YAML
 /// reads as properties.

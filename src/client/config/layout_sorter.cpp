@@ -18,10 +18,29 @@ std::string row_key_of(const std::string& name) {
   return alias ? std::string(alias->key) : name;
 }
 
+bool concerns_security(std::string_view name) {
+  constexpr std::array<std::string_view, 10> beginnings{
+      "ssl", "tls", "sasl", "security", "https", "jaas", "enablessl", "enablesasl", "oauthbearer", "configproviders"};
+  const std::string letters = letters_of(name);
+  return std::any_of(beginnings.begin(), beginnings.end(),
+                     [&](std::string_view each) { return letters.starts_with(each); });
+}
+
 }  // namespace
 
+void layout_sorter::mark_optional(const property& one, std::string_view name, bool is_for_client) {
+  const auto resembles_security = [name] {
+    std::string dotted(name);
+    std::replace(dotted.begin(), dotted.end(), '-', '.');
+    return known_name(name).empty() && concerns_security(nearest_name(dotted, all_config_keys()));
+  };
+  if (!is_for_client || !(concerns_security(name) || resembles_security())) optional_.insert(one.line);
+}
+
 void layout_sorter::take(property one, int rank) {
-  taken_.push_back({std::move(one), rank});
+  // Ignored by every client before version 0.3.0, whatever their values were.
+  if (one.key == "share.acquire.mode" || one.key == "broker.address.family") optional_.insert(one.line);
+  if (!skipped_.contains(one.line)) taken_.push_back({std::move(one), rank});
 }
 
 void layout_sorter::leave(property one, std::string owner) {
@@ -37,7 +56,7 @@ void layout_sorter::refuse_name(const property& one, std::string_view shown, std
 }
 
 void layout_sorter::refuse(const property& one, std::string cause) {
-  mistakes_.push_back({one.line, std::move(cause)});
+  if (!skipped_.contains(one.line)) mistakes_.push_back({one.line, std::move(cause)});
 }
 
 bool layout_sorter::has(std::string_view key) const {
@@ -51,7 +70,7 @@ file_content layout_sorter::finish() {
     int& rank = highest.try_emplace(row_key_of(each.what.key), each.rank).first->second;
     rank = std::max(rank, each.rank);
   }
-  file_content content{.mistakes = std::move(mistakes_)};
+  file_content content{.mistakes = std::move(mistakes_), .optional_lines = std::move(optional_)};
   for (ranked& each : taken_) {
     if (each.rank == highest[row_key_of(each.what.key)]) content.properties.push_back(std::move(each.what));
   }

@@ -2,8 +2,10 @@
 // What the readers of all layouts of files share.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/properties.hpp>
@@ -15,6 +17,12 @@ namespace kafka::client {
 /// Takes the properties of a file one by one, and puts those for the client in order.
 class layout_sorter {
  public:
+  /// `skipped`: lines for which take() and refuse() do nothing.
+  explicit layout_sorter(std::set<std::size_t> skipped) : skipped_(std::move(skipped)) {}
+
+  /// Adds the property to file_content::optional_lines, unless it is for this client and `name`, its key without the
+  /// layout's prefix, is or resembles a setting of TLS or SASL.
+  void mark_optional(const property& one, std::string_view name, bool is_for_client);
   /// A property for this client. Its key is Kafka's. One of a higher rank replaces those of lower ranks, under any of
   /// its names.
   void take(property one, int rank);
@@ -39,6 +47,8 @@ class layout_sorter {
     std::string owner;
   };
 
+  std::set<std::size_t> skipped_;
+  std::set<std::size_t> optional_;
   std::vector<ranked> taken_;
   std::vector<left_out> left_;
   std::vector<file_content::mistake> mistakes_;

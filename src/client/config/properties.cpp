@@ -5,6 +5,7 @@
 #include <charconv>
 #include <limits>
 #include <map>
+#include <set>
 #include <type_traits>
 
 #include "base/error_parts.hpp"
@@ -121,6 +122,7 @@ const security_config& security_of(const Config& config) noexcept {
 
 /// How settings begin that have no effect beside other mechanisms than GSSAPI.
 constexpr std::string_view kerberos = "sasl.kerberos.";
+constexpr std::string_view transactional_key = "transactional.id";
 
 template <class Config>
 error set(Config& config, std::string_view name, std::string_view value) {
@@ -133,7 +135,12 @@ error set(Config& config, std::string_view name, std::string_view value) {
     failure = client::set_member(row, owner, has_unit ? std::string_view(scaled(value, alias->factor)) : value);
     if (alias) failure = failure.with_context(name);
   };
-  if (with_row(config, alias ? alias->key : name, set_member)) return failure;
+  if (with_row(config, alias ? alias->key : name, set_member)) {
+    if constexpr (std::is_same_v<Config, producer_config>) {
+      if (!failure && name == transactional_key) config.transactions_optional = false;
+    }
+    return failure;
+  }
   if (const client::memberless_property* known = client::find_memberless(name)) {
     const std::string& mechanism = security_of(config).mechanism;
     const bool is_idle = name.starts_with(kerberos) && !mechanism.empty() && mechanism != "GSSAPI";
@@ -357,6 +364,65 @@ error check_format(const std::vector<property>& properties) {
   return wrong_format(is_json ? "is JSON" : "is for a shell");
 }
 
+/// Sets the properties one by one, and adds what is wrong with them to the mistakes of `content`.
+template <class Config>
+void set_all(client::file_content& content, file_settings<Config>& settings) {
+  const std::vector<property>& properties = content.properties;
+  bool has_continued = false;
+  for (std::size_t at = 0; at < properties.size(); ++at) {
+    const error failure = settings.take(properties[at]);
+    const std::size_t torn_off = count_torn_off(properties, at);
+    // A value of many lines is one mistake.
+    const bool is_known =
+        error_parts::remedy_of(failure) == remedy::continued_value && std::exchange(has_continued, true);
+    // What is wrong with half a login may be right with the whole.
+    if (failure && !is_known && (torn_off == 0 || properties[at].key != "sasl.jaas.config"))
+      content.mistakes.push_back(
+          {properties[at].line, failure.cause() + std::string(hint_about(properties[at].value))});
+    if (torn_off > 0) {
+      content.mistakes.push_back({properties[at + 1].line,
+                                  "goes on with the value of " + properties[at].key +
+                                      ", which needs a backslash as the last character of each line but the last one"});
+      at += torn_off;
+    }
+  }
+}
+
+/// A transactional id that is meant for another program's producers must not forbid a plain send.
+void offer_transactions(client::file_content& content, const std::vector<property>& winning, producer_config& config) {
+  const auto id = std::find_if(content.properties.rbegin(), content.properties.rend(),
+                               [](const property& each) { return each.key == transactional_key; });
+  if (id == content.properties.rend() || !content.optional_lines.contains(id->line) ||
+      sets(winning, transactional_key) || config.transactional_id.empty())
+    return;
+  config.transactions_optional = true;
+  if (!client::is_idempotent(config))
+    content.mistakes.push_back({id->line, "transactional.id: transactions need idempotence and acks=all"});
+}
+
+/// A security.protocol that is only for somebody else is a mistake if this client would connect in plain text.
+template <class Config>
+void check_protocols_elsewhere(client::file_content& content, const std::vector<property>& winning,
+                               const file_settings<Config>& settings, const Config& config) {
+  if (config.connection.security.protocol != security_protocol::plaintext || sets(content.properties, protocol_key) ||
+      sets(winning, protocol_key)) {
+    return;
+  }
+  for (const property& each : content.protocols_elsewhere) {
+    if (!settings.asks_for_protection(each)) continue;
+    content.optional_lines.erase(each.line);
+    content.mistakes.push_back(
+        {each.line,
+         each.key + ": is not for this client, which would connect in plain text: set its security.protocol, too"});
+  }
+}
+
+std::string joined_with_semicolons(const std::vector<std::string>& texts) {
+  std::string all;
+  for (const std::string& each : texts) all += (all.empty() ? "" : "; ") + each;
+  return all;
+}
+
 template <class Config>
 error load(const std::string& path, Config& config, const load_options& options) {
   client::file_texts own;
@@ -364,6 +430,7 @@ error load(const std::string& path, Config& config, const load_options& options)
   std::vector<std::string> own_mistakes;
   std::vector<std::string>& mistakes = options.mistakes ? *options.mistakes : own_mistakes;
   mistakes.clear();
+  if (options.skipped) options.skipped->clear();
   const auto refused = [&](const error& why) {
     mistakes = {why.cause()};
     return why.with_context(path);
@@ -373,49 +440,39 @@ error load(const std::string& path, Config& config, const load_options& options)
   std::vector<property> properties;
   if (const error failure = parse_properties(text, properties)) return refused(failure);
   if (const error failure = check_format(properties)) return refused(failure);
-  client::file_content content;
-  if (const error failure = client::read_layout(client_name<Config>(), text, properties, options.winning, content))
-    return refused(failure);
-  properties = std::move(content.properties);
-  Config changed = config;
-  file_settings<Config> settings(changed, properties, options.winning, texts);
-  const auto note = [&mistakes](std::size_t line, const std::string& cause) {
-    mistakes.push_back("line " + std::to_string(line) + ": " + cause);
-  };
-  bool has_continued = false;
-  for (const client::file_content::mistake& each : content.mistakes) note(each.line, each.cause);
-  for (std::size_t at = 0; at < properties.size(); ++at) {
-    const error failure = settings.take(properties[at]);
-    const std::size_t torn_off = count_torn_off(properties, at);
-    // A value of many lines is one mistake.
-    const bool is_known =
-        error_parts::remedy_of(failure) == remedy::continued_value && std::exchange(has_continued, true);
-    // What is wrong with half a login may be right with the whole.
-    if (failure && !is_known && (torn_off == 0 || properties[at].key != "sasl.jaas.config"))
-      note(properties[at].line, failure.cause() + std::string(hint_about(properties[at].value)));
-    if (torn_off > 0) {
-      note(properties[at + 1].line,
-           "goes on with the value of " + properties[at].key +
-               ", which needs a backslash as the last character of each line but the last one");
-      at += torn_off;
+
+  // A skipped line may have overridden others, so the file is read again until no more lines are skipped.
+  Config changed;
+  std::set<std::size_t> skipped_lines;
+  std::vector<std::string> skipped;
+  for (bool again = true; again;) {
+    client::file_content content;
+    if (const error failure =
+            client::read_layout(client_name<Config>(), text, properties, options.winning, skipped_lines, content))
+      return refused(failure);
+    changed = config;
+    file_settings<Config> settings(changed, content.properties, options.winning, texts);
+    set_all(content, settings);
+    if constexpr (std::is_same_v<Config, producer_config>) offer_transactions(content, options.winning, changed);
+    check_protocols_elsewhere(content, options.winning, settings, changed);
+    mistakes.clear();
+    again = false;
+    for (const client::file_content::mistake& each : content.mistakes) {
+      const bool skips = content.optional_lines.contains(each.line) && skipped_lines.insert(each.line).second;
+      (skips ? skipped : mistakes).push_back("line " + std::to_string(each.line) + ": " + each.cause);
+      again = again || skips;
     }
   }
-  const bool is_open = changed.connection.security.protocol == security_protocol::plaintext &&
-                       !sets(properties, protocol_key) && !sets(options.winning, protocol_key);
-  for (const property& each : content.protocols_elsewhere) {
-    if (!is_open || !settings.asks_for_protection(each)) continue;
-    note(each.line,
-         each.key + ": is not for this client, which would connect in plain text: set its security.protocol, too");
-  }
   if (!mistakes.empty() && client::looks_like_yaml(text)) return refused(wrong_format("is YAML"));
-  if (!mistakes.empty()) {
-    std::string all;
-    for (const std::string& each : mistakes) all += (all.empty() ? "" : "; ") + each;
-    return {client_errc::invalid_config, path + ": " + all};
-  }
+  if (!mistakes.empty()) return {client_errc::invalid_config, path + ": " + joined_with_semicolons(mistakes)};
   for (const property& each : options.winning)
     client::yield_login(changed.connection.security, key_of(each.key), each.value);
   config = std::move(changed);
+  if (options.skipped) {
+    *options.skipped = std::move(skipped);
+  } else if (!skipped.empty()) {
+    client::warn_of_setting(config.log, path + ": skipped " + joined_with_semicolons(skipped));
+  }
   return {};
 }
 

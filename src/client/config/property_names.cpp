@@ -101,6 +101,7 @@ constexpr std::array without_effect{
     memberless_property{"sasl.oauthbearer.sub.claim.name"},
     memberless_property{"security.providers"},
     memberless_property{"share.acknowledgement.mode"},
+    memberless_property{"share.acquire.mode"},
     memberless_property{"socket.blocking.max.ms"},
     memberless_property{"socket.keepalive.enable"},
     memberless_property{"socket.max.fails"},

@@ -237,10 +237,12 @@ void read_quarkus(std::string_view client, const std::vector<property>& winning,
       continue;
     }
     each.value = replace_placeholders(each.value, values);
+    const bool is_for_client = rank && (place->client.empty() || place->client == client);
+    if (!written.starts_with("kafka.")) sorter.mark_optional(each, name, is_for_client);
     std::string key = known_name(name);
     if (key.empty()) {
       sorter.refuse_name(each, name, name);
-    } else if (!rank || (!place->client.empty() && place->client != client)) {
+    } else if (!is_for_client) {
       sorter.leave(std::move(each), rank ? std::string(place->channel) : std::string());
     } else if (names_one_client(key) && is_made_at_start(each.value)) {
       sorter.leave(std::move(each), {});

@@ -120,6 +120,8 @@ bool take_negations_off(std::string_view& text) noexcept {
 
 /// Whether the active profiles satisfy `expression`: `prod`, `prod, test`, `prod & !(eu | us)`.
 bool is_active(std::string_view expression, const std::vector<std::string>& profiles) {
+  constexpr std::ptrdiff_t groups_max = 64;  // bounds the recursion
+  if (std::count(expression.begin(), expression.end(), '(') > groups_max) return false;
   for (std::size_t end = 0; (end = find_outside(expression, ",|")) != std::string_view::npos;) {
     if (is_active(expression.substr(0, end), profiles)) return true;
     expression.remove_prefix(end + 1);
@@ -238,6 +240,15 @@ spring_place place_of(std::string_view name) {
   return place;
 }
 
+/// Whether the line is written for Kafka's client itself, so that a mistake in it is an error: an entry of the map
+/// `properties`, or where and as whom the client connects.
+bool is_binding(std::string_view written, std::string_view client) {
+  if (!take_off(written, spring_prefix)) return false;
+  (void)take_off(written, std::string(client) + '.');
+  return written.starts_with("properties.") || written == "bootstrap-servers" || written == "client-id" ||
+         written == "group-id";
+}
+
 /// Lists may have one property for each value: `bootstrap-servers[0]`.
 bool take_index_off(std::string_view& name) {
   const std::size_t end = name.find_last_not_of("0123456789");
@@ -277,6 +288,8 @@ void read_spring(std::string_view client, const std::vector<std::size_t>& starts
     if (is_idle && below->starts_with("jaas.")) continue;
     spring_place place = place_of(*below);
     const bool is_item = !place.is_map && take_index_off(place.name);
+    if (is_idle || !is_binding(each.key, client))
+      sorter.mark_optional(each, place.name, !is_idle && (place.owner.empty() || place.owner == client));
     const std::string letters = letters_of(place.name);
     const auto* const own = place.is_map ? own_names.end()
                                          : std::find_if(own_names.begin(), own_names.end(),

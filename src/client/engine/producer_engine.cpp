@@ -33,7 +33,8 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
           config_, pool_,
           {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { run_waiting(); }}),
       table_(std::make_shared<const route_table>()),
-      may_append_(config_.transactional_id.empty()) {}
+      uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
+      may_append_(!uses_transactions_) {}
 
 std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
@@ -490,7 +491,7 @@ void producer_engine::on_refusal(const error& failure) {
   {
     const std::lock_guard lock(mutex_);
     if (!kept_failure_) kept_failure_ = failure;
-    if (config_.transactional_id.empty()) return;
+    if (!uses_transactions_) return;
     transaction_failure_ = failure;
     transaction_failed_.store(true, std::memory_order_release);
   }
@@ -510,13 +511,20 @@ operation_id producer_engine::flush(steady_time deadline, std::function<void(err
 }
 
 void producer_engine::transact(transaction_call::any call, steady_time deadline, std::function<void(error)> done) {
+  if (!uses_transactions_ && !config_.transactional_id.empty() &&
+      std::holds_alternative<transaction_call::init>(call)) {
+    if (records_.appended() > 0)
+      return done({client_errc::invalid_state, "init_transactions after a send without a transaction"});
+    uses_transactions_ = true;
+    may_append_ = false;
+  }
   // Records sent from here on cannot belong to the transaction that ends.
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
   const bool ends = std::holds_alternative<transaction_call::end>(call);
   if (ends && std::get<transaction_call::end>(call).commit && transaction_failed_.load(std::memory_order_acquire)) {
     return done(transaction_failure());
   }
-  if (ends) may_append_.store(false, std::memory_order_relaxed);
+  if (ends && uses_transactions_) may_append_.store(false, std::memory_order_relaxed);
   const operation_id id = transactions_.add([this, begins, ends, done = std::move(done)](error failure) {
     if (begins && !failure) {
       transaction_failed_.store(false, std::memory_order_release);

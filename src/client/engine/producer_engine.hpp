@@ -222,6 +222,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::atomic<std::uint64_t> version_{0};
   std::atomic<bool> anyone_waiting_{false};
   std::atomic<bool> over_{false};
+  std::atomic<bool> uses_transactions_;
   /// Always true without transactions.
   std::atomic<bool> may_append_;
   std::atomic<bool> transaction_failed_{false};

@@ -18,6 +18,7 @@ using client::async_completion;
 
 template <class Engine, class Config>
 std::shared_ptr<Engine> make_engine(const asio::any_io_executor& executor, Config config) {
+  client::warn_of_changed_settings(config);
   client::runtime_options options = client::runtime_options_of(config);
   return Engine::make(std::move(config), client::make_runtime_on(executor, std::move(options)));
 }

@@ -48,6 +48,7 @@ class reported_outcome final : public completion<delivery>, public std::enable_s
 class producer_facade {
  public:
   explicit producer_facade(producer_config config) {
+    warn_of_changed_settings(config);
     runtime_options options = runtime_options_of(config);
     engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)));
     waiting_ = std::make_shared<send_queue>(engine_);

@@ -199,9 +199,12 @@ TEST_CASE("channels of Quarkus are for consumers or producers, and must agree on
   const scratch_file two(text +
                          "mp.messaging.incoming.bills.auto.offset.reset=latest\n"
                          "mp.messaging.incoming.bills.group.id=bills\nmp.messaging.incoming.orders.group.id=orders\n");
-  CHECK_THAT(
-      load_properties(two.path(), consumer).cause(),
-      Catch::Matchers::Contains("line 5: mp.messaging.incoming.orders.auto.offset.reset: has another value than"));
+  std::vector<std::string> skipped;
+  consumer = {};
+  REQUIRE_FALSE(load_properties(two.path(), consumer, {.skipped = &skipped}));
+  CHECK(consumer.offset_reset == consumer_config().offset_reset);
+  CHECK_THAT(skipped.at(0), Catch::Matchers::Contains(
+                                "line 5: mp.messaging.incoming.orders.auto.offset.reset: has another value than"));
   CHECK_FALSE(load_properties(two.path(), producer));
   REQUIRE_FALSE(load_properties(two.path(), consumer, {.winning = {{"auto.offset.reset", "none"}}}));
   CHECK(consumer.group_id.empty());
@@ -231,6 +234,19 @@ TEST_CASE("names for one kind of client in files of Streams and Connect count fo
   REQUIRE_FALSE(load_properties(file.path(), consumer));
   CHECK(consumer.poll_records_max == 5);
   const scratch_file wrong("consumer.max.poll.recrods=4\n");
-  CHECK_THAT(load_properties(wrong.path(), producer).cause(),
+  std::vector<std::string> skipped;
+  REQUIRE_FALSE(load_properties(wrong.path(), producer, {.skipped = &skipped}));
+  CHECK_THAT(skipped.at(0),
              Catch::Matchers::Contains("consumer.max.poll.recrods: no such property; did you mean max.poll.records?"));
+}
+
+TEST_CASE("references that multiply and profile expressions that nest without end are given up") {
+  admin_config admin;
+  const scratch_file multiplying("a=${a}${a}${a}${a}${a}${a}\nspring.kafka.client-id=${a}\n");
+  CHECK_THAT(load_properties(multiplying.path(), admin).cause(), Catch::Matchers::Contains("a is not set"));
+  const scratch_file nested(
+      "spring.kafka.client-id=a\n#---\nspring.config.activate.on-profile=" + std::string(400'000, '(') + "prod" +
+      std::string(400'000, ')') + "\nspring.kafka.client-id=b\n");
+  REQUIRE_FALSE(load_properties(nested.path(), admin));
+  CHECK(admin.client_id == "a");
 }

@@ -18,12 +18,12 @@
 
 namespace kafka {
 
-/// What becomes of a property: it sets a member, it changes nothing, or it is refused by its name.
-enum class outcome : std::uint8_t { effect, nothing, refused, refused_without_name, several_effects };
+/// What becomes of a property: it sets a member, it changes nothing, or it is refused or skipped by its name.
+enum class outcome : std::uint8_t { effect, nothing, refused, refused_without_name, several_effects, skipped };
 
 inline std::ostream& operator<<(std::ostream& out, outcome what) {
-  constexpr std::array<std::string_view, 5> words{"effect", "nothing", "refused", "refused without name",
-                                                  "several effects"};
+  constexpr std::array<std::string_view, 6> words{"effect",          "nothing", "refused", "refused without name",
+                                                  "several effects", "skipped"};
   return out << words[static_cast<std::size_t>(what)];
 }
 
@@ -104,11 +104,12 @@ std::vector<layout> layouts_for() {
   return all;
 }
 
-/// How many members differ.
+/// How many properties differ.
 template <class Config>
 int differences(const Config& left, const Config& right) {
   int count = 0;
-  for (const auto& row : client::config_rows<Config>()) count += client::same_member(row, left, right) ? 0 : 1;
+  for (const auto& row : client::config_rows<Config>())
+    count += row.key.empty() || client::same_member(row, left, right) ? 0 : 1;
   if constexpr (requires { left.connection; }) count += differences(left.connection, right.connection);
   if constexpr (requires { left.security; }) count += differences(left.security, right.security);
   return count;
@@ -119,14 +120,25 @@ template <class Config>
 outcome outcome_of(std::string_view text, std::string_view name, std::string& reported) {
   std::map<std::string, std::string> texts{{"file", std::string(text)}};
   Config config;
-  const error failure = load_properties("file", config, {.texts = &texts});
-  reported = failure.cause();
-  if (failure) {
+  std::vector<std::string> skipped;
+  const error failure = load_properties("file", config, {.texts = &texts, .skipped = &skipped});
+  reported = skipped.empty() ? failure.cause() : skipped.front();
+  if (!reported.empty()) {
     const bool is_named = client::letters_of(reported).find(client::letters_of(name)) != std::string::npos;
-    return is_named ? outcome::refused : outcome::refused_without_name;
+    return !is_named ? outcome::refused_without_name : failure ? outcome::refused : outcome::skipped;
   }
   const int changed = differences(config, Config{});
   return changed == 0 ? outcome::nothing : changed == 1 ? outcome::effect : outcome::several_effects;
+}
+
+/// Whether a line that cannot be applied is skipped instead of refused, as docs/configuration-files.md says.
+inline bool is_skipped_in(const layout& form, std::string_view name) {
+  for (const std::string_view secure :
+       {"ssl", "sasl.", "security.", "https.", "enable.ssl", "enable.sasl", "oauthbearer"}) {
+    if (name.starts_with(secure)) return false;
+  }
+  const bool is_map = form.before.ends_with("properties.") || form.before.ends_with("properties.[");
+  return !form.before.empty() && !form.before.starts_with('[') && form.before != "kafka." && !is_map;
 }
 
 /// The layouts in which a property does something else than expected, with what it does; empty: none.
@@ -138,7 +150,8 @@ std::string surprises(std::string_view name, std::string_view value, outcome exp
         std::string(each.before) + spelled(name, each.how) + std::string(each.after) + std::string(value) + "\n";
     std::string reported;
     const outcome found = outcome_of<Config>(text, name, reported);
-    if (found != expected) out << text << "  " << found << ", not " << expected << ": " << reported << '\n';
+    const outcome wanted = expected == outcome::refused && is_skipped_in(each, name) ? outcome::skipped : expected;
+    if (found != wanted) out << text << "  " << found << ", not " << wanted << ": " << reported << '\n';
   }
   return out.str();
 }

@@ -147,7 +147,7 @@ TEST_CASE("every setting of Spring Boot has its effect, in every spelling that S
   for (const spring_setting& each : of_producer) check_spellings<producer_config>("producer.", each);
 }
 
-TEST_CASE("what only Spring's own classes need changes nothing, and any other name is refused") {
+TEST_CASE("what only Spring's own classes need changes nothing, and any other name is reported") {
   for (const std::string_view each : of_framework) {
     const std::string name = "spring.kafka." + std::string(each);
     check<producer_config>(name, {each, "true"});
@@ -159,12 +159,15 @@ TEST_CASE("what only Spring's own classes need changes nothing, and any other na
         "spring.kafka.jaas.bananas", "spring.kafka.ssl.bundle"}) {
     std::string reported;
     const std::string_view last = wrong.find("bundle") == std::string_view::npos ? "ananas" : "ssl.bundle";
-    CHECK(outcome_of<consumer_config>(std::string(wrong) + "=x\n", last, reported) == outcome::refused);
-    CHECK(outcome_of<producer_config>(std::string(wrong) + "=x\n", last, reported) == outcome::refused);
+    const bool is_of_security =
+        wrong.find("ssl.") != std::string_view::npos || wrong.find("jaas.") != std::string_view::npos;
+    const outcome expected = is_of_security ? outcome::refused : outcome::skipped;
+    CHECK(outcome_of<consumer_config>(std::string(wrong) + "=x\n", last, reported) == expected);
+    CHECK(outcome_of<producer_config>(std::string(wrong) + "=x\n", last, reported) == expected);
   }
 }
 
-TEST_CASE("values that Spring refuses are refused") {
+TEST_CASE("values that Spring refuses are skipped with a warning") {
   for (const std::string_view wrong :
        {"consumer.enable-auto-commit=banana", "consumer.auto-offset-reset=banana", "consumer.isolation-level=banana",
         "consumer.fetch-max-wait=5 bananas", "consumer.fetch-min-size=16XB"}) {
@@ -174,7 +177,7 @@ TEST_CASE("values that Spring refuses are refused") {
     CHECK_THAT(reported, Catch::Matchers::Contains("banana") || Catch::Matchers::Contains("16XB"));
   }
   std::string reported;
-  CHECK(outcome_of<producer_config>("spring.kafka.producer.acks=banana\n", "acks", reported) == outcome::refused);
+  CHECK(outcome_of<producer_config>("spring.kafka.producer.acks=banana\n", "acks", reported) == outcome::skipped);
 }
 
 TEST_CASE("the login that spring.kafka.jaas describes is used where sasl.jaas.config is not set") {

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+// Programs and files of versions 0.2.0 and 0.3.0 keep working.
+#include <algorithm>
+#include <kafka/admin.hpp>
+#include <kafka/fake_cluster.hpp>
+#include <kafka/producer.hpp>
+#include <kafka/properties.hpp>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "support/captured_errors.hpp"
+#include "support/catch.hpp"
+
+namespace kafka {
+namespace {
+
+using namespace std::chrono_literals;
+using Catch::Matchers::Contains;
+
+struct old_file {
+  template <class Config>
+  Config logging() {
+    Config config;
+    config.log = [this](log_level level, std::string_view line) {
+      if (level >= log_level::warning) warnings.emplace_back(line);
+    };
+    return config;
+  }
+  template <class Config>
+  static error load(const std::string& text, Config& config) {
+    std::map<std::string, std::string> texts{{"file", text}};
+    return load_properties("file", config, {.texts = &texts});
+  }
+  template <class Config>
+  Config loaded(const std::string& text) {
+    auto config = logging<Config>();
+    REQUIRE(load(text, config).message().empty());
+    return config;
+  }
+
+  std::vector<std::string> warnings;
+};
+
+TEST_CASE("admin request knows DescribeTopicPartitions") {
+  CHECK(to_string(api_key::describe_topic_partitions) == "DescribeTopicPartitions");
+  const fake_cluster cluster;
+  error failure;
+  (void)admin({.bootstrap_servers = cluster.bootstrap_servers()})
+      .request({.api = api_key::describe_topic_partitions}, failure);
+  CHECK(failure == client_errc::unsupported_version);  // the embedded cluster does not offer it
+}
+
+TEST_CASE_METHOD(old_file, "with a framework's transactional id, the producer's first call decides on transactions") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  auto config = loaded<producer_config>(GENERATE("spring.kafka.producer.transaction-id-prefix=tx-",
+                                                 "producer.transactional.id=tx-",
+                                                 "mp.messaging.outgoing.orders.transactional.id=tx-"));
+  CHECK(config.transactional_id == "tx-");
+  config.bootstrap_servers = cluster.bootstrap_servers();
+  config.log = {};
+  producer sender(config);
+  error failure;
+  SECTION("a send") {
+    CHECK(sender.send("t", "key", "first").offset == 0);
+    sender.init_transactions(failure);
+    CHECK(failure == client_errc::invalid_state);
+    sender.commit(failure);
+    CHECK(failure == client_errc::invalid_state);
+    CHECK(sender.send("t", "key", "second").offset == 1);
+  }
+  SECTION("init_transactions") {
+    sender.init_transactions();
+    sender.send({.topic = "t"}, failure);
+    CHECK(failure == client_errc::invalid_state);
+    sender.begin();
+    sender.send("t", "key", "first");
+    sender.commit();
+    CHECK(cluster.end_offset("t", 0) == 2);  // the record and the marker
+  }
+}
+
+TEST_CASE_METHOD(old_file, "a transactional id for the client itself is not optional") {
+  CHECK_FALSE(loaded<producer_config>("transactional.id=a").transactions_optional);
+  CHECK_FALSE(loaded<producer_config>("spring.kafka.producer.properties.transactional.id=a").transactions_optional);
+  auto config = loaded<producer_config>("spring.kafka.producer.transaction-id-prefix=a");
+  REQUIRE_FALSE(set_property(config, "transactional.id", "b"));
+  CHECK_FALSE(config.transactions_optional);
+  CHECK(warnings.empty());
+}
+
+TEST_CASE_METHOD(old_file, "lines that earlier versions skipped load with one warning that names them") {
+  const auto [text, name] = GENERATE(table<std::string, std::string>({
+      {"consumer.my.interceptor.endpoint=x\nproducer.my.interceptor.endpoint=y", "consumer.my.interceptor.endpoint"},
+      {"consumer.enable.auto.offset.store=false", "enable.auto.offset.store"},
+      {"main.consumer.group.protocol=streams", "group.protocol"},
+      {"restore.consumer.ssl.bananas=x", "ssl.bananas"},
+      {"share.acquire.mode=whatever", "share.acquire.mode"},
+      {"broker.address.family=ipv4", "broker.address.family"},
+      {"spring.kafka.consumer.my-setting=1", "my-setting"},
+      {"spring.kafka.producer.properties.my.setting=1", "my.setting"},
+      {"spring.kafka.consumer.max-poll-records=${KAFKA_NO_SUCH_VARIABLE}", "max.poll.records"},
+      {"kafka.bootstrap.servers=a:1\n%dev.kafka.my.setting=1", "my.setting"},
+      {"kafka.bootstrap.servers=a:1\nmp.messaging.incoming.a.my-attribute=1", "my-attribute"},
+  }));
+  CAPTURE(text);
+  (void)loaded<consumer_config>(text);
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0], Contains("file: skipped line ") && Contains(name));
+}
+
+TEST_CASE_METHOD(old_file, "where a line is skipped, the setting for all clients counts") {
+  const auto config = loaded<producer_config>(
+      "kafka.bootstrap.servers=a:1\n%prod.kafka.bootstrap.servers=${KAFKA_NO_SUCH_VARIABLE}\nkafka.acks=0\n"
+      "mp.messaging.outgoing.a.acks=1\nmp.messaging.outgoing.b.acks=all\nmp.messaging.outgoing.a.linger.ms=7\n");
+  CHECK(config.bootstrap_servers == "a:1");
+  CHECK(config.acks == acks::none);
+  CHECK(config.linger == 7ms);
+  CHECK(loaded<producer_config>("spring.kafka.producer.acks=1\nspring.kafka.producer.transaction-id-prefix=a")
+            .transactional_id.empty());
+  CHECK(warnings.size() == 2);
+}
+
+TEST_CASE_METHOD(old_file,
+                 "a line is not skipped if it concerns the client's security or is written for the client itself") {
+  const std::string text = GENERATE(
+      "consumer.ssl.crl.location=x", "consumer.security.protocol=SSSL", "consumer.secrity.protocol=SSL",
+      "consumer.sasl.bananas=x", "spring.kafka.consumer.secuirty-protocol=SSL", "spring.kafka.jaas.bananas=x",
+      "producer.security.protocol=SSL",
+      "mp.messaging.incoming.a.security.protocol=SSL\nmp.messaging.incoming.b.security.protocol=PLAINTEXT",
+      "my.setting=1", "spring.kafka.properties.my.setting=1", "kafka.bootstrap.servers=a:1\nkafka.my.setting=1");
+  CAPTURE(text);
+  auto config = logging<consumer_config>();
+  CHECK(load(text, config) == client_errc::invalid_config);
+  CHECK(warnings.empty());
+}
+
+TEST_CASE_METHOD(old_file, "without a log handler, the warning about skipped lines goes to standard error") {
+  admin_config config;
+  CHECK_THAT(test::errors_of([&] { (void)load("admin.my.setting=1", config); }), Contains("skipped line 1"));
+}
+
+TEST_CASE("every kind of client accepts share acquire mode") {
+  producer_config sending;
+  admin_config managing;
+  CHECK_FALSE(set_property(sending, "share.acquire.mode", "record_limit"));
+  CHECK_FALSE(set_property(managing, "share.acquire.mode", "record_limit"));
+}
+
+TEST_CASE_METHOD(old_file, "a producer with lz4 warns once of level 9, and of no other level") {
+  const fake_cluster cluster;
+  auto config = logging<producer_config>();
+  config.bootstrap_servers = cluster.bootstrap_servers();
+  config.compression = compression::lz4;
+  config.compression_level = GENERATE(0, 9, 10);
+  {
+    producer sender(config);
+    for (int count = 0; count < 3; ++count) sender.send("t", "key", "value");
+  }
+  const auto is_about_level = [](const std::string& line) { return line.starts_with("compression.level"); };
+  CHECK(std::ranges::count_if(warnings, is_about_level) == (config.compression_level == 9 ? 1 : 0));
+}
+
+}  // namespace
+}  // namespace kafka
