@@ -89,6 +89,7 @@ int main(int argc, char** argv) try {
     kafka::error failure;
     const kafka::records records = consumer.poll(std::chrono::seconds(5), failure);
     if (failure) std::cerr << failure.what() << '\n';  // other partitions are still read
+    if (failure.next_offset()) consumer.seek(*failure.partition(), kafka::position::at(*failure.next_offset()));
     for (const kafka::record_view& record : records) {
       std::cout << "room " << record.partition() << ": " << record.value().view() << '\n';
       if (++count == 10) std::raise(SIGTERM);

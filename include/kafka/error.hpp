@@ -4,11 +4,14 @@
 #include <cstdint>
 #include <exception>
 #include <iosfwd>
+#include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <system_error>
 
 #include <kafka/broker_errc.hpp>
+#include <kafka/types.hpp>
 
 #pragma GCC visibility push(default)
 namespace kafka {
@@ -69,7 +72,8 @@ enum class write_outcome : std::uint8_t {
 };
 
 /// An error with its cause. A default-constructed error means no error and converts to false. Throwing calls throw it
-/// by value; the overloads with a `kafka::error&` fill it in. The text never contains a secret.
+/// by value; the overloads with a `kafka::error&` fill it in. The text never contains a secret. Copying allocates
+/// no memory.
 class error : public std::exception {
  public:
   error() noexcept = default;
@@ -88,37 +92,42 @@ class error : public std::exception {
   /// With invalid_config: whether the fault is in a file that a setting names, such as a trust store. The setting
   /// itself may be right.
   [[nodiscard]] bool concerns_file() const noexcept { return concerns_file_; }
+  /// The partition, if the error concerns exactly one: a fetch, a record that failed, an offset that was not committed.
+  [[nodiscard]] const std::optional<topic_partition>& partition() const noexcept;
+  /// For an error of a poll: the offset to seek to in partition() in order to continue. That is the first offset after
+  /// a batch that cannot be read, or the offset at which a truncated log diverged. If the end of a damaged batch is not
+  /// known, it is a lower offset, so that no intact record is skipped; the next poll then reports the error again.
+  [[nodiscard]] std::optional<std::int64_t> next_offset() const noexcept;
   /// One line: the code's name and sentence, then the cause.
-  [[nodiscard]] const char* what() const noexcept override { return text_.c_str(); }
-  [[nodiscard]] const std::string& message() const noexcept { return text_; }
-  [[nodiscard]] const std::string& cause() const noexcept { return cause_; }
+  [[nodiscard]] const char* what() const noexcept override { return message().c_str(); }
+  [[nodiscard]] const std::string& message() const noexcept;
+  [[nodiscard]] const std::string& cause() const noexcept;
 
   /// This error with `context` added before its cause ("produce to orders-3 at b1:9092 (id 1)").
   [[nodiscard]] error with_context(std::string_view context) const;
   [[nodiscard]] error with_outcome(write_outcome outcome) const;
+  [[nodiscard]] error with_severity(error_class severity) const;
+  /// This error with partition() and next_offset(). The text does not change.
+  [[nodiscard]] error with_partition(const topic_partition& where, std::optional<std::int64_t> next = {}) const;
   [[nodiscard]] error about_file() const;  ///< This error, with concerns_file().
 
+  /// Compares code, severity, outcome and cause.
   friend bool operator==(const error& left, const error& right) noexcept {
     return left.code_ == right.code_ && left.severity_ == right.severity_ && left.outcome_ == right.outcome_ &&
-           left.cause_ == right.cause_;
+           left.cause() == right.cause();
   }
   friend bool operator==(const error& left, client_errc right) noexcept { return left.code_ == make_error_code(right); }
   friend bool operator==(const error& left, broker_errc right) noexcept { return left.code_ == make_error_code(right); }
 
  private:
   friend struct error_parts;  // base/error_parts.hpp: what the library decides by, since texts are for people
-  /// This error with another text.
-  [[nodiscard]] error with_cause(std::string cause) const;
+  struct detail;
 
   std::error_code code_;
   error_class severity_ = error_class::fatal;
   write_outcome outcome_ = write_outcome::not_written;
   bool concerns_file_ = false;
-  std::uint8_t remedy_ = 0;
-  std::uint16_t subject_bytes_ = 0;  // at the beginning of the cause
-  std::uint16_t advice_bytes_ = 0;   // at its end
-  std::string cause_;
-  std::string text_;
+  std::shared_ptr<const detail> detail_;
 };
 
 std::ostream& operator<<(std::ostream& out, const error& value);

@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <iterator>
 #include <ostream>
+#include <utility>
 
+#include "base/error_parts.hpp"
 #include "base/everlasting.hpp"
 
 namespace kafka {
@@ -93,7 +95,37 @@ void append_code_name(std::string& out, const std::error_code& code) {
   }
 }
 
+/// The fields of `why` with `subject` before its cause. An earlier subject becomes a part of the problem.
+error_fields fields_about(std::string_view subject, const error& why, std::string_view separator) {
+  error_fields out = error_parts::fields_of(why);
+  out.problem = error_parts::problem_of(why);
+  out.subject = subject;
+  out.separator = why.cause().empty() ? std::string_view() : separator;
+  return out;
+}
+
 }  // namespace
+
+/// Shared by the copies of an error, and never changed.
+struct error::detail {
+  detail() = default;
+  detail(const std::error_code& code, error_fields parts)
+      : fields(std::move(parts)), cause(fields.subject + fields.separator + fields.problem + fields.advice) {
+    if (!code) return;
+    append_code_name(text, code);
+    text.append(": ").append(code.message());
+    if (cause.empty()) return;
+    text.append(" (").append(cause).append(")");
+    // A cause may contain text from a broker, which may have several lines.
+    std::replace_if(text.begin(), text.end(), [](char one) { return one == '\n' || one == '\r'; }, ' ');
+  }
+
+  static const detail& of(const error& why) noexcept { return why.detail_ ? *why.detail_ : everlasting<detail>(); }
+
+  error_fields fields;
+  std::string cause;
+  std::string text;
+};
 
 const std::error_category& client_category() noexcept {
   return everlasting<client_error_category>();
@@ -106,28 +138,44 @@ std::error_code make_error_code(client_errc code) noexcept {
 error::error(std::error_code code, std::string cause) : error(code, std::move(cause), default_class(code)) {}
 
 error::error(std::error_code code, std::string cause, error_class severity, write_outcome outcome)
-    : code_(code), severity_(severity), outcome_(outcome), cause_(std::move(cause)) {
-  if (!code_) return;
-  append_code_name(text_, code_);
-  text_.append(": ").append(code_.message());
-  if (cause_.empty()) return;
-  text_.append(" (").append(cause_).append(")");
-  // A cause may contain text from a broker, which may have several lines.
-  std::replace_if(text_.begin(), text_.end(), [](char one) { return one == '\n' || one == '\r'; }, ' ');
+    : code_(code), severity_(severity), outcome_(outcome) {
+  if (code_ || !cause.empty()) detail_ = std::make_shared<detail>(code_, error_fields{.problem = std::move(cause)});
+}
+
+const std::optional<topic_partition>& error::partition() const noexcept {
+  return detail::of(*this).fields.partition;
+}
+
+std::optional<std::int64_t> error::next_offset() const noexcept {
+  return detail::of(*this).fields.next_offset;
+}
+
+const std::string& error::message() const noexcept {
+  return detail::of(*this).text;
+}
+
+const std::string& error::cause() const noexcept {
+  return detail::of(*this).cause;
 }
 
 error error::with_context(std::string_view context) const {
   if (!code_) return *this;
-  std::string cause(context);
-  if (!cause_.empty()) cause += ": " + cause_;
-  return with_cause(std::move(cause));
+  error_fields fields = fields_about(context, *this, ": ");
+  fields.problem.insert(0, std::exchange(fields.subject, {}) + std::exchange(fields.separator, {}));
+  return error_parts::with_fields(*this, std::move(fields));
 }
 
-error error::with_cause(std::string cause) const {
-  error out(code_, std::move(cause), severity_, outcome_);
-  out.concerns_file_ = concerns_file_;
-  out.remedy_ = remedy_;
-  out.advice_bytes_ = advice_bytes_;
+error error::with_partition(const topic_partition& where, std::optional<std::int64_t> next) const {
+  if (!code_) return *this;
+  error_fields fields = error_parts::fields_of(*this);
+  fields.partition = where;
+  fields.next_offset = next;
+  return error_parts::with_fields(*this, std::move(fields));
+}
+
+error error::with_severity(error_class severity) const {
+  error out(*this);
+  out.severity_ = severity;
   return out;
 }
 
@@ -141,6 +189,57 @@ error error::about_file() const {
   error out(*this);
   out.concerns_file_ = true;
   return out;
+}
+
+const error_fields& error_parts::fields_of(const error& why) noexcept {
+  return error::detail::of(why).fields;
+}
+
+error error_parts::with_fields(const error& why, error_fields fields) {
+  error out(why);
+  out.detail_ = std::make_shared<error::detail>(why.code_, std::move(fields));
+  return out;
+}
+
+error error_parts::about(std::string_view subject, const error& why, std::string_view separator) {
+  return with_fields(why, fields_about(subject, why, separator));
+}
+
+error error_parts::rename_subject(const error& why, std::string name) {
+  error_fields fields = fields_of(why);
+  fields.subject = std::move(name);
+  return with_fields(why, std::move(fields));
+}
+
+error error_parts::without_subject(const error& why) {
+  if (subject_of(why).empty()) return why;
+  error_fields fields = fields_of(why);
+  fields.subject.clear();
+  fields.separator.clear();
+  return with_fields(why, std::move(fields));
+}
+
+error error_parts::without_partition(const error& why) {
+  if (!why.partition()) return why;
+  error_fields fields = fields_of(why);
+  fields.partition.reset();
+  fields.next_offset.reset();
+  return with_fields(why, std::move(fields));
+}
+
+error error_parts::mended_by(remedy what, const error& why, std::string_view advice) {
+  if (!why) return why;
+  error_fields fields = fields_of(why);
+  fields.remedy = what;
+  fields.advice += advice;
+  return with_fields(why, std::move(fields));
+}
+
+error error_parts::lacking_token(const error& why) {
+  const error out = why.with_context("getting a token for OAUTHBEARER");
+  error_fields fields = fields_of(out);
+  fields.lacks_token = true;
+  return with_fields(out, std::move(fields));
 }
 
 std::ostream& operator<<(std::ostream& out, const error& value) {

@@ -200,6 +200,7 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
 }
 
 void offsets::refuse(verdicts& said, const topic_partition& where, error why, bool passes) {
+  why = why.with_partition(where);
   last_error_ = why;
   const auto sent = sent_.find(where);
   if (sent == sent_.end() || sent->second.given_up) {
@@ -431,7 +432,8 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
       result.what[one.where] = std::move(one.stored);
       continue;
     }
-    last_failure = {one.code, "OffsetFetch of " + to_string(one.where) + " to " + broker};
+    last_failure =
+        error(one.code, "OffsetFetch of " + to_string(one.where) + " to " + broker).with_partition(one.where);
     if (is_retriable(one.code)) {
       again.insert(std::move(one.where));
     } else {

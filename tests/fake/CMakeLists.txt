@@ -32,6 +32,7 @@ kafka_add_test(fake_positions SOURCES
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp)
 kafka_trust_strings(fake_facades fake_positions fake_ends fake_share)
+kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp TOGETHER)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)
 
@@ -48,4 +49,5 @@ endif()
 kafka_add_test(fake_volume SOURCES
     consumer_volume_test.cpp
     producer_volume_test.cpp
+    relayed_headers_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp)

@@ -220,6 +220,8 @@ TEST_CASE_METHOD(consumer_fixture, "a damaged batch is told with its offsets and
   REQUIRE(failures.size() == 1);
   REQUIRE(failures[0] == client_errc::corrupt_batch);
   REQUIRE(failures[0].message().find("offsets 1 to 1") != std::string::npos);
+  REQUIRE(failures[0].partition() == topic_partition{"t", 0});
+  REQUIRE(failures[0].next_offset() == 2);
   seek("t", position::at(2));
   REQUIRE(run_until_received(2));
   REQUIRE(received == strings{"a", "c"});
@@ -300,6 +302,30 @@ TEST_CASE_METHOD(consumer_fixture, "batches that all end before the position are
   REQUIRE(values_received() == strings{"a"});
   REQUIRE(failures.size() == 1);
   REQUIRE(failures[0] == client_errc::corrupt_batch);
+}
+
+TEST_CASE_METHOD(consumer_fixture,
+                 "a batch whose last offset is damaged does not make the next offset skip other records") {
+  create_topic("t");
+  for (const char* value : {"a", "b", "c"}) append("t", {value});
+  const bool is_alone = GENERATE(false, true);
+  cluster.control(api_key::fetch, [&](fake::call&) {
+    return fake::verdict::edited<protocol::fetch_response>([&](auto& response) {
+      for (auto& topic : response.responses) {
+        auto& set = topic.partitions.front().records;
+        if (!set || set->empty()) continue;
+        std::string bytes(set->text());
+        bytes[25] = 1;  // 256 more in the last offset delta of the first batch
+        if (is_alone) bytes.resize(bytes.size() / 3);
+        set = shared_bytes::copy_of(bytes);
+      }
+    });
+  });
+  assign("t", position::oldest());
+  client.run_for(10s);
+  REQUIRE(failures.size() == 1);
+  REQUIRE(failures[0].message().find("offsets 0 to 256") != std::string::npos);
+  REQUIRE(failures[0].next_offset() == 1);
 }
 
 TEST_CASE_METHOD(consumer_fixture, "a record that comes while its time is looked up is read") {

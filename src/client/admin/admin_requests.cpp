@@ -127,7 +127,7 @@ void add(const protocol::find_coordinator_response& response, std::vector<node>&
 error refusal_of(const protocol::metadata_response& response, const std::string& broker) {
   const error why(static_cast<broker_errc>(response.error_code), "Metadata to " + broker);
   if (why != broker_errc::rebootstrap_required) return why;
-  return {why.code(), why.cause(), error_class::retriable};
+  return why.with_severity(error_class::retriable).with_outcome(write_outcome::not_written);
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ class group_offsets_change : public coordinated_operation {
           outcomes_[where] = {};
           continue;
         }
-        const error why(code, context + ", " + to_string(where) + explanation(code));
+        const error why = error(code, context + ", " + to_string(where) + explanation(code)).with_partition(where);
         // A retry does not help if the topic or partition does not exist.
         if (why.retriable() && code != broker_errc::unknown_topic_or_partition) {
           causes_[where] = passing = why;
@@ -58,7 +58,9 @@ class group_offsets_change : public coordinated_operation {
     }
     if (passing) return ask_again(0, passing);
     for (const topic_partition& where : partitions_) {
-      if (is_open(where)) outcomes_[where] = {client_errc::malformed_response, context + ", " + to_string(where)};
+      if (is_open(where))
+        outcomes_[where] =
+            error(client_errc::malformed_response, context + ", " + to_string(where)).with_partition(where);
     }
     complete(0);
   }
@@ -108,6 +110,7 @@ class group_offsets_storing : public group_offsets_change {
         out[one.partition] = {broker_errc::offset_metadata_too_large, to_string(one.partition)};
       }
     }
+    for (auto& [where, why] : out) why = why.with_partition(where);
     return out;
   }
 

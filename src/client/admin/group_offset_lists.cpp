@@ -113,7 +113,9 @@ class group_offset_lookup : public coordinated_operation {
         one.stored = {where, partition.committed_offset, partition.committed_leader_epoch,
                       partition.metadata.value_or("")};
         if (partition.error_code == 0) continue;
-        one.failure = {static_cast<broker_errc>(partition.error_code), context + group(item) + ", " + to_string(where)};
+        one.failure =
+            error(static_cast<broker_errc>(partition.error_code), context + group(item) + ", " + to_string(where))
+                .with_partition(where);
         one.stored.offset = -1;
         if (!is_passing(one.failure)) continue;
         passing = one.failure;
@@ -150,7 +152,7 @@ class group_offset_lookup : public coordinated_operation {
         out.push_back({{where}, std::move(bad)});
       } else {
         const error silent(client_errc::malformed_response, "OffsetFetch did not answer for " + to_string(where));
-        out.push_back({{where}, silent});
+        out.push_back({{where}, silent.with_partition(where)});
       }
     }
     return out;

@@ -41,6 +41,7 @@ class leader_operation : public admin_operation {
                  const std::string& request);
   [[nodiscard]] const topic_partition& partition(std::size_t item) const { return partitions_[item]; }
   [[nodiscard]] std::string name_of(std::size_t item) const final { return to_string(partitions_[item]); }
+  [[nodiscard]] const topic_partition* partition_of(std::size_t item) const final { return &partitions_[item]; }
 
  private:
   struct leader {

@@ -76,10 +76,12 @@ void admin_operation::reopen(std::size_t item) {
 error admin_operation::outcome(std::size_t item, const error& unfinished) const {
   const progress& one = entries_[item];
   if (one.succeeded) return {};
-  if (one.now == stage::done) return one.failure;
+  error why = one.now == stage::done ? one.failure : unfinished;
   // Each item has a cause of its own.
-  if (unfinished == client_errc::timed_out && one.failure) return {client_errc::timed_out, one.failure.message()};
-  return unfinished;
+  if (one.now != stage::done && unfinished == client_errc::timed_out && one.failure)
+    why = {client_errc::timed_out, one.failure.message()};
+  const topic_partition* const where = partition_of(item);
+  return where ? why.with_partition(*where) : why;
 }
 
 error admin_operation::failure(const error& unfinished) const {

@@ -105,6 +105,8 @@ class admin_operation {
   virtual bool on_unknown_outcome(const items& /*asked*/) { return true; }
   /// For errors of whole requests: what the item is about.
   [[nodiscard]] virtual std::string name_of(std::size_t /*item*/) const { return {}; }
+  /// The partition that the item is about, if any.
+  [[nodiscard]] virtual const topic_partition* partition_of(std::size_t /*item*/) const { return nullptr; }
   /// Whether the result has an error for each item.
   [[nodiscard]] virtual bool has_items() const { return true; }
 

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "base/error_parts.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -152,7 +154,8 @@ std::vector<outage> outage_reporter::take(steady_time now) {
     add_name(same->names, ++same->count, what.second);
   }
   for (const shared_cause& one : stalled) {
-    out.push_back({outage::subject::stalled, one.why->with_context("no progress in " + one.names)});
+    const error why = one.count == 1 ? *one.why : error_parts::without_partition(*one.why);
+    out.push_back({outage::subject::stalled, why.with_context("no progress in " + one.names)});
   }
   return out;
 }

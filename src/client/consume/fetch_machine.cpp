@@ -172,7 +172,8 @@ outage_reporter::findings fetch_machine::missing(const cluster_view& view) const
     if (!partition) {
       out.emplace(where.topic, error(broker_errc::unknown_topic_or_partition,
                                      "there is no " + to_string(where) + ": the topic has " +
-                                         std::to_string(topic->partitions.size()) + " partitions"));
+                                         std::to_string(topic->partitions.size()) + " partitions")
+                                   .with_partition(where));
     }
   }
   return out;

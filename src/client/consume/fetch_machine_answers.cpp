@@ -26,6 +26,20 @@ std::size_t bytes_of(const protocol::fetch_response& response) {
   return out;
 }
 
+/// Where reading can continue after the batch at `position` that `reader` has just failed on. The header of that batch
+/// may be damaged too, so the result is rather too low than too high.
+std::int64_t offset_after_failure(protocol::record_batch_reader reader, std::int64_t position) {
+  const protocol::batch_failure bad = reader.failure();
+  const protocol::record_batch_header header = reader.batch().header();
+  std::int64_t next = bad.next_offset;
+  if (reader.next() == protocol::batch_step::batch && reader.batch().header().magic >= 2) {
+    next = reader.batch().base_offset();
+  } else if (header.magic >= 2 && header.base_offset == bad.base_offset && next > bad.base_offset) {
+    next = bad.base_offset + std::clamp<std::int64_t>(header.record_count, 1, next - bad.base_offset);
+  }
+  return std::max(next, position + 1);
+}
+
 }  // namespace
 
 fetched fetch_machine::news_of(const entry& partition) const {
@@ -40,7 +54,8 @@ fetched fetch_machine::news_of(const entry& partition) const {
 
 void fetch_machine::report(const entry& partition, error failure) {
   fetched result = news_of(partition);
-  result.failure = failure.with_context("fetch of " + to_string(partition.first));
+  result.failure = failure.with_context("fetch of " + to_string(partition.first))
+                       .with_partition(partition.first, failure.next_offset());
   fetched_.push_back(std::move(result));
 }
 
@@ -246,7 +261,8 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
   if (!is_known || reset_of(partition.first) == offset_reset::none) {
-    return reset(partition, {client_errc::log_truncated, std::move(what)}, now);
+    const error why(client_errc::log_truncated, std::move(what));
+    return reset(partition, is_known ? why.with_partition(partition.first, end_offset) : why, now);
   }
   state.offset = end_offset;
   state.offset_epoch = epoch;
@@ -326,6 +342,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
     // Kafka calls this error retriable, but a damaged log does not repair itself. Another replica may be intact.
     why = {client_errc::corrupt_batch, "the broker finds its log damaged at offset " + std::to_string(state.offset) +
                                            ", seek beyond it to go on: " + why.message()};
+    why = why.with_partition(partition.first, state.offset + 1);
   }
   const std::uint64_t before = cluster.view().version;
   cluster.learn_leader(partition.first.topic, partition.first.partition, response.current_leader.leader_id,
@@ -366,6 +383,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
       const protocol::batch_failure& bad = reader.failure();
       failure = bad.reason.with_context("offsets " + std::to_string(bad.base_offset) + " to " +
                                         std::to_string(bad.next_offset - 1) + ", seek beyond them to go on");
+      failure = failure.with_partition(partition.first, offset_after_failure(reader, state.offset));
       state.now = phase::stopped;
       break;
     }
@@ -383,6 +401,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   if (!failure && reader.valid_bytes() == 0 && !set.empty()) {
     failure = {client_errc::limit_exceeded,
                "the batch at offset " + std::to_string(state.offset) + " is larger than max.partition.fetch.bytes"};
+    failure = failure.with_partition(partition.first, state.offset + 1);
     state.now = phase::stopped;
   }
   result.next_offset = state.offset;

@@ -171,12 +171,13 @@ error group_session::refusal(const topic_partition& where, std::uint64_t heard) 
   if (heard == any_tenure) return {};
   // The partition's new owner has started at the group's stored offset. Another offset would mislead it.
   if (heard == 0 || !member_->assigned().contains(where)) {
-    return {broker_errc::illegal_generation, to_string(where) + " is not this member's"};
+    return error(broker_errc::illegal_generation, to_string(where) + " is not this member's").with_partition(where);
   }
   // Another member may have had the partition meanwhile, so the group may be further than what was read before.
   const auto now = tenures_.find(where);
   if (now != tenures_.end() && now->second == heard) return {};
-  return {broker_errc::illegal_generation, to_string(where) + " was lost since, and came again"};
+  return error(broker_errc::illegal_generation, to_string(where) + " was lost since, and came again")
+      .with_partition(where);
 }
 
 void group_session::commit(operation_id operation, group::offsets::positions what, const tenures& heard,

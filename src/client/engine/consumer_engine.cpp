@@ -173,7 +173,8 @@ error consumer_engine::seek(const topic_partition& partition, position to, const
   {
     const auto guard = lock();
     const partition_state* const found = partitions_.seek(partition, to, rest);
-    if (!found) return {client_errc::invalid_argument, to_string(partition) + " is not assigned"};
+    if (!found)
+      return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
     event.to.version = found->version;
     event.to.topic_id = found->topic_id;
     fetched_.drop(partition);
@@ -413,7 +414,6 @@ error consumer_engine::finish(fetched_set&& opened, error failure, bool has_reco
     }
     if (!failure) failure = set.failure;
     if (!failure) return {};
-    failed_ = set.partition;
     if (stops) {
       stopped = {set.partition, set.version};
       fetched_.drop(set.partition);

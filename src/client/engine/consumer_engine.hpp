@@ -183,8 +183,8 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   void remove_partitions(std::vector<topic_partition> partitions);
   /// The application is alive; see consumer_config::max_poll_interval.
   void report_poll() { runtime_->post(event::user_polled{}); }
-  /// poll_now() for whole batches. `failed`: the partition of the failure.
-  std::vector<record_chunk> poll_batches(error& failure, topic_partition& failed);
+  /// poll_now() for whole batches. Reports only failures of fetches, and that the consumer is closed.
+  std::vector<record_chunk> poll_batches(error& failure);
 
   // --- the end
 
@@ -315,7 +315,6 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   steady_time poll_notified_at_{};
   steady_time store_at_{};
   give_up_handler giving_up_;
-  topic_partition failed_;  // of the last failure that a poll returned
   std::atomic<bool> leaving_{false};
   // Only the strand.
   bool reported_unstored_ = false;

@@ -40,10 +40,8 @@ void consumer_engine::remove_partitions(std::vector<topic_partition> partitions)
   runtime_->post(event::partitions_given_up{std::move(partitions)});
 }
 
-std::vector<record_chunk> consumer_engine::poll_batches(error& failure, topic_partition& failed) {
-  std::vector<record_chunk> out = poll_chunks(failure, config_.poll_records_max, hearing::everything, false);
-  if (failure) failed = std::exchange(failed_, {});
-  return out;
+std::vector<record_chunk> consumer_engine::poll_batches(error& failure) {
+  return poll_chunks(failure, config_.poll_records_max, hearing::nothing, false);
 }
 
 }  // namespace kafka::client

@@ -183,7 +183,7 @@ void fetched_queue::add_failure(const topic_partition& where, std::uint64_t vers
   missing.partition = where;
   missing.version = version;
   missing.next_offset = -1;
-  missing.failure = std::move(why);
+  missing.failure = why.partition() ? std::move(why) : why.with_partition(where);
   sets_.emplace(is_first ? sets_.begin() : sets_.end(), std::move(missing), nullptr, false);
 }
 

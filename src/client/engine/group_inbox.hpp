@@ -20,7 +20,7 @@ class group_inbox {
  public:
   /// Which errors a poll returns. A lasting problem that may pass by itself is only for callers that ask for errors,
   /// and for the log. Thrown as an exception, it would only end the caller's loop.
-  enum class hearing : std::uint8_t { everything, what_is_thrown };
+  enum class hearing : std::uint8_t { everything, what_is_thrown, nothing };
 
   [[nodiscard]] bool is_empty() const noexcept { return decisions_.empty() && errors_.empty(); }
 
@@ -64,7 +64,7 @@ class group_inbox {
     while (!errors_.empty()) {
       const report first = std::move(errors_.front());
       errors_.pop_front();
-      if (hears == hearing::everything || first.to == hearing::what_is_thrown) return first.why;
+      if (hears == hearing::everything || first.to == hears) return first.why;
     }
     return {};
   }

@@ -84,6 +84,7 @@ void produce_machine::give_up(partition_state& state, const batch_ptr& batch, er
   recall(*batch, now);
   why =
       why.with_context("produce to " + to_string(batch->partition))
+          .with_partition(batch->partition)
           .with_outcome(batch->maybe_written || batch->under_way ? write_outcome::unknown : write_outcome::not_written);
   if (transaction_) transaction_->on_batch_failed(why);
   if (state.line.reported(batch)) records_.release(*batch);

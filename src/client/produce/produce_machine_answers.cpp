@@ -125,8 +125,9 @@ void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce
   }
   records_.adopt(*parts.first);
   state.line.replace(sent.batch, {parts.first}, false);
-  error reported =
-      why.with_context("produce to " + to_string(sent.batch->partition)).with_outcome(write_outcome::not_written);
+  error reported = why.with_context("produce to " + to_string(sent.batch->partition))
+                       .with_partition(sent.batch->partition)
+                       .with_outcome(write_outcome::not_written);
   if (transaction_) transaction_->on_batch_failed(reported);
   completed_.push_back({parts.second, std::move(reported), -1, -1, now});
   records_.forget(*sent.batch);

@@ -130,7 +130,7 @@ void transaction::start_end(const transaction_call::end& call) {
 }
 
 void transaction::fail_fatally(error why, write_outcome committed) {
-  fatal_ = error(why.code(), why.cause(), error_class::fatal, committed);
+  fatal_ = why.with_severity(error_class::fatal).with_outcome(committed);
   new_failure_ = fatal_;
   init_failed_ = state_ == state::initializing;
   // If only a new epoch was missing, the transaction itself has ended successfully. The next call reports the failure.
@@ -139,7 +139,7 @@ void transaction::fail_fatally(error why, write_outcome committed) {
 }
 
 void transaction::must_abort(error why) {
-  why = error(why.code(), why.cause(), error_class::abortable);
+  why = why.with_severity(error_class::abortable).with_outcome(write_outcome::not_written);
   offsets_.reset();
   to_add_.clear();
   if (!abort_reason_) {

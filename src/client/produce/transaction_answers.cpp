@@ -174,7 +174,8 @@ void transaction::on_partitions(const protocol::add_partitions_to_txn_response& 
       }
       // The broker refuses the other partitions when one fails; that one has the reason.
       if (code == broker_errc::operation_not_attempted) continue;
-      error why(code, "AddPartitionsToTxn of " + to_string(where) + " to " + whole.broker);
+      error why =
+          error(code, "AddPartitionsToTxn of " + to_string(where) + " to " + whole.broker).with_partition(where);
       if (!retried(asked::partitions, code, why, now)) return refused(asked::partitions, code, std::move(why), now);
     }
   }
@@ -208,7 +209,7 @@ void transaction::on_offsets(const protocol::txn_offset_commit_response& respons
       const auto code = static_cast<broker_errc>(partition.error_code);
       if (code == broker_errc::none) continue;
       const topic_partition where{name_of(topic.name, topic.topic_id, offsets_->offsets), partition.partition_index};
-      error why(code, "TxnOffsetCommit of " + to_string(where) + " to " + whole.broker);
+      error why = error(code, "TxnOffsetCommit of " + to_string(where) + " to " + whole.broker).with_partition(where);
       if (!retried(asked::offsets, code, why, now)) return refused(asked::offsets, code, std::move(why), now);
       again = true;
     }

@@ -222,6 +222,7 @@ void share_ledger::finish(const entry& one, const error& why) {
   decided_range result{one.lease->from->partition(), one.first, one.last, static_cast<decision>(one.what), why};
   if (why && one.doubt)
     result.failure = why.with_context("after " + one.doubt->message()).with_outcome(write_outcome::unknown);
+  if (why) result.failure = result.failure.with_partition(result.partition);
   auto& all = context_.out.decided;
   const auto kind = [](const decided_range& of) { return std::tie(of.decision, of.partition, of.failure); };
   if (!all.empty() && all.back().last_offset + 1 == one.first && kind(all.back()) == kind(result)) {

@@ -273,7 +273,8 @@ void share_session::acquire(const share_key& key, share_fetch_response::partitio
       fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.wake}),
       {context_.config.decompressed_batch_bytes_max}, pool_);
   for (const error& problem : read.problems)
-    context_.report(problem.with_context("ShareFetch of " + to_string(read.from->partition()) + " to " + answer.broker),
+    context_.report(problem.with_context("ShareFetch of " + to_string(read.from->partition()) + " to " + answer.broker)
+                        .with_partition(read.from->partition()),
                     log_level::error);
   ledger_.add(read, sent_at_, lock_duration_);
   acquired_at_ = context_.now;

@@ -124,8 +124,7 @@ void reading::pump() {
   for (int polls = 0; !is_closing_ && has_room(); ++polls) {
     if (polls == polls_max) return wake_();
     error failure;
-    topic_partition failed;
-    std::vector<client::record_chunk> batches = engine_->poll_batches(failure, failed);
+    std::vector<client::record_chunk> batches = engine_->poll_batches(failure);
     for (client::record_chunk& batch : batches) {
       read_partition& of = partition({*batch.topic, batch.partition});
       protocol::record_ref first;
@@ -136,7 +135,7 @@ void reading::pump() {
       queue_for(of).push(std::make_unique<fetched_op>(of.progress, *of.topic, std::move(batch), of.broker));
     }
     if (!failure && batches.empty()) return engine_->on_ready(wake_);
-    read_partition* const of = failure ? find_assigned(failed) : nullptr;
+    read_partition* const of = failure.partition() ? find_assigned(*failure.partition()) : nullptr;
     if (of && failure == client_errc::topic_recreated) {
       // Offsets of the old topic mean nothing in the new one.
       ++of->progress->course;
@@ -147,7 +146,7 @@ void reading::pump() {
       if (reset_of(of->topic->conf) == offset_reset::none)
         report(*of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET, failure.message());
     } else if (of) {
-      const bool lacks_position = !engine_->position_of(failed) && reset_of(of->topic->conf) == offset_reset::none;
+      const bool lacks_position = !engine_->position_of(of->where) && reset_of(of->topic->conf) == offset_reset::none;
       const rd_kafka_resp_err_t code = lacks_position ? RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET : code_of(failure);
       // Programs tell by this text why there is no position.
       const bool has_none_stored =

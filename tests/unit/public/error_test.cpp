@@ -120,3 +120,20 @@ TEST_CASE("what an error says may be asked until the process has ended") {
   REQUIRE(std::error_code(client_errc::closed).category() == client_category());
   REQUIRE(std::error_code(broker_errc::unknown_topic_or_partition).category() == broker_category());
 }
+
+TEST_CASE("partition and next offset survive every change of an error, and do not change its text") {
+  const error plain(client_errc::corrupt_batch, "the CRC is wrong");
+  CHECK_FALSE(plain.partition());
+  CHECK_FALSE(plain.next_offset());
+  const error located = plain.with_partition({"t", 3}, 17);
+  CHECK(located.message() == plain.message());
+  const error changed = located.with_context("fetch")
+                            .with_outcome(write_outcome::unknown)
+                            .with_severity(error_class::abortable)
+                            .about_file();
+  CHECK(changed.cause() == "fetch: the CRC is wrong");
+  CHECK(changed.severity() == error_class::abortable);
+  CHECK(changed.partition() == topic_partition{"t", 3});
+  CHECK(changed.next_offset() == 17);
+  CHECK_FALSE(error().with_partition({"t", 3}).partition());
+}
