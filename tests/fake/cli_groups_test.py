@@ -324,7 +324,7 @@ class Resets(GroupsTest):
         self.assertEqual(after("--to-datetime", "2030-01-01"), [("3", "10")])
         self.assertEqual(after("--by-duration", "P30000D"), [("10", "0")])
         self.assertEqual(after("--by-duration", "1h"), [("0", "10")])
-        self.assertEqual(self.lag("mover"), [["10", "10", "0"]])
+        self.assertEqual(self.lag("mover"), [["10", "10", "0"], ["-", "10", "-"]])
 
     def test_an_offset_outside_the_log_becomes_its_nearer_end(self):
         topic = self.filled(partitions=1)

@@ -19,7 +19,7 @@ foreach(source IN LISTS sources)
   string(REPLACE ".cpp" ".dict" words "${CMAKE_CURRENT_SOURCE_DIR}/${source}")
   set(dictionary "")
   if(EXISTS "${words}")
-    set(dictionary "-dict=${words}")
+    set(dictionary "-dict=${words}" -len_control=0)
   endif()
   add_test(NAME fuzz/${name}
     COMMAND ${name} ${dictionary} -max_total_time=10 -timeout=2 -rss_limit_mb=1024 -malloc_limit_mb=256 -print_final_stats=1)

@@ -16,7 +16,7 @@ from support import PATIENCE, ClusterTest, main
 from token_endpoint import TokenEndpoint
 
 LOGIN_SECONDS = 10  # how long a login lasts
-# How long a client may take to say what is wrong. Brokers that only close the connection are asked five times, with pauses.
+# How long a client may take to say what is wrong. Brokers that only close the connection are asked several times, with pauses.
 FAILURE_SECONDS = 4
 
 

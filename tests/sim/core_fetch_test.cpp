@@ -307,7 +307,7 @@ TEST_CASE_METHOD(consumer_fixture, "batches that all end before the position are
 TEST_CASE_METHOD(consumer_fixture,
                  "a batch whose last offset is damaged does not make the next offset skip other records") {
   create_topic("t");
-  for (const char* value : {"a", "b", "c"}) append("t", {value});
+  for (const char* value : {"a", "b", "c"}) write("t", {value});
   const bool is_alone = GENERATE(false, true);
   cluster.control(api_key::fetch, [&](fake::call&) {
     return fake::verdict::edited<protocol::fetch_response>([&](auto& response) {

@@ -139,8 +139,8 @@ class diagnosis {
       const bool is_final = why != client_errc::connection_lost || made.visit.failed == step::login;
       if (made.visit.failed == step::api_versions && best.connection && best.is_connected()) {
         best.failure = why;  // the handshake has tried to find out why the first request failed
-      } else {
-        best = std::move(made);
+      } else if (number == 1 || (why != client_errc::request_timed_out && why != client_errc::timed_out)) {
+        best = std::move(made);  // but a timeout says less than the closed connection before it
       }
       if (is_final || loop_.is_late()) break;
     }
