@@ -69,12 +69,13 @@ error group_assignment::check_commit(const topic_partition& where, std::uint64_t
   if (tenure == any_tenure) return {};
   // The partition's new owner has started at the group's committed offset. Another offset would mislead it.
   if (tenure == 0 || !member.assigned().contains(where)) {
-    return {broker_errc::illegal_generation, to_string(where) + " is not this member's"};
+    return error(broker_errc::illegal_generation, to_string(where) + " is not this member's").with_partition(where);
   }
   // Another member may have had the partition meanwhile, so the group may be further than what was read before.
   const auto current = tenures_.find(where);
   if (current != tenures_.end() && current->second == tenure) return {};
-  return {broker_errc::illegal_generation, to_string(where) + " was lost since, and came again"};
+  return error(broker_errc::illegal_generation, to_string(where) + " was lost since, and came again")
+      .with_partition(where);
 }
 
 void group_assignment::wait_for_commits(pending_release what) {

@@ -33,7 +33,8 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
           config_, pool_,
           {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { report_change(); }}),
       table_(std::make_shared<const route_table>()),
-      may_append_(config_.transactional_id.empty()) {}
+      uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
+      may_append_(!uses_transactions_) {}
 
 std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);

@@ -251,6 +251,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void finish_call(operation_id id, error result);
   /// After the end, no event reaches the core, so a late call is completed here.
   void post_call(operation_id id, any_event call, const std::stop_token& stop = {});
+  /// With the lock; see producer_config::transactions_optional. False if records were sent without a transaction.
+  [[nodiscard]] bool choose_transactions();
   void on_begun();
   void on_ended();
 
@@ -301,6 +303,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// transaction.
   error early_failure_;
   std::thread::id beginner_;
+  bool uses_transactions_;
   bool has_rejected_ = false;  // the core was told of a rejected record of this transaction
 
   // Changed with the lock held.

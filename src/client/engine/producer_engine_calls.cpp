@@ -93,6 +93,14 @@ void producer_engine::purge(kafka::purge what) {
 
 // --- transactions
 
+bool producer_engine::choose_transactions() {
+  if (uses_transactions_ || config_.transactional_id.empty()) return true;
+  if (records_.appended() > 0 || oldest_turn() < next_turn_) return false;
+  uses_transactions_ = true;
+  may_append_ = false;
+  return true;
+}
+
 void producer_engine::on_begun() {
   const std::lock_guard lock(mutex_);
   transaction_failed_ = has_rejected_ = false;
@@ -111,18 +119,23 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
                                        const std::stop_token& stop) {
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
   const auto* const end = std::get_if<transaction_call::end>(&call);
-  const bool ends = end != nullptr && !config_.transactional_id.empty();
+  const bool ends = end != nullptr;
   const operation_id id = calls_.add([this, begins, ends, done = std::move(done)](error failure) {
     if (begins && !failure) on_begun();
     if (ends && !failure) on_ended();
     done(std::move(failure));
   });
   lock_type lock(mutex_);
+  if (std::holds_alternative<transaction_call::init>(call) && !choose_transactions()) {
+    lock.unlock();
+    finish_call(id, {client_errc::invalid_state, "init_transactions after a send without a transaction"});
+    return id;
+  }
   if (begins) {
     early_failure_ = {};
     beginner_ = std::this_thread::get_id();
   }
-  if (!ends) {
+  if (!ends || !uses_transactions_) {
     lock.unlock();
     post_call(id, event::transaction_asked{id, std::move(call), deadline}, stop);
     return id;

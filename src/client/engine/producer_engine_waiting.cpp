@@ -179,7 +179,7 @@ bool producer_engine::withdraw(std::uint64_t turn) {
 
 void producer_engine::fail_transaction(const error& why) {
   // Posted with the lock held, so that the core has it before any commit that follows.
-  if (!config_.transactional_id.empty() && !std::exchange(has_rejected_, true)) {
+  if (uses_transactions_ && !std::exchange(has_rejected_, true)) {
     runtime_->post(event::record_rejected{why});
   }
 }

@@ -16,6 +16,12 @@ using client::producer_engine;
 /// A few thousand operations at a time are normal, however small the buffer is.
 constexpr std::size_t waiting_bytes_least = std::size_t{2} << 20U;
 
+std::shared_ptr<producer_engine> make_producer_engine(const boost::asio::any_io_executor& executor,
+                                                      producer_config config) {
+  client::warn_of_changed_settings(config);
+  return client::make_engine_on<producer_engine>(executor, std::move(config));
+}
+
 void end_producer(producer_engine& engine) {
   engine.shut_down(client::producer_closed(), nullptr);
 }
@@ -39,7 +45,7 @@ record_argument::record_argument(const record_argument& other) : owned_(other.ow
 }
 
 producer::producer(const boost::asio::any_io_executor& executor, producer_config config)
-    : engine_(client::make_engine_on<producer_engine>(executor, std::move(config))) {}
+    : engine_(make_producer_engine(executor, std::move(config))) {}
 producer::producer(producer&&) noexcept = default;
 producer& producer::operator=(producer&& other) noexcept {
   producer ending(std::move(other));
