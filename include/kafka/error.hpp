@@ -112,16 +112,14 @@ class error : public std::exception {
   [[nodiscard]] error about_file() const;  ///< This error, with concerns_file().
 
   /// Compares code, severity, outcome and cause.
-  friend bool operator==(const error& left, const error& right) noexcept {
-    return left.code_ == right.code_ && left.severity_ == right.severity_ && left.outcome_ == right.outcome_ &&
-           left.cause() == right.cause();
-  }
+  friend bool operator==(const error& left, const error& right) noexcept { return left.equals(right); }
   friend bool operator==(const error& left, client_errc right) noexcept { return left.code_ == make_error_code(right); }
   friend bool operator==(const error& left, broker_errc right) noexcept { return left.code_ == make_error_code(right); }
 
  private:
   friend struct error_parts;  // base/error_parts.hpp: what the library decides by, since texts are for people
   struct detail;
+  [[nodiscard]] bool equals(const error& other) const noexcept;
 
   std::error_code code_;
   error_class severity_ = error_class::fatal;

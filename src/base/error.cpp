@@ -158,6 +158,11 @@ const std::string& error::cause() const noexcept {
   return detail::of(*this).cause;
 }
 
+bool error::equals(const error& other) const noexcept {
+  return code_ == other.code_ && severity_ == other.severity_ && outcome_ == other.outcome_ &&
+         detail::of(*this).cause == detail::of(other).cause;
+}
+
 error error::with_context(std::string_view context) const {
   if (!code_) return *this;
   error_fields fields = fields_about(context, *this, ": ");

@@ -323,6 +323,7 @@ TEST_CASE_METHOD(consumer_fixture,
   });
   assign("t", position::oldest());
   client.run_for(10s);
+  REQUIRE(values_received().empty());
   REQUIRE(failures.size() == 1);
   REQUIRE(failures[0].message().find("offsets 0 to 256") != std::string::npos);
   REQUIRE(failures[0].next_offset() == 1);
