@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: Apache-2.0
+# Random programs of public calls; tests/README.md describes them.
+set(world world/heap.cpp world/scheduler.cpp world/sockets.cpp world/waits.cpp)
+add_executable(random_programs
+  ${world}
+  consuming/group_program.cpp
+  consuming/handled_records.cpp
+  consuming/history.cpp
+  consuming/processor_program.cpp
+  consuming/reader_program.cpp
+  frame/faults.cpp
+  frame/program.cpp
+  frame/seed.cpp
+  main.cpp
+  operations/async_clients.cpp
+  operations/operation_book.cpp
+  operations/operations_program.cpp
+  producing/async_sender.cpp
+  producing/blocking_sender.cpp
+  producing/producer_programs.cpp
+  producing/sent_records.cpp
+  sharing/job_board.cpp
+  sharing/share_program.cpp)
+set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+set_source_files_properties(${world} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all SKIP_UNITY_BUILD_INCLUSION ON)
+target_include_directories(random_programs PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(random_programs PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+target_link_options(random_programs PRIVATE ${kafka_fast_linker})
+kafka_trust_strings(random_programs)
+
+add_test(NAME random/programs COMMAND random_programs --jobs 2)
+set_tests_properties(random/programs PROPERTIES LABELS random PROCESSORS 2 TIMEOUT 900)

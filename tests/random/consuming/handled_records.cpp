@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/consuming/handled_records.hpp"
+
+#include "random/frame/faults.hpp"
+
+// The cluster's thread takes mutex_, so nobody calls the cluster while holding it.
+
+namespace kafka::test {
+namespace {
+
+/// Loops commit every 100 ms.
+constexpr millis commit_lag_max = 3s;
+
+/// The number after the next `name`, which `json` is advanced to.
+std::optional<int> take_field(std::string_view& json, std::string_view name) {
+  const std::size_t at = json.find(name);
+  if (at == std::string_view::npos) return std::nullopt;
+  json.remove_prefix(at + name.size());
+  return number_in(json);
+}
+
+}  // namespace
+
+handled_records::handled_records(fake_cluster& cluster, const history& written)
+    : cluster_(cluster),
+      history_(written),
+      control_(cluster.control(api_key::offset_commit, [this](fake_request& request) {
+        judge_commit(request.body_json());
+        return request.pass();
+      })) {}
+
+void handled_records::assigned(int member, bool polls, const std::vector<topic_partition>& partitions) {
+  for (const topic_partition& one : partitions) {
+    const auto committed = cluster_.committed_offset(group, one.topic, one.partition);
+    const std::lock_guard lock(mutex_);
+    note({"member ", member, " gets partition ", one.partition, ", committed at ", committed.value_or(-1)});
+    partition_state& state = partitions_[one.partition];
+    state.owners[member] = {++state.ownerships, polls, committed};
+    // If a member that polls commits nothing, its successor cannot know that it has repeated old records.
+    for (auto& [key, value] : state.table)
+      value.is_excused |= value.under.polls && value.under.committed_before == committed;
+  }
+}
+
+void handled_records::released(int member, const std::vector<topic_partition>& partitions) {
+  const std::lock_guard lock(mutex_);
+  for (const topic_partition& one : partitions) {
+    if (partitions_[one.partition].owners.erase(member) != 0) note({"member ", member, " gives up ", one.partition});
+  }
+}
+
+void handled_records::handle(int member, const record_view& record, const std::function<void()>& work) {
+  const int number = number_in(record.value());
+  const std::string key = record.key().str();
+  if (history_.is_aborted(number)) broken("aborted-visible", {"member ", member, " gets record ", number});
+  std::unique_lock lock(mutex_);
+  partition_state& state = partitions_[record.partition()];
+  const auto owner = state.owners.find(member);
+  const ownership under = owner == state.owners.end() ? ownership() : owner->second;
+  if (!state.busy.emplace(under.serial, key).second && under.serial != 0)
+    broken("key-overlap", {"member ", member, " handles two records of key ", key, " at a time"});
+  lock.unlock();
+  try {
+    work();
+  } catch (...) {
+    lock.lock();
+    state.busy.erase({under.serial, key});
+    throw;
+  }
+  lock.lock();
+  state.busy.erase({under.serial, key});
+  processed_.insert(number);
+  note({"member ", member, " has handled record ", number, ", key ", key, ", at ", record.partition(), "/",
+        record.offset()});
+  // A member whose session has expired finishes what it has in hand, beside the new owner.
+  const bool is_sole_owner = under.serial == state.ownerships && state.owners.size() == 1;
+  state.table[key] = {number, member, under, !is_sole_owner};
+}
+
+std::optional<std::int64_t> handled_records::first_open(const std::vector<fake_record>& log) const {
+  for (const fake_record& one : log) {
+    if (!processed_.contains(number_in(*one.value))) return one.offset;
+  }
+  return std::nullopt;
+}
+
+void handled_records::judge_commit(const std::string& request) {
+  std::string_view rest = request;
+  while (const auto partition = take_field(rest, R"("partitionIndex":)")) {
+    const std::int64_t offset = take_field(rest, R"("committedOffset":)").value();
+    const int epoch = take_field(rest, R"("committedLeaderEpoch":)").value();
+    const bool has_text = !rest.substr(rest.find(',')).starts_with(R"(,"committedMetadata":"")");
+    note({"OffsetCommit of ", *partition, "/", offset, ", epoch ", epoch, has_text ? ", with metadata" : ""});
+    // After a truncation, the offset may be one of the old log.
+    if (history_.truncates()) continue;
+    const std::vector<fake_record> log = history_.visible(*partition);
+    const std::lock_guard lock(mutex_);
+    if (const auto open = first_open(log); open && *open < offset)
+      broken("commit-beyond", {"offset ", offset, " of partition ", *partition, ", but ", *open, " is not processed"});
+  }
+}
+
+void handled_records::judge_commit_lag() {
+  if (history_.truncates()) return;
+  for (const topic_partition& one : history_.partitions()) {
+    const std::vector<fake_record> log = history_.visible(one.partition);
+    const std::int64_t committed = cluster_.committed_offset(group, one.topic, one.partition).value_or(0);
+    const std::lock_guard lock(mutex_);
+    partition_state& state = partitions_[one.partition];
+    if (state.ownerships != 1 || state.owners.empty() || state.owners.begin()->second.polls) continue;
+    std::int64_t reached = 0;
+    for (auto at = log.begin(); at != log.end() && processed_.contains(number_in(*at->value)); ++at)
+      reached = at->offset + 1;
+    state.progress.emplace_back(now(), reached);
+    for (const auto& [when, offset] : state.progress) {
+      if (now() - when < commit_lag_max || committed >= offset) continue;
+      return broken("commit-lag", {"partition ", one.partition, " has been processed up to ", offset, " for ",
+                                   now() - when, ", but is committed at ", committed});
+    }
+  }
+}
+
+void handled_records::judge_end() {
+  for (const topic_partition& one : history_.partitions()) {
+    const std::vector<fake_record> log = history_.visible(one.partition);
+    const std::lock_guard lock(mutex_);
+    if (const auto open = first_open(log)) {
+      broken(history_.truncates() ? "skipped-after-truncation" : "skipped-record",
+             {"the lag is 0, but offset ", *open, " of partition ", one.partition, " was never processed"});
+      continue;
+    }
+    for (const fake_record& found : log) {
+      const last_value& last = partitions_[one.partition].table[*found.key];
+      if (last.number >= number_in(*found.value) || last.is_excused) continue;
+      broken("stale-key", {"key ", *found.key, " of partition ", one.partition, " ends with record ", last.number,
+                           " from member ", last.member, ", although record ", *found.value, " is newer"});
+      break;
+    }
+  }
+}
+
+}  // namespace kafka::test

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/consuming/history.hpp"
+
+#include <algorithm>
+
+#include "random/frame/faults.hpp"
+
+namespace kafka::test {
+
+history::history(fake_cluster& cluster, int nodes, bool may_truncate)
+    : cluster_(cluster),
+      nodes_(nodes),
+      partitions_(create_partitions(cluster, topic, one_of({1, 1, 2, 3}))),
+      truncates_(may_truncate && chance(30)),
+      has_transactions_(!truncates_ && chance(25)) {}
+
+std::string history::any_key() const {
+  return chance(busy_percent_) ? "busy" : std::to_string(between(1, keys_));
+}
+
+void history::append(std::int32_t partition, int count) {
+  note({"records ", written_, " to ", written_ + count - 1, " go to partition ", partition, " from offset ",
+        cluster_.end_offset(topic, partition), " on"});
+  while (count > 0) {
+    std::vector<fake_record> batch;
+    for (int left = between(1, 5 + count / 4); left > 0 && count > 0; --left, --count)
+      batch.push_back({.key = any_key(), .value = std::to_string(written_++)});
+    cluster_.append(topic, partition, batch);
+  }
+}
+
+void history::change() {
+  const std::int32_t partition = any_in(partitions_).partition;
+  if (compacts_ && chance(25)) {
+    note({"partition ", partition, " is compacted"});
+    return cluster_.compact(topic, partition);
+  }
+  const int node = between(1, nodes_);
+  if (truncates_ && chance(40) && cluster_.is_running(node)) {
+    const std::int64_t end = std::max<std::int64_t>(0, cluster_.end_offset(topic, partition) - between(1, 50));
+    cluster_.elect_uncleanly(topic, partition, node, end);
+    note({"an unclean election of node ", node, " cuts partition ", partition, " at ", end});
+  }
+  append(partition, between(1, one_of({3, 40})));
+}
+
+void history::write_transactions() {
+  producer writer({.bootstrap_servers = cluster_.bootstrap_servers(), .transactional_id = "history"});
+  writer.init_transactions();
+  for (int transactions = between(1, 4); transactions > 0; --transactions) {
+    const bool commits = chance(50);
+    const int first = written_;
+    writer.begin();
+    for (int left = between(1, 15); left > 0; --left) {
+      if (const std::lock_guard lock(mutex_); !commits) aborted_.insert(written_);
+      const std::string key = any_key(), value = std::to_string(written_++);
+      writer.send({.topic = topic, .key = key, .value = value, .partition = any_in(partitions_).partition}, detached);
+    }
+    raise(writer.flush());
+    note({"records ", first, " to ", written_ - 1, commits ? " are committed" : " are aborted"});
+    if (chance(30)) append(any_in(partitions_).partition, 2);
+    commits ? writer.commit() : writer.abort();
+  }
+}
+
+bool history::is_aborted(int number) const {
+  const std::lock_guard lock(mutex_);
+  return aborted_.contains(number);
+}
+
+std::vector<fake_record> history::visible(std::int32_t partition) const {
+  std::vector<fake_record> out = cluster_.records(topic, partition);
+  if (has_transactions_)
+    std::erase_if(out, [this](const fake_record& one) { return is_aborted(number_in(*one.value)); });
+  return out;
+}
+
+consumer_config any_consumer(const fake_cluster& cluster, const std::string& name) {
+  consumer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .client_id = name};
+  out.connection = any_connection();
+  out.fetch_wait_max = one_of({500ms, 1000ms});
+  out.partition_fetch_bytes_max = one_of({400, 1 << 20, 1 << 20});
+  out.prefetch_bytes_max = one_of<std::size_t>({2000, 64 << 20, 64 << 20});
+  out.poll_records_max = one_of<std::size_t>({3, 20, 500});
+  out.offset_reset = offset_reset::earliest;
+  out.read_committed = true;
+  out.log = log_as(name);
+  note({name, ": partition_fetch_bytes_max ", out.partition_fetch_bytes_max, ", prefetch_bytes_max ",
+        out.prefetch_bytes_max, ", poll_records_max ", out.poll_records_max, ", request_timeout ",
+        out.connection.request_timeout});
+  return out;
+}
+
+}  // namespace kafka::test

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <mutex>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <kafka/fake_cluster.hpp>
+#include <kafka/producer.hpp>
+
+#include "random/frame/program.hpp"
+
+namespace kafka::test {
+
+/// Writes the topic that consumers read. The value of a record is its number, and numbers grow with time. One thread
+/// may write, and any thread may ask.
+class history {
+ public:
+  static constexpr const char* topic = "events";
+
+  /// With `may_truncate`, some histories have unclean elections. Others have transactions.
+  history(fake_cluster& cluster, int nodes, bool may_truncate);
+
+  [[nodiscard]] const std::vector<topic_partition>& partitions() const { return partitions_; }
+  [[nodiscard]] bool truncates() const { return truncates_; }
+  [[nodiscard]] bool has_transactions() const { return has_transactions_; }
+
+  /// A part of the records has the key `busy`.
+  void append(std::int32_t partition, int count);
+  /// Appends, compacts or truncates.
+  void change();
+  /// Writes a few transactions and aborts some. The cluster must be healthy.
+  void write_transactions();
+
+  [[nodiscard]] bool is_aborted(int number) const;
+  /// The records that a read_committed consumer would get now.
+  [[nodiscard]] std::vector<fake_record> visible(std::int32_t partition) const;
+
+ private:
+  [[nodiscard]] std::string any_key() const;
+
+  fake_cluster& cluster_;
+  int nodes_;
+  std::vector<topic_partition> partitions_;
+  bool truncates_;
+  bool has_transactions_;
+  bool compacts_ = chance(25);
+  int keys_ = one_of({3, 20, 300});
+  int busy_percent_ = one_of({0, 5, 20});
+  int written_ = 0;
+  mutable std::mutex mutex_;
+  std::set<int> aborted_;
+};
+
+/// Random settings for fetching.
+[[nodiscard]] consumer_config any_consumer(const fake_cluster& cluster, const std::string& name);
+
+}  // namespace kafka::test

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/frame/seed.hpp"
+
+#include <fcntl.h>
+#include <malloc.h>
+#include <sched.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <exception>
+#include <thread>
+
+#include "random/frame/program.hpp"
+#include "random/world/world.hpp"
+
+namespace kafka::test {
+namespace {
+
+constexpr std::chrono::nanoseconds virtual_time_max = 30min;
+/// For loops without a wait, and for waits that the scheduler does not know. A seed needs milliseconds.
+constexpr rlim_t processor_seconds_max = 60;
+constexpr unsigned real_seconds_max = 600;
+/// Tables that the library builds on first use stay below this.
+constexpr std::int64_t static_bytes_max = 2048;
+
+int open_descriptors() {
+  int count = 0;
+  for (int descriptor = 0; descriptor < 128; ++descriptor) count += ::fcntl(descriptor, F_GETFD) != -1;
+  return count;
+}
+
+/// Returns by how many bytes the heap has grown.
+std::int64_t run_once(const family& of, std::uint64_t seed) {
+  const std::int64_t before = world::heap_bytes();
+  seed_choices(seed);
+  // On a thread of its own, so that what the library keeps for each thread ends, too.
+  std::thread([&of] {
+    try {
+      of.run();
+    } catch (const std::exception& thrown) {
+      broken("exception", {thrown.what()});
+    }
+  }).join();
+  if (!pass_until([] { return world::thread_count() == 1; }, 10s))
+    broken("remains", {world::thread_count() - 1, " threads outlive their clients"});
+  return world::heap_bytes() - before;
+}
+
+/// Only one thread runs at a time. Hand-overs are cheaper on one processor, and memory in one arena.
+void economize() {
+  if (const int processor = ::sched_getcpu(); processor >= 0) {
+    cpu_set_t one;
+    CPU_ZERO(&one);
+    CPU_SET(static_cast<std::size_t>(processor), &one);
+    ::sched_setaffinity(0, sizeof one, &one);
+  }
+  ::mallopt(M_ARENA_MAX, 1);
+  ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
+  ::mallopt(M_TRIM_THRESHOLD, 64 << 20);
+}
+
+}  // namespace
+
+void run_seed(const family& of, std::uint64_t seed) {
+  const rlimit processor_time{processor_seconds_max, processor_seconds_max + 1};
+  ::setrlimit(RLIMIT_CPU, &processor_time);
+  ::alarm(real_seconds_max);
+  economize();
+  world::enter(seed, virtual_time_max.count(), [] {
+    broken("hang", {"the program does not end"});
+    ::_exit(0);
+  });
+  const int descriptors = open_descriptors();
+  const std::int64_t grown = run_once(of, seed);
+  if (const int left = open_descriptors() - descriptors; left > 0) broken("remains", {left, " descriptors stay open"});
+  if (grown > static_bytes_max) broken("remains", {grown, " bytes stay allocated"});
+  note({"heap ", grown});
+  ::_exit(0);
+}
+
+}  // namespace kafka::test

@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+
+#include "random/families.hpp"
+
+namespace kafka::test {
+
+/// Runs one program in virtual time, checks that nothing remains of it, and ends the process. Calls and broken promises
+/// go to standard output.
+[[noreturn]] void run_seed(const family& of, std::uint64_t seed);
+
+}  // namespace kafka::test

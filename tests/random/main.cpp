@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs each seed in a process of its own, several at a time, and reports the promises that were broken.
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <map>
+#include <string>
+#include <system_error>
+#include <thread>
+#include <vector>
+
+#include "random/frame/seed.hpp"
+
+namespace kafka::test {
+namespace {
+
+constexpr const char* usage = R"(usage: random_programs [--jobs N] [--calls | --summary] [FAMILY...]
+Runs KAFKA_SIM_SEEDS seeds from KAFKA_SIM_FIRST on, or without KAFKA_SIM_SEEDS as many as fit in KAFKA_RANDOM_SECONDS.
+The families take turns.
+--jobs N   how many seeds run at a time; by default one for each processor
+--calls    prints the calls of every seed, not only those of the first seed that breaks each promise
+--summary  prints no calls
+families:)";
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr std::uint64_t usual_seeds = 70;
+#else
+constexpr std::uint64_t usual_seeds = 1400;
+#endif
+
+std::uint64_t setting(const char* name, std::uint64_t otherwise) {
+  const char* text = std::getenv(name);
+  return text ? std::strtoull(text, nullptr, 10) : otherwise;
+}
+
+struct options {
+  std::vector<const family*> chosen;
+  std::size_t jobs = std::max(1U, std::thread::hardware_concurrency());
+  bool prints_all = false;
+  bool prints_none = false;
+};
+
+struct attempt {
+  const family* of = nullptr;
+  std::uint64_t seed = 0;
+  int output = -1;
+};
+
+int checked(int result, const char* call) {
+  if (result < 0) throw std::system_error(errno, std::system_category(), call);
+  return result;
+}
+
+std::string take_output(int descriptor) {
+  std::string out(static_cast<std::size_t>(::lseek(descriptor, 0, SEEK_END)), '\0');
+  checked(static_cast<int>(::pread(descriptor, out.data(), out.size(), 0)), "pread");
+  ::close(descriptor);
+  return out;
+}
+
+/// The first line of each kind of broken promise.
+std::map<std::string, std::string> verdicts_in(const std::string& output, int status) {
+  constexpr std::string_view mark = "\nBROKEN ";
+  std::map<std::string, std::string> out;
+  for (std::size_t at = output.find(mark); at != std::string::npos; at = output.find(mark, at)) {
+    at += mark.size();
+    out.try_emplace(output.substr(at, output.find(' ', at) - at), output.substr(at, output.find('\n', at) - at));
+  }
+  if (WIFSIGNALED(status)) {
+    const bool is_stuck = WTERMSIG(status) == SIGXCPU || WTERMSIG(status) == SIGALRM;
+    const std::string kind = is_stuck ? "stuck" : "crash";
+    out[kind] = kind + ": " + ::strsignal(WTERMSIG(status));
+  } else if (WEXITSTATUS(status) != 0) {
+    out["crash"] = "crash: exit status " + std::to_string(WEXITSTATUS(status));
+  }
+  return out;
+}
+
+class runner {
+ public:
+  runner(std::string program, options given) : program_(std::move(program)), options_(std::move(given)) {}
+
+  /// Whether seeds ran and all of them passed.
+  bool run() {
+    const std::uint64_t first = setting("KAFKA_SIM_FIRST", 1);
+    const std::chrono::seconds time(std::getenv("KAFKA_SIM_SEEDS") ? 0 : setting("KAFKA_RANDOM_SECONDS", 0));
+    const std::uint64_t count = time.count() > 0 ? UINT64_MAX : setting("KAFKA_SIM_SEEDS", usual_seeds);
+    const auto end = std::chrono::steady_clock::now() + time;
+    for (std::uint64_t done = 0; done < count && (time.count() == 0 || std::chrono::steady_clock::now() < end);
+         ++done) {
+      if (running_.size() == options_.jobs) collect();
+      start(first + done);
+    }
+    while (!running_.empty()) collect();
+    summarize();
+    return !totals_.empty() && failed_ == 0;
+  }
+
+ private:
+  struct family_total {
+    std::uint64_t seeds = 0;
+    double processor_ms = 0;
+    std::map<std::string, std::vector<std::uint64_t>> failures;
+  };
+
+  void start(std::uint64_t seed) {
+    const attempt next{options_.chosen[seed % options_.chosen.size()], seed,
+                       checked(::memfd_create("calls", 0), "memfd_create")};
+    std::fflush(stdout);
+    const pid_t child = checked(::fork(), "fork");
+    if (child == 0) {
+      ::dup2(next.output, STDOUT_FILENO);
+      ::dup2(next.output, STDERR_FILENO);
+      // The same descriptors are free in every run of a seed.
+      ::close(next.output);
+      for (const auto& [other, its] : running_) ::close(its.output);
+      run_seed(*next.of, seed);
+    }
+    running_[child] = next;
+  }
+
+  void collect() {
+    int status = 0;
+    rusage used{};
+    const attempt ended = running_.extract(checked(::wait4(-1, &status, 0, &used), "wait4")).mapped();
+    const std::string output = '\n' + take_output(ended.output);
+    family_total& total = totals_[std::string(ended.of->name)];
+    ++total.seeds;
+    for (const timeval& time : {used.ru_utime, used.ru_stime})
+      total.processor_ms += static_cast<double>(time.tv_sec) * 1e3 + static_cast<double>(time.tv_usec) / 1e3;
+
+    const auto verdicts = verdicts_in(output, status);
+    bool is_new = false;
+    for (const auto& [kind, words] : verdicts) {
+      is_new |= total.failures[kind].empty();
+      total.failures[kind].push_back(ended.seed);
+    }
+    const std::string seed = std::to_string(ended.seed), name(ended.of->name);
+    if (options_.prints_all || (is_new && !options_.prints_none))
+      std::printf("\nthe calls of %s, seed %s:%s", name.c_str(), seed.c_str(), output.c_str());
+    if (verdicts.empty()) return;
+    ++failed_;
+    for (const auto& [kind, words] : verdicts)
+      std::printf("%s, seed %s: %s\n", name.c_str(), seed.c_str(), words.c_str());
+    if (options_.prints_none) return;
+    std::printf("again: KAFKA_SIM_FIRST=%s KAFKA_SIM_SEEDS=1 %s %s\n", seed.c_str(), program_.c_str(), name.c_str());
+  }
+
+  void summarize() {
+    for (auto& [name, total] : totals_) {
+      std::printf("%s: %s seeds, %.1f ms of processor time each\n", name.c_str(), std::to_string(total.seeds).c_str(),
+                  total.processor_ms / static_cast<double>(total.seeds));
+      for (auto& [kind, seeds] : total.failures) {
+        std::ranges::sort(seeds);
+        std::string first;
+        for (std::size_t at = 0; at < seeds.size() && at < 5; ++at) first.append(" ").append(std::to_string(seeds[at]));
+        std::printf("  %s: %zu, first%s\n", kind.c_str(), seeds.size(), first.c_str());
+      }
+    }
+    std::printf("%zu seeds failed\n", failed_);
+  }
+
+  std::string program_;
+  options options_;
+  std::map<pid_t, attempt> running_;
+  std::map<std::string, family_total> totals_;
+  std::size_t failed_ = 0;
+};
+
+bool parse(const std::vector<std::string_view>& arguments, options& into) {
+  for (std::size_t at = 0; at < arguments.size(); ++at) {
+    if (const family* named = std::ranges::find(families, arguments[at], &family::name); named != std::end(families)) {
+      into.chosen.push_back(named);
+    } else if (arguments[at] == "--jobs" && at + 1 < arguments.size()) {
+      into.jobs = std::strtoul(arguments[++at].data(), nullptr, 10);
+    } else if (arguments[at] == "--calls") {
+      into.prints_all = true;
+    } else if (arguments[at] == "--summary") {
+      into.prints_none = true;
+    } else {
+      return false;
+    }
+  }
+  if (into.chosen.empty()) {
+    for (const family& one : families) into.chosen.push_back(&one);
+  }
+  return into.jobs > 0;
+}
+
+}  // namespace
+}  // namespace kafka::test
+
+int main(int argc, char** argv) try {
+  using namespace kafka::test;
+  options given;
+  if (parse({argv + 1, argv + argc}, given)) return runner(argv[0], std::move(given)).run() ? 0 : 1;
+  std::string text = usage;
+  for (const family& one : families) text.append(" ").append(one.name);
+  std::fprintf(stderr, "%s\n", text.c_str());
+  return 2;
+} catch (const std::system_error& failure) {
+  std::fprintf(stderr, "%s\n", failure.what());
+  return 2;
+}

@@ -1,0 +1,229 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/operations/async_clients.hpp"
+
+#include <kafka/async.hpp>
+
+namespace kafka::test {
+namespace {
+
+using handler = operation_handler;
+
+millis any_timeout() {
+  return up_to(6s);
+}
+
+class producer_client final : public async_client {
+ public:
+  explicit producer_client(operation_site& site) : async_client(site), client_(make()) {}
+
+  void start_any() override {
+    if (!config_.transactional_id.empty() && !has_open(role::exclusive) && chance(60)) return transact();
+    const std::string value(one_of<std::size_t>({10, 3000}), 'v');
+    const message record{.topic = one_of({"t", "t", "missing"}), .value = value};
+    switch (between(0, 3)) {
+      case 0:
+        start("async_flush", role::any, config_.max_block + config_.delivery_timeout,
+              [&](handler done) { client_.async_flush(std::move(done)); });
+        break;
+      case 1:
+        timed({"try_send"}, 0ms, [&] { client_.try_send(record); });
+        start("async_room", role::any, config_.max_block, [&](handler done) { client_.async_room(std::move(done)); });
+        break;
+      default:
+        start("async_send", role::any, config_.max_block + config_.delivery_timeout,
+              [&](handler done) { client_.async_send(record, std::move(done)); });
+    }
+  }
+
+  void close() override {
+    const millis timeout = any_timeout();
+    start("async_close", role::close, timeout, [&](handler done) { client_.async_close(timeout, std::move(done)); });
+  }
+
+ private:
+  async::producer make() {
+    config_ = {.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection(), .log = log_as("producer")};
+    config_.buffer_memory = one_of<std::size_t>({8192, 1 << 20});
+    config_.max_block = any_timeout();
+    config_.delivery_timeout = 1s + any_timeout();
+    if (chance(50)) config_.transactional_id = joined({"client ", number()});
+    note({"client ", number(), " is a producer", config_.transactional_id.empty() ? "" : " with transactions"});
+    last_call_ = nullptr;
+    next_call_ = 0;
+    return {site_.executor, config_};
+  }
+  void replace() override { client_ = make(); }
+
+  /// Mostly in the right order.
+  void transact() {
+    if (last_call_ && !last_call_->result) next_call_ = next_call_ < 3 ? next_call_ + 1 : 1;
+    if (chance(10)) next_call_ = between(0, 4);
+    const millis timeout = any_timeout();
+    constexpr const char* names[] = {"async_init_transactions", "async_begin", "async_send_offsets", "async_commit",
+                                     "async_abort"};
+    last_call_ = &start(names[next_call_], role::exclusive, next_call_ == 1 ? 0ms : timeout, [&](handler done) {
+      if (next_call_ == 0) return client_.async_init_transactions(timeout, std::move(done));
+      if (next_call_ == 1) return client_.async_begin(std::move(done));
+      if (next_call_ == 3) return client_.async_commit(timeout, std::move(done));
+      if (next_call_ == 4) return client_.async_abort(timeout, std::move(done));
+      client_.async_send_offsets({{.partition = {"t", 0}, .offset = 1}}, {.group_id = "outbox"}, timeout,
+                                 std::move(done));
+    });
+  }
+
+  producer_config config_;
+  const operation* last_call_ = nullptr;
+  int next_call_ = 0;
+  async::producer client_;
+};
+
+class consumer_client final : public async_client {
+ public:
+  explicit consumer_client(operation_site& site) : async_client(site), client_(make()) {}
+
+  void start_any() override {
+    if (has_open(role::exclusive)) return;
+    if (!has_open(role::poll) && chance(60)) {
+      const millis timeout = chance(40) ? never : any_timeout();
+      start("async_poll", role::poll, timeout, [&](handler done) { client_.async_poll(timeout, std::move(done)); });
+      return;
+    }
+    const std::vector<topic_partition> partitions{{"t", 0}};
+    const int call = between(0, 5);
+    const millis timeout = call < 2 ? 1min : any_timeout();
+    constexpr const char* names[] = {"async_commit",        "async_committed",
+                                     "async_partitions_of", "async_beginning_offsets",
+                                     "async_end_offsets",   "async_offsets_for_times"};
+    start(names[call], role::exclusive, timeout, [&](handler done) {
+      if (call == 0) return client_.async_commit(std::vector<group_offset>{{partitions[0], 1}}, std::move(done));
+      if (call == 1) return client_.async_committed(partitions, std::move(done));
+      if (call == 2) return client_.async_partitions_of("t", timeout, std::move(done));
+      if (call == 3) return client_.async_beginning_offsets(partitions, timeout, std::move(done));
+      if (call == 4) return client_.async_end_offsets(partitions, timeout, std::move(done));
+      client_.async_offsets_for_times({{partitions[0], 0}}, timeout, std::move(done));
+    });
+  }
+
+  void close() override {
+    if (has_open(role::exclusive)) return;
+    const millis timeout = any_timeout();
+    start("async_close", role::close, timeout, [&](handler done) { client_.async_close(timeout, std::move(done)); });
+  }
+
+ private:
+  async::consumer make() {
+    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection()};
+    config.group_id = joined({"client ", number()});
+    config.group_protocol = one_of({group_protocol::classic, group_protocol::consumer});
+    config.offset_reset = one_of({offset_reset::earliest, offset_reset::latest});
+    config.fetch_wait_max = 1s;
+    config.log = log_as("consumer");
+    note({"client ", number(), " is a consumer"});
+    async::consumer out(site_.executor, config);
+    chance(50) ? out.subscribe({"t"}) : out.assign_topics({"t"});
+    return out;
+  }
+  void replace() override { client_ = make(); }
+
+  async::consumer client_;
+};
+
+class share_client final : public async_client {
+ public:
+  explicit share_client(operation_site& site) : async_client(site), client_(make()) {}
+
+  void start_any() override {
+    const millis timeout = any_timeout();
+    if (has_open(role::poll) || chance(30)) {
+      start("async_flush", role::any, timeout, [&](handler done) { client_.async_flush(timeout, std::move(done)); });
+      return;
+    }
+    const millis wait = chance(40) ? never : timeout;
+    start("async_poll", role::poll, wait, [&](handler done) { client_.async_poll(wait, std::move(done)); });
+  }
+
+  void close() override {
+    const millis timeout = any_timeout();
+    start("async_close", role::close, timeout, [&](handler done) { client_.async_close(timeout, std::move(done)); });
+  }
+
+ private:
+  async::share_consumer make() {
+    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection()};
+    config.group_id = "sharers";
+    config.fetch_wait_max = 1s;
+    config.log = log_as("share consumer");
+    note({"client ", number(), " is a share consumer"});
+    async::share_consumer out(site_.executor, config);
+    out.subscribe({"t"});
+    return out;
+  }
+  void replace() override { client_ = make(); }
+
+  async::share_consumer client_;
+};
+
+class admin_client final : public async_client {
+ public:
+  explicit admin_client(operation_site& site) : async_client(site), client_(make()) {}
+
+  void start_any() override {
+    const int call = between(0, 5);
+    const std::string topic = joined({"new-", site_.creations.size()});
+    constexpr const char* names[] = {"async_describe_topics", "async_list_offsets",  "async_describe_groups",
+                                     "async_list_groups",     "async_create_topics", "async_create_topics"};
+    const operation& started = start(names[call], role::any, timeout_, [&](handler done) {
+      if (call == 0) return client_.async_describe_topics({"t", "missing"}, std::move(done));
+      if (call == 1) return client_.async_list_offsets({{"t", 0, position::oldest()}}, std::move(done));
+      if (call == 2) return client_.async_describe_groups({"outbox"}, std::move(done));
+      if (call == 3) return client_.async_list_groups(std::move(done));
+      client_.async_create_topics({{.name = topic}}, std::move(done));
+    });
+    if (call > 3) site_.creations.emplace_back(&started, topic);
+  }
+
+  void close() override {
+    start("async_close", role::close, 0ms, [&](handler done) { client_.async_close(std::move(done)); });
+  }
+
+ private:
+  async::admin make() {
+    timeout_ = 1s + 2 * any_timeout();
+    note({"client ", number(), " is an admin client"});
+    return {site_.executor,
+            {.bootstrap_servers = site_.bootstrap_servers,
+             .connection = any_connection(),
+             .api_timeout = timeout_,
+             .log = log_as("admin")}};
+  }
+  void replace() override { client_ = make(); }
+
+  millis timeout_{};
+  async::admin client_;
+};
+
+}  // namespace
+
+void async_client::assign_over() {
+  note({"client ", number_, " is assigned to"});
+  site_.book.ended(std::exchange(number_, ++site_.clients_made), "survives-assignment");
+  replace();
+}
+
+const operation& async_client::start(const char* name, role its_role, millis limit,
+                                     const std::function<void(operation_handler)>& initiate) {
+  operation& one = site_.book.add(number_, name, its_role, limit);
+  initiate({one, site_.strand, site_.handlers_own_clients ? shared_from_this() : nullptr});
+  one.is_starting = false;
+  return one;
+}
+
+std::shared_ptr<async_client> make_any_client(operation_site& site) {
+  const int kind = between(0, 3);
+  if (kind == 0) return std::make_shared<producer_client>(site);
+  if (kind == 1) return std::make_shared<consumer_client>(site);
+  if (kind == 2) return std::make_shared<share_client>(site);
+  return std::make_shared<admin_client>(site);
+}
+
+}  // namespace kafka::test

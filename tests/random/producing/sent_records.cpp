@@ -1,0 +1,241 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/producing/sent_records.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "random/frame/faults.hpp"
+
+namespace kafka::test {
+
+message sent_record::as_message() const {
+  return {
+      .topic = topic, .key = key, .value = value, .partition = partition, .opaque = static_cast<std::uint64_t>(number)};
+}
+
+std::string sent_record::name() const {
+  constexpr const char* ways[] = {"send and wait",  "send with callback", "send detached",
+                                  "send in a span", "try_send",           "try_send without callback",
+                                  "enqueue",        "enqueue detached",   "async_send"};
+  return joined({"record ", number, " (", ways[static_cast<int>(how)], ", ", value.size(), " bytes to ", topic, ")"});
+}
+
+bool sent_record::is_queued() const {
+  return how == way::enqueue || how == way::enqueue_detached || how == way::async_send;
+}
+
+bool sent_record::is_detached() const {
+  return how == way::send_detached || how == way::send_span || how == way::try_send_detached ||
+         how == way::enqueue_detached;
+}
+
+sent_records::sent_records(producer_config& config, bool by_batch) : config_(config), by_batch_(by_batch) {
+  if (!by_batch) return;
+  config.on_delivery = [this](const delivery_batch& batch) {
+    std::int64_t offset = batch.base_offset();
+    for (const std::uint64_t number : batch.opaques()) {
+      std::unique_lock lock(mutex_);
+      sent_record& record = records_.at(number);
+      lock.unlock();
+      if (record.is_detached())
+        settle(record, batch ? delivery_result(delivery{batch.partition(), offset}) : batch.error());
+      if (offset >= 0) ++offset;
+    }
+  };
+}
+
+sent_record& sent_records::add(sent_record made) {
+  const std::lock_guard lock(mutex_);
+  made.number = static_cast<int>(records_.size());
+  made.value.insert(0, std::to_string(made.number));
+  made.called = now();
+  note({"thread ", made.thread, ": ", made.name()});
+  return records_.emplace_back(std::move(made));
+}
+
+void sent_records::returned(sent_record& record, bool is_accepted, const error& refusal) {
+  const std::lock_guard lock(mutex_);
+  record.has_returned = true;
+  record.is_refused = !is_accepted || refusal;
+  if (record.is_refused) note({"record ", record.number, " is not accepted: ", refusal ? refusal.what() : "false"});
+  if (refusal) judge_failure(record, refusal);
+  millis limit = 0ms;
+  if (record.how == way::send_and_wait) limit = config_.max_block + config_.delivery_timeout;
+  if (record.how == way::send_with_callback || record.how == way::send_detached) limit = config_.max_block;
+  if (record.how != way::send_span && now() - record.called > limit + slack)
+    broken("late-return", {"the call for ", record.name(), " took ", now() - record.called, ", not ", limit});
+}
+
+void sent_records::cancel(sent_record& record) {
+  const std::lock_guard lock(mutex_);
+  note({"record ", record.number, " is cancelled"});
+  record.is_cancelled = true;
+}
+
+void sent_records::settle(sent_record& record, const delivery_result& result) {
+  const std::lock_guard lock(mutex_);
+  if (record.outcome) broken("second-outcome", {record.name(), ": ", result.error()});
+  record.outcome = result;
+  record.decided = now();
+  if (!result) {
+    const bool is_unknown = result.error().outcome() == write_outcome::unknown;
+    note({"record ", record.number, is_unknown ? " may be written: " : " is not written: ", result.error()});
+    judge_failure(record, result.error());
+  }
+  if (record.how != way::send_span && now() - record.called > config_.max_block + config_.delivery_timeout + slack)
+    broken("late-outcome", {record.name(), " has its outcome after ", now() - record.called});
+}
+
+delivery_callback sent_records::callback_for(sent_record& record) {
+  return [this, &record](const delivery_result& result) { settle(record, result); };
+}
+
+void sent_records::allow(client_errc code) {
+  const std::lock_guard lock(mutex_);
+  allowed_.push_back(code);
+}
+
+bool sent_records::expects_outcome(const sent_record& record) const {
+  if (record.is_refused || !record.has_returned) return false;
+  // If a queued record never gets into a batch, the flush reports it.
+  return !record.is_detached() || (by_batch_ && !record.is_queued());
+}
+
+void sent_records::judge_failure(const sent_record& record, const error& failure) const {
+  if (failure == client_errc::authentication_failed)
+    return broken("false-verdict", {record.name(), " fails on a cluster without logins: ", failure});
+  // In a transaction, one failure ends other records, too.
+  if (record.transaction >= 0 || record.is_cancelled) return;
+  const millis age = now() - record.called + 2ms;
+  const bool may_have_waited = record.is_queued() || record.is_refused || record.how == way::send_and_wait;
+  if (failure == client_errc::timed_out) {
+    if (age < (may_have_waited ? std::min(config_.max_block, config_.delivery_timeout) : config_.delivery_timeout))
+      broken("early-timeout", {record.name(), " fails after ", age, ": ", failure});
+    return;
+  }
+  if (age >= config_.delivery_timeout || record.is_refused || is_injected_rejection(failure)) return;
+  if (std::ranges::any_of(allowed_, [&](client_errc code) { return failure == code; })) return;
+  if (may_have_waited && (failure == client_errc::buffer_full || failure == client_errc::record_too_large)) return;
+  if (may_have_waited && failure == broker_errc::unknown_topic_or_partition) return;
+  if (failure == client_errc::connect_failed) {
+    broken("unsent-retry", {record.name(), " is given up for a request that was never sent: ", failure});
+  } else if (config_.retries == producer_config().retries) {
+    broken("given-up", {record.name(), " fails after ", age, ": ", failure});
+  }
+}
+
+void sent_records::judge_flush(const std::function<error()>& flush) {
+  std::unique_lock lock(mutex_);
+  std::vector<const sent_record*> before;
+  for (const sent_record& record : records_) {
+    if (record.has_returned && !record.is_refused) before.push_back(&record);
+  }
+  lock.unlock();
+  const error failure = flush();
+  lock.lock();
+  const std::size_t first_new = std::exchange(unflushed_, records_.size());
+  if (failure) return;
+  for (const sent_record* record : before) {
+    // The handler of an async_send may run after that of the flush.
+    if (expects_outcome(*record) && !record->outcome && record->how != way::async_send)
+      broken("flush-too-early", {record->name(), " has no outcome yet"});
+    if (record->is_detached() && !by_batch_ && record->transaction < 0 &&
+        static_cast<std::size_t>(record->number) >= first_new)
+      confirmed_.push_back(record->number);
+  }
+}
+
+void sent_records::judge_memory(const std::function<producer_metrics()>& metrics) {
+  const millis settled = now() - slack;
+  const producer_metrics seen = metrics();
+  const std::lock_guard lock(mutex_);
+  if (seen.buffer_bytes_used > config_.buffer_memory)
+    broken("memory", {"the buffer holds ", seen.buffer_bytes_used, " bytes of ", config_.buffer_memory});
+  std::size_t open = 0, held_bytes = 0, largest = 0;
+  for (const sent_record& record : records_) {
+    const bool is_still_sent =
+        record.is_cancelled && record.outcome && record.outcome->error().outcome() == write_outcome::unknown;
+    open += !record.outcome || record.decided >= settled || is_still_sent;
+    if (!expects_outcome(record) || record.outcome || record.called >= settled) continue;
+    held_bytes += record.value.size();
+    largest = std::max(largest, record.value.size());
+  }
+  if (seen.records_pending > open)
+    broken("cancelled-copies", {seen.records_pending, " records are pending, but only ", open, " have no outcome"});
+  // As much as the buffer holds may wait for it.
+  if (config_.compression == compression::none && held_bytes > 2 * (config_.buffer_memory + largest))
+    broken("memory", {held_bytes, " bytes of records wait with a buffer_memory of ", config_.buffer_memory});
+}
+
+void sent_records::judge_outcomes() {
+  const std::lock_guard lock(mutex_);
+  for (const sent_record& record : records_) {
+    if (expects_outcome(record) && !record.outcome) broken("no-outcome", {record.name()});
+    if (record.is_refused && record.outcome) broken("second-outcome", {record.name(), " was not accepted"});
+  }
+}
+
+void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topic_partition>& partitions) {
+  const std::lock_guard lock(mutex_);
+  const bool is_idempotent = config_.idempotence != idempotence::off;
+  std::multimap<int, delivery> places;
+  for (const topic_partition& one : partitions) {
+    // By thread, the last acknowledged record, and the last one that was queued.
+    std::map<int, int> last, last_queued;
+    for (const fake_record& found : cluster.records(one.topic, one.partition)) {
+      const sent_record& record = records_.at(static_cast<std::size_t>(number_in(*found.value)));
+      places.emplace(record.number, delivery{one.partition, found.offset});
+      if (found.value != record.value || found.key != record.key || one.topic != record.topic ||
+          record.partition.value_or(one.partition) != one.partition)
+        broken("changed-record", {record.name(), " is at offset ", found.offset, " of ", to_string(one)});
+      if (!is_idempotent || !record.outcome || !*record.outcome) continue;
+      // Other calls may overtake a record that is queued.
+      if (const int later = (record.is_queued() ? last_queued : last)[record.thread]; later > record.number)
+        broken("reordered", {record.name(), " is after record ", later, " in ", to_string(one)});
+      last[record.thread] = std::max(last[record.thread], record.number);
+      if (record.is_queued()) last_queued[record.thread] = std::max(last_queued[record.thread], record.number);
+    }
+  }
+  for (const sent_record& record : records_) {
+    const auto [first, end] = places.equal_range(record.number);
+    if (is_idempotent && std::distance(first, end) > 1) broken("duplicate", {record.name()});
+    const bool is_denied = record.is_refused || (record.outcome && !*record.outcome &&
+                                                 record.outcome->error().outcome() == write_outcome::not_written);
+    if (is_denied && first != end) broken("false-outcome", {record.name(), " is in the log, but was not to be"});
+    if (!record.outcome || !*record.outcome) continue;
+    const delivery& told = record.outcome->delivery();
+    const auto is_there = [&](const auto& place) {
+      return place.second.partition == told.partition && (told.offset < 0 || place.second.offset == told.offset);
+    };
+    if (std::none_of(first, end, is_there))
+      broken("false-outcome", {record.name(), " is not at offset ", told.offset, " of partition ", told.partition});
+  }
+  for (const int number : confirmed_) {
+    if (!places.contains(number)) broken("silent-loss", {"record ", number, " is missing, and its flush succeeded"});
+  }
+}
+
+void sent_records::judge_transactions(const std::vector<transaction_end>& ends, const std::vector<record>& visible) {
+  const std::lock_guard lock(mutex_);
+  std::set<int> seen, seen_transactions;
+  for (const record& found : visible) {
+    const sent_record& sent = records_.at(static_cast<std::size_t>(number_in(*found.value)));
+    seen.insert(sent.number);
+    seen_transactions.insert(sent.transaction);
+  }
+  for (const sent_record& record : records_) {
+    const transaction_end end = ends.at(static_cast<std::size_t>(record.transaction));
+    if (end == transaction_end::aborted && seen.contains(record.number))
+      broken("aborted-visible", {record.name(), " of transaction ", record.transaction});
+    // The program knows of these before it commits, and takes them for no part of the transaction.
+    const bool has_failed = record.outcome && !*record.outcome;
+    if (has_failed && (record.how == way::send_and_wait || record.is_cancelled)) continue;
+    if (record.is_refused || !record.has_returned) continue;
+    const bool is_committed = end == transaction_end::committed || seen_transactions.contains(record.transaction);
+    if (is_committed && !seen.contains(record.number))
+      broken("torn-transaction", {"transaction ", record.transaction, " is committed without ", record.name()});
+  }
+}
+
+}  // namespace kafka::test

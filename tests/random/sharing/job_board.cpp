@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "random/sharing/job_board.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "random/frame/faults.hpp"
+
+namespace kafka::test {
+namespace {
+
+/// A member hears of its partitions with a heartbeat, every five seconds.
+constexpr millis waiting_time_max = 9s;
+/// How long a member may need to notice that it can write a letter again.
+constexpr millis letter_retry_max = 20s;
+
+}  // namespace
+
+void job_board::add(std::int32_t partition, const std::vector<job_plan>& plans) {
+  const std::lock_guard lock(mutex_);
+  std::vector<fake_record> batch;
+  std::int64_t offset = cluster_.end_offset(topic, partition);
+  for (const job_plan& plan : plans) {
+    note({"job ", jobs_.size(), " at ", partition, "/", offset, " takes ", plan.duration, ", fails ", plan.failures,
+          " times", plan.is_rejected ? ", is rejected" : ""});
+    batch.push_back({.value = std::to_string(jobs_.size())});
+    jobs_.push_back({.plan = plan, .partition = partition, .offset = offset++, .added = now()});
+  }
+  cluster_.append(topic, partition, batch);
+}
+
+void job_board::create_letter_topic() {
+  const std::lock_guard lock(mutex_);
+  if (letters_since_ != never) return;
+  (void)create_partitions(cluster_, letter_topic, 1);
+  letters_since_ = now();
+}
+
+void job_board::starts(int member, int threads) {
+  const std::lock_guard lock(mutex_);
+  workers_[member] = {.threads = threads, .free_since = now()};
+}
+
+void job_board::stops(int member) {
+  const std::lock_guard lock(mutex_);
+  note({"member ", member, " is stopped"});
+  workers_[member].stopped = std::min(now(), workers_[member].stopped);
+}
+
+void job_board::has_ended(int member) {
+  const std::lock_guard lock(mutex_);
+  note({"member ", member, " has ended"});
+  workers_[member].ended = now();
+}
+
+void job_board::shown(const acquired_record& record) {
+  const std::lock_guard lock(mutex_);
+  job& one = jobs_.at(static_cast<std::size_t>(number_in(record.value())));
+  one.attempt = std::max(one.attempt, record.attempt());
+  one.seen = now();
+}
+
+job_result job_board::work(int member, const acquired_record& record) {
+  shown(record);
+  const int number = number_in(record.value());
+  std::unique_lock lock(mutex_);
+  job& one = jobs_.at(static_cast<std::size_t>(number));
+  worker& by = workers_[member];
+  note({"member ", member, " begins attempt ", record.attempt(), " of job ", number});
+  if (is_calm_ && (one.is_done || one.is_in_work))
+    broken("repeated-job", {"job ", number, one.is_done ? " is done already" : " is in work already"});
+  if (const worker& before = workers_[one.member]; is_calm_ && one.calls > 0 && before.threads > 0 &&
+                                                   before.stopped == never &&
+                                                   now() - one.ended < rules_.retry_delay / 2)
+    broken("hasty-retry", {"job ", number, " is retried after ", now() - one.ended});
+  one.is_in_work = true;
+  if (++by.busy == by.threads) by.free_since = never;
+  if (by.threads > 0 && by.busy > by.threads) broken("too-many-handlers", {"member ", member, " has ", by.busy});
+  const bool fails = one.calls++ < one.plan.failures;
+  lock.unlock();
+  pass(one.plan.duration);
+  lock.lock();
+  if (by.busy-- == by.threads) by.free_since = now();
+  one.is_in_work = false;
+  one.ended = now();
+  one.member = member;
+  if (fails) {
+    one.is_given_up |= record.attempt() >= rules_.attempts_max;
+    return job_result::failed;
+  }
+  (one.plan.is_rejected ? one.is_given_up : one.is_done) = true;
+  return one.plan.is_rejected ? job_result::rejected : job_result::done;
+}
+
+void job_board::judge_waiting() {
+  const std::lock_guard lock(mutex_);
+  const millis long_ago = now() - waiting_time_max;
+  const auto idle = std::ranges::find_if(workers_, [&](const auto& one) {
+    return one.second.threads > 0 && one.second.stopped == never && one.second.free_since < long_ago;
+  });
+  // With several partitions, the idle member may not be assigned to the job's.
+  if (!is_calm_ || idle == workers_.end() || std::ranges::any_of(jobs_, &job::partition)) return;
+  const auto waiting =
+      std::ranges::find_if(jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago; });
+  if (waiting == jobs_.end()) return;
+  broken("hoarded-job", {"job ", waiting - jobs_.begin(), " has waited for ", now() - waiting->added, ", and member ",
+                         idle->first, " has had a free thread for ", now() - idle->second.free_since});
+}
+
+bool job_board::is_finished() {
+  const std::lock_guard lock(mutex_);
+  std::map<std::int32_t, std::int64_t> ends;
+  for (const job& one : jobs_) ends[one.partition] = one.offset + 1;
+  return std::ranges::all_of(ends, [this](const auto& end) {
+    return cluster_.share_state(group, topic, end.first).start_offset >= end.second;
+  });
+}
+
+void job_board::judge_end() {
+  std::set<int> letters;
+  for (const fake_record& letter : cluster_.records(letter_topic, 0)) letters.insert(number_in(*letter.value));
+  const std::lock_guard lock(mutex_);
+  for (int number = 0; const job& one : jobs_) {
+    if (letters.contains(number) && one.plan.failures == 0 && !one.plan.is_rejected)
+      broken("false-letter", {"job ", number, " has never failed"});
+    if (!one.is_done && !letters.contains(number)) judge_lost(number, one);
+    ++number;
+  }
+}
+
+void job_board::judge_lost(int number, const job& lost) {
+  if (!is_calm_) return;
+  // A member that ends releases the jobs that it has not begun, and each of them loses an attempt.
+  const auto unseen = std::ranges::count_if(workers_, [&](const auto& one) {
+    return one.second.ended != never && one.second.ended >= std::max(lost.added, lost.seen);
+  });
+  if (!lost.is_given_up) {
+    if (lost.attempt + unseen < rules_.attempts_max)
+      broken("lost-job", {"job ", number, " is finished after attempt ", lost.attempt, " of ", rules_.attempts_max});
+    return;
+  }
+  if (!rules_.has_dead_letters) return;
+  const bool had_no_chance = lost.ended < letters_since_ + letter_retry_max && letters_since_ > slack &&
+                             workers_[lost.member].stopped < letters_since_ + letter_retry_max;
+  if (had_no_chance) return;
+  broken(lost.plan.is_rejected ? "rejected-without-letter" : "lost-letter",
+         {"job ", number, " was given up at ", lost.ended, ", and there is no letter"});
+}
+
+}  // namespace kafka::test

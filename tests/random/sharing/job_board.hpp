@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+// The judge of share groups: the jobs, and what became of each.
+#pragma once
+
+#include <deque>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include <kafka/acquired_records.hpp>
+#include <kafka/fake_cluster.hpp>
+
+#include "random/frame/program.hpp"
+
+namespace kafka::test {
+
+struct job_plan {
+  millis duration{};
+  /// How many attempts fail before one succeeds.
+  int failures = 0;
+  bool is_rejected = false;
+};
+
+enum class job_result : std::uint8_t { done, failed, rejected };
+
+struct board_rules {
+  int attempts_max = 5;
+  bool has_dead_letters = false;
+  /// How long a loop waits before it retries a job for the first time.
+  millis retry_delay{};
+};
+
+/// Thread-safe. Members have numbers.
+class job_board {
+ public:
+  static constexpr const char* topic = "jobs";
+  static constexpr const char* letter_topic = "letters";
+  static constexpr const char* group = "workers";
+
+  job_board(fake_cluster& cluster, board_rules rules) : cluster_(cluster), rules_(rules) {}
+
+  /// Faults end locks and use up attempts that no handler sees, so less is promised with them.
+  void set_calm(bool is_calm) { is_calm_ = is_calm; }
+  void add(std::int32_t partition, const std::vector<job_plan>& plans);
+  void create_letter_topic();
+
+  /// `threads`: 0 for a member that polls.
+  void starts(int member, int threads);
+  void stops(int member);
+  void has_ended(int member);
+  /// A poll has returned the record.
+  void shown(const acquired_record& record);
+  /// Takes the time of the job.
+  [[nodiscard]] job_result work(int member, const acquired_record& record);
+
+  /// From time to time: no job waits while a loop has a free thread.
+  void judge_waiting();
+  [[nodiscard]] bool is_finished();
+  void judge_end();
+
+ private:
+  struct job {
+    job_plan plan;
+    std::int32_t partition = 0;
+    std::int64_t offset = 0;
+    millis added{};
+    /// The highest attempt that the program has seen, and when.
+    int attempt = 0;
+    millis seen{};
+    int calls = 0;
+    bool is_in_work = false;
+    bool is_done = false;
+    bool is_given_up = false;
+    /// The end of the last call, and who made it.
+    millis ended{};
+    int member = 0;
+  };
+  struct worker {
+    int threads = 0;
+    int busy = 0;
+    millis free_since{};
+    millis stopped = never;
+    millis ended = never;
+  };
+
+  void judge_lost(int number, const job& lost);
+
+  fake_cluster& cluster_;
+  board_rules rules_;
+  bool is_calm_ = true;
+  std::mutex mutex_;
+  std::deque<job> jobs_;
+  std::map<int, worker> workers_;
+  millis letters_since_ = never;
+};
+
+}  // namespace kafka::test

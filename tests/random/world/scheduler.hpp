@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the replaced functions need of the scheduler. This folder is compiled without sanitizers and uses no container:
+// the thread sanitizer must not see the scheduler's hand-overs, or it would take all accesses for ordered.
+#pragma once
+
+#include <dlfcn.h>
+#include <pthread.h>
+
+#include <cstdint>
+
+#include "random/world/world.hpp"
+
+/// The function that `name` replaces: that of a sanitizer, or of the C library.
+#define KAFKA_REPLACED(name)                                                    \
+  ([] {                                                                         \
+    static void* next_one = nullptr;                                            \
+    if (!__atomic_load_n(&next_one, __ATOMIC_RELAXED))                          \
+      __atomic_store_n(&next_one, ::dlsym(RTLD_NEXT, #name), __ATOMIC_RELAXED); \
+    return reinterpret_cast<decltype(&::name)>(next_one);                       \
+  }())
+
+namespace kafka::test::world {
+
+constexpr std::int64_t never = INT64_MAX;
+
+/// Whether the calling thread is scheduled here. If not, the replaced functions do what they always do.
+[[nodiscard]] bool is_inside();
+/// Like elapsed_ns(), but takes a microsecond, so that a loop that watches the clock ends.
+[[nodiscard]] std::int64_t read_clock();
+[[nodiscard]] std::uint64_t draw();
+
+/// Sometimes lets other threads run, and sometimes for a few milliseconds.
+void maybe_preempt();
+/// Waits for wake(object). False if `deadline` comes first.
+bool wait_on(const void* object, std::int64_t deadline);
+/// Waits until poll(2) would report one of `events`, or until `deadline`.
+void wait_on_descriptor(int descriptor, short events, std::int64_t deadline);
+/// Returns how many threads it woke.
+int wake(const void* object, int most);
+
+int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*function)(void*), void* argument);
+void wait_for_thread(pthread_t handle);
+
+}  // namespace kafka::test::world

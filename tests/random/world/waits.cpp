@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: Apache-2.0
+// Threads, locks, clocks and waits of the C library, in terms of the scheduler. A wait that is missing here stops the
+// whole process, and its seed is reported as stuck.
+#undef _FORTIFY_SOURCE  // it defines some of these functions inline
+
+#include <linux/futex.h>
+#include <poll.h>
+#include <sched.h>
+#include <sys/epoll.h>
+#include <sys/syscall.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <climits>
+#include <cstdarg>
+#include <ctime>
+#include <random>
+
+#include "random/world/scheduler.hpp"
+
+using namespace kafka::test::world;
+
+namespace {
+
+constexpr std::int64_t second = 1'000'000'000;
+constexpr std::int64_t millisecond = 1'000'000;
+// Where the clocks start. They are so far apart that a deadline shows which one it is of.
+constexpr std::int64_t steady_start = 100'000;
+constexpr std::int64_t wall_start = 1'800'000'000;
+
+std::int64_t deadline_at(const timespec* time) {
+  if (!time || time->tv_sec > 2 * wall_start) return never;
+  return (time->tv_sec - (time->tv_sec >= wall_start ? wall_start : steady_start)) * second + time->tv_nsec;
+}
+
+std::int64_t deadline_in(int milliseconds) {
+  return milliseconds < 0 ? never : elapsed_ns() + milliseconds * millisecond;
+}
+
+/// The real mutex is locked, too, so that the thread sanitizer sees what it orders.
+int lock(pthread_mutex_t* mutex) {
+  for (;;) {
+    if (const int result = pthread_mutex_trylock(mutex); result != EBUSY) return result;
+    wait_on(mutex, never);
+  }
+}
+
+int unlock(pthread_mutex_t* mutex) {
+  const int result = KAFKA_REPLACED(pthread_mutex_unlock)(mutex);
+  wake(mutex, INT_MAX);
+  return result;
+}
+
+int wait_for_signal(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* until) {
+  unlock(mutex);
+  const bool signalled = wait_on(condition, deadline_at(until));
+  lock(mutex);
+  return signalled ? 0 : ETIMEDOUT;
+}
+
+/// Futures, semaphores and atomic waits use this.
+long futex(const int* word, int operation, int value, const timespec* time) {
+  const int command = operation & FUTEX_CMD_MASK;
+  if (command == FUTEX_WAKE || command == FUTEX_WAKE_BITSET) return wake(word, value);
+  const bool is_relative = command == FUTEX_WAIT && time;
+  const std::int64_t deadline = is_relative ? elapsed_ns() + time->tv_sec * second + time->tv_nsec : deadline_at(time);
+  const bool has_changed = __atomic_load_n(word, __ATOMIC_RELAXED) != value;
+  if (!has_changed && wait_on(word, deadline)) return 0;
+  errno = has_changed ? EAGAIN : ETIMEDOUT;
+  return -1;
+}
+
+}  // namespace
+
+extern "C" {
+
+int clock_gettime(clockid_t clock, timespec* out) noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(clock_gettime)(clock, out);
+  const std::int64_t now = read_clock();
+  out->tv_sec = (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? wall_start : steady_start) + now / second;
+  out->tv_nsec = now % second;
+  return 0;
+}
+
+int pthread_create(pthread_t* handle, const pthread_attr_t* attributes, void* (*function)(void*),
+                   void* argument) noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_create)(handle, attributes, function, argument);
+  return start_thread(handle, attributes, function, argument);
+}
+
+int pthread_join(pthread_t handle, void** result) {
+  if (is_inside()) wait_for_thread(handle);
+  return KAFKA_REPLACED(pthread_join)(handle, result);
+}
+
+int sched_yield() noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(sched_yield)();
+  pass_ns(10'000);
+  return 0;
+}
+
+int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_mutex_lock)(mutex);
+  maybe_preempt();
+  return lock(mutex);
+}
+
+int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_mutex_unlock)(mutex);
+  const int result = unlock(mutex);
+  maybe_preempt();
+  return result;
+}
+
+// Outside there is one thread, which has nobody to wait for or to signal.
+
+int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
+  return wait_for_signal(condition, mutex, nullptr);
+}
+
+int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* until) {
+  return wait_for_signal(condition, mutex, until);
+}
+
+int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t, const timespec* until) {
+  return wait_for_signal(condition, mutex, until);
+}
+
+int pthread_cond_signal(pthread_cond_t* condition) noexcept {
+  if (is_inside()) wake(condition, 1);
+  return 0;
+}
+
+int pthread_cond_broadcast(pthread_cond_t* condition) noexcept {
+  if (is_inside()) wake(condition, INT_MAX);
+  return 0;
+}
+
+long syscall(long number, ...) noexcept {
+  long with[6];
+  va_list arguments;
+  va_start(arguments, number);
+  for (long& one : with) one = va_arg(arguments, long);
+  va_end(arguments);
+  if (number == SYS_futex && is_inside()) {
+    return futex(reinterpret_cast<const int*>(with[0]), static_cast<int>(with[1]), static_cast<int>(with[2]),
+                 reinterpret_cast<const timespec*>(with[3]));
+  }
+  return KAFKA_REPLACED(syscall)(number, with[0], with[1], with[2], with[3], with[4], with[5]);
+}
+
+/// Without a timer descriptor, Asio passes its next deadline to epoll_wait.
+int timerfd_create(int, int) noexcept {
+  errno = ENOSYS;
+  return -1;
+}
+
+int epoll_wait(int descriptor, epoll_event* events, int most, int timeout) {
+  if (!is_inside()) return KAFKA_REPLACED(epoll_wait)(descriptor, events, most, timeout);
+  if (timeout != 0) wait_on_descriptor(descriptor, POLLIN, deadline_in(timeout));
+  return KAFKA_REPLACED(epoll_wait)(descriptor, events, most, 0);
+}
+
+int poll(pollfd* watched, nfds_t count, int timeout) {
+  if (!is_inside()) return KAFKA_REPLACED(poll)(watched, count, timeout);
+  for (const std::int64_t deadline = deadline_in(timeout);;) {
+    const int found = KAFKA_REPLACED(poll)(watched, count, 0);
+    if (found != 0 || elapsed_ns() >= deadline) return found;
+    count == 1 ? wait_on_descriptor(watched->fd, watched->events, deadline) : pass_ns(millisecond);
+  }
+}
+
+}  // extern "C"
+
+#ifdef __GLIBCXX__
+/// Clients seed their jitter and their choice of brokers with this.
+std::random_device::result_type std::random_device::_M_getval() {
+  return static_cast<result_type>(draw());
+}
+#endif

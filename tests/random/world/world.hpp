@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+// A process in virtual time. The files of this folder replace the functions of the C library by which threads wait,
+// read clocks and open sockets, so the unchanged library runs repeatably and as fast as the processor allows.
+#pragma once
+
+#include <cstdint>
+
+namespace kafka::test::world {
+
+/// From now on, one thread of this process runs at a time, and `seed` decides which. The clocks jump when all threads
+/// wait. `on_hang` is called if they would wait beyond `limit_ns`, and must end the process. Call this once, while the
+/// process has one thread.
+void enter(std::uint64_t seed, std::int64_t limit_ns, void (*on_hang)());
+
+/// Nanoseconds since enter().
+[[nodiscard]] std::int64_t elapsed_ns();
+/// Lets the other threads run for this time.
+void pass_ns(std::int64_t duration);
+
+/// The threads that have not ended, including the caller.
+[[nodiscard]] int thread_count();
+/// Bytes from operator new that were not deleted.
+[[nodiscard]] std::int64_t heap_bytes();
+
+}  // namespace kafka::test::world
