@@ -22,9 +22,13 @@ struct handler_failure {};
 struct group_plan {
   bool has_new_protocol = chance(50);
   std::string assignors = one_of({"range", "roundrobin", "cooperative-sticky"});
+  /// With thousands of records, run_parallel gets further ahead than a commit's metadata can describe.
+  bool is_large = chance(2);
   /// How long the handler takes for the busy key, and for the others.
-  millis busy_time = one_of({0ms, 30ms, 150ms, 600ms});
-  millis other_time = one_of({0ms, 0ms, 0ms, 20ms});
+  millis busy_time = is_large ? 0ms : one_of({0ms, 30ms, 90ms, 600ms});
+  millis other_time = is_large ? 0ms : one_of({0ms, 0ms, 0ms, 20ms});
+  /// How many of the members fail, or end after a few polls.
+  int failing_percent = is_large ? 80 : one_of({20, 50, 90});
 };
 
 /// Runs on a thread of its own from its construction on.
@@ -38,7 +42,7 @@ class member {
         judge_(judge),
         plan_(plan),
         config_(any_consumer(cluster, joined({"member ", number}))),
-        calls_until_failure_(is_last || chance(60) ? -1 : between(0, 30)),
+        calls_until_failure_(is_last || !chance(plan.failing_percent) ? -1 : between(0, 20)),
         closes_(is_last || chance(80)),
         stalls_(is_last ? 0 : one_of({0, 1, 1, 2})) {
     configure();
@@ -61,6 +65,10 @@ class member {
       config_.session_timeout = 6s;
       config_.heartbeat_interval = 1s;
       config_.assignors = plan_.assignors;
+    }
+    if (plan_.is_large) {
+      config_.poll_records_max = 500;
+      config_.prefetch_bytes_max = 64 << 20;
     }
     config_.max_poll_interval = 30s;
     config_.auto_commit = loop_ != loop::poll_and_commit;
@@ -94,7 +102,7 @@ class member {
 
   void handle(const record_view& record) {
     judge_.handle(number_, record, [&] {
-      const bool fails = calls_until_failure_-- == 0;
+      const bool fails = (!fails_at_busy_key_ || record.key() == "busy") && calls_until_failure_-- == 0;
       // While one record stalls, the other threads of run_parallel get far ahead.
       const bool stalls = loop_ == loop::run_parallel && (fails || (chance(5) && stalls_-- > 0));
       pass(stalls ? up_to(4s) : record.key() == "busy" ? plan_.busy_time : plan_.other_time);
@@ -140,7 +148,9 @@ class member {
   handled_records& judge_;
   const group_plan& plan_;
   consumer_config config_;
-  loop loop_ = chance(40) ? loop::run_parallel : static_cast<loop>(between(0, 4));
+  // A handover between different loops is where progress gets lost.
+  loop loop_ = chance(number_ % 2 == 1 ? 70 : 10) ? loop::run_parallel : static_cast<loop>(between(0, 4));
+  bool fails_at_busy_key_ = plan_.is_large || chance(30);
   std::atomic<int> calls_until_failure_;
   bool closes_;
   std::atomic<int> stalls_;
@@ -154,7 +164,10 @@ class group_program {
   void run() {
     note({plan_.has_new_protocol ? "the consumer protocol" : plan_.assignors, "; the busy key takes ", plan_.busy_time,
           ", others ", plan_.other_time});
-    for (const topic_partition& one : history_.partitions()) history_.append(one.partition, between(0, 80));
+    if (plan_.is_large) history_.append(0, 4000);
+    const int records_max = options_.broker_configs.contains("offset.metadata.max.bytes") ? 400 : 80;
+    for (const topic_partition& one : history_.partitions())
+      history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
     faults trouble(cluster_, options_.nodes, {requests(), history_.partitions(), {handled_records::group}}, 45);
     const std::ptrdiff_t members_max = one_of({1, 1, 2, 3});
@@ -177,7 +190,7 @@ class group_program {
  private:
   static fake_cluster_options any_limits() {
     fake_cluster_options out = any_cluster();
-    if (!chance(20)) return out;
+    if (!chance(15)) return out;
     const std::string& limit = out.broker_configs["offset.metadata.max.bytes"] = one_of({"0", "30", "50"});
     note({"offset.metadata.max.bytes ", limit});
     return out;

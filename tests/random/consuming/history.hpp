@@ -49,7 +49,7 @@ class history {
   bool has_transactions_;
   bool compacts_ = chance(25);
   int keys_ = one_of({3, 20, 300});
-  int busy_percent_ = one_of({0, 5, 20});
+  int busy_percent_ = one_of({0, 5, 20, 20});
   int written_ = 0;
   mutable std::mutex mutex_;
   std::set<int> aborted_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <stdexcept>
 
 #include <kafka/consumer.hpp>
 
@@ -166,8 +167,12 @@ int number_in(std::string_view value) {
 }
 
 std::vector<topic_partition> create_partitions(fake_cluster& cluster, const std::string& topic, int count) {
+  try {
+    cluster.create_topic(topic, count);
+  } catch (const std::invalid_argument&) {
+    return {};  // a node is stopped
+  }
   note({"topic ", topic, " is created with ", count, " partitions"});
-  cluster.create_topic(topic, count);
   std::vector<topic_partition> out;
   out.reserve(static_cast<std::size_t>(count));
   for (int partition = 0; partition < count; ++partition) out.push_back({topic, partition});

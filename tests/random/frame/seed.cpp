@@ -18,10 +18,10 @@ namespace {
 
 constexpr std::chrono::nanoseconds virtual_time_max = 30min;
 /// For loops without a wait, and for waits that the scheduler does not know. A seed needs milliseconds.
-constexpr rlim_t processor_seconds_max = 60;
-constexpr unsigned real_seconds_max = 600;
+constexpr rlim_t processor_seconds_max = 20;
+constexpr unsigned real_seconds_max = 300;
 /// Tables that the library builds on first use stay below this.
-constexpr std::int64_t static_bytes_max = 2048;
+constexpr std::int64_t static_bytes_max = 512;
 
 int open_descriptors() {
   int count = 0;
@@ -74,7 +74,6 @@ void run_seed(const family& of, std::uint64_t seed) {
   const std::int64_t grown = run_once(of, seed);
   if (const int left = open_descriptors() - descriptors; left > 0) broken("remains", {left, " descriptors stay open"});
   if (grown > static_bytes_max) broken("remains", {grown, " bytes stay allocated"});
-  note({"heap ", grown});
   ::_exit(0);
 }
 

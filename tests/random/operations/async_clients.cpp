@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "random/operations/async_clients.hpp"
 
+#include <algorithm>
+
 #include <kafka/async.hpp>
 
 namespace kafka::test {
@@ -61,7 +63,7 @@ class producer_client final : public async_client {
     const millis timeout = any_timeout();
     constexpr const char* names[] = {"async_init_transactions", "async_begin", "async_send_offsets", "async_commit",
                                      "async_abort"};
-    last_call_ = &start(names[next_call_], role::exclusive, next_call_ == 1 ? 0ms : timeout, [&](handler done) {
+    last_call_ = &start(names[next_call_], role::exclusive, next_call_ == 1 ? 1min : timeout, [&](handler done) {
       if (next_call_ == 0) return client_.async_init_transactions(timeout, std::move(done));
       if (next_call_ == 1) return client_.async_begin(std::move(done));
       if (next_call_ == 3) return client_.async_commit(timeout, std::move(done));
@@ -85,7 +87,10 @@ class consumer_client final : public async_client {
     if (has_open(role::exclusive)) return;
     if (!has_open(role::poll) && chance(60)) {
       const millis timeout = chance(40) ? never : any_timeout();
-      start("async_poll", role::poll, timeout, [&](handler done) { client_.async_poll(timeout, std::move(done)); });
+      start("async_poll", role::poll, timeout, [&](handler done) {
+        done.on_records = [next = next_offset_](const records& found) { judge_order(found, *next); };
+        client_.async_poll(timeout, std::move(done));
+      });
       return;
     }
     const std::vector<topic_partition> partitions{{"t", 0}};
@@ -95,7 +100,7 @@ class consumer_client final : public async_client {
                                      "async_partitions_of", "async_beginning_offsets",
                                      "async_end_offsets",   "async_offsets_for_times"};
     start(names[call], role::exclusive, timeout, [&](handler done) {
-      if (call == 0) return client_.async_commit(std::vector<group_offset>{{partitions[0], 1}}, std::move(done));
+      if (call == 0) return client_.async_commit(std::vector<group_offset>{{partitions[0], 0}}, std::move(done));
       if (call == 1) return client_.async_committed(partitions, std::move(done));
       if (call == 2) return client_.async_partitions_of("t", timeout, std::move(done));
       if (call == 3) return client_.async_beginning_offsets(partitions, timeout, std::move(done));
@@ -111,11 +116,21 @@ class consumer_client final : public async_client {
   }
 
  private:
+  /// A poll that is cancelled loses no records. After a rebalance, some may come again.
+  static void judge_order(const records& found, std::int64_t& next) {
+    for (const record_view& record : found) {
+      if (record.offset() > next) broken("skipped-record", {"offset ", record.offset(), " comes at position ", next});
+      next = std::max(next, record.offset() + 1);
+    }
+  }
+
   async::consumer make() {
+    next_offset_ = std::make_shared<std::int64_t>(0);
     consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection()};
     config.group_id = joined({"client ", number()});
     config.group_protocol = one_of({group_protocol::classic, group_protocol::consumer});
-    config.offset_reset = one_of({offset_reset::earliest, offset_reset::latest});
+    config.offset_reset = offset_reset::earliest;
+    config.poll_records_max = one_of<std::size_t>({1, 500});
     config.fetch_wait_max = 1s;
     config.log = log_as("consumer");
     note({"client ", number(), " is a consumer"});
@@ -125,6 +140,7 @@ class consumer_client final : public async_client {
   }
   void replace() override { client_ = make(); }
 
+  std::shared_ptr<std::int64_t> next_offset_;
   async::consumer client_;
 };
 

@@ -6,9 +6,12 @@
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/system/error_code.hpp>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
+
+#include <kafka/record.hpp>
 
 #include "random/frame/program.hpp"
 
@@ -44,7 +47,14 @@ class operation_handler {
 
   [[nodiscard]] executor_type get_executor() const noexcept { return executor_; }
   [[nodiscard]] cancellation_slot_type get_cancellation_slot() const noexcept { return of_->signal.slot(); }
-  void operator()(boost::system::error_code code, auto&&...) const { complete(code); }
+  void operator()(boost::system::error_code code, const auto&...) const { complete(code); }
+  void operator()(boost::system::error_code code, const records& found) const {
+    on_records(found);
+    complete(code);
+  }
+
+  /// Required for the polls of a consumer.
+  std::function<void(const records&)> on_records;
 
  private:
   void complete(boost::system::error_code code) const;

@@ -75,11 +75,11 @@ class operations_program {
     std::shared_ptr<async_client>& client = any_in(clients_);
     if (!client) client = make_any_client(site_);
     const int choice = between(0, 99);
-    if (choice < 62) return client->start_any();
-    if (choice < 82) return cancel_one(*client);
-    if (choice < 85) return client->close();
-    if (choice < 89) return client->assign_over();
-    if (choice < 93) return destroy(client);
+    if (choice < 57) return client->start_any();
+    if (choice < 77) return cancel_one(*client);
+    if (choice < 80) return client->close();
+    if (choice < 83) return client->assign_over();
+    if (choice < 87) return destroy(client);
     if (choice < 96) return void(cluster_.append("t", 0, {{.value = "v"}}));
     if (may_switch_off_) switch_cluster();
   }

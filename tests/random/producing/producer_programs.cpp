@@ -54,7 +54,8 @@ class producer_program {
       const std::vector<std::jthread> others = start_other_threads(-1);
       for (int steps = between(3, 25); steps > 0; --steps) step(-1);
     }
-    if (chance(40)) trouble.heal();
+    // Nobody would run the context of an asynchronous producer meanwhile.
+    if (!is_async_ && chance(40)) trouble.heal();
     end_producer();
     trouble.heal();
     judge_.judge_outcomes();
@@ -164,12 +165,18 @@ class producer_program {
     constexpr const char* names[] = {"init_transactions", "begin", "send_offsets", "commit", "abort"};
     for (const millis end = now() + 3min;;) {
       const millis timeout = one_of({300ms, 2000ms, 20'000ms});
+      const millis began = now();
       error failure = timed({names[static_cast<int>(what)], " in ", timeout}, timeout,
                             [&] { sender_->transact(what, timeout, offsets); });
       if (failure == client_errc::authentication_failed) broken("false-verdict", {failure});
       if (!failure.retriable()) return failure;
-      if (now() < end) continue;
-      broken("no-progress", {names[static_cast<int>(what)], " never ends: ", failure});
+      if (now() + 2ms < began + timeout) {
+        broken("false-retriable", {names[static_cast<int>(what)], " has not timed out: ", failure});
+      } else if (now() > end) {
+        broken("no-progress", {names[static_cast<int>(what)], " never ends: ", failure});
+      } else {
+        continue;
+      }
       return failure;
     }
   }

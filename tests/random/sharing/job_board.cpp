@@ -31,9 +31,7 @@ void job_board::add(std::int32_t partition, const std::vector<job_plan>& plans) 
 
 void job_board::create_letter_topic() {
   const std::lock_guard lock(mutex_);
-  if (letters_since_ != never) return;
-  (void)create_partitions(cluster_, letter_topic, 1);
-  letters_since_ = now();
+  if (letters_since_ == never && !create_partitions(cluster_, letter_topic, 1).empty()) letters_since_ = now();
 }
 
 void job_board::starts(int member, int threads) {
@@ -90,6 +88,19 @@ job_result job_board::work(int member, const acquired_record& record) {
   }
   (one.plan.is_rejected ? one.is_given_up : one.is_done) = true;
   return one.plan.is_rejected ? job_result::rejected : job_result::done;
+}
+
+void job_board::decided(const decided_range& range) {
+  const std::lock_guard lock(mutex_);
+  for (int number = 0; const job& one : jobs_) {
+    const bool is_named = one.partition == range.partition.partition && one.offset >= range.first_offset &&
+                          one.offset <= range.last_offset;
+    if (is_named && range.decision == decision::accept && !one.is_done)
+      broken("false-decision", {"job ", number, " is accepted, but not done"});
+    if (is_named && range.decision == decision::reject && one.plan.failures == 0 && !one.plan.is_rejected)
+      broken("false-decision", {"job ", number, " is rejected, but has never failed"});
+    ++number;
+  }
 }
 
 void job_board::judge_waiting() {

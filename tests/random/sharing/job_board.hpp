@@ -54,6 +54,8 @@ class job_board {
   /// Takes the time of the job.
   [[nodiscard]] job_result work(int member, const acquired_record& record);
 
+  void decided(const decided_range& range);
+
   /// From time to time: no job waits while a loop has a free thread.
   void judge_waiting();
   [[nodiscard]] bool is_finished();

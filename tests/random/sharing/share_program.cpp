@@ -56,7 +56,7 @@ class share_member {
  private:
   void live(const std::stop_token& stop) {
     {
-      share_consumer client(config_);
+      share_consumer client(config_, [this](const decided_range& range) { board_.decided(range); });
       client.subscribe({job_board::topic});
       acquired_records held;
       try {
@@ -180,7 +180,7 @@ class share_program {
         add_member(!rules_.has_dead_letters && chance(35) ? 0 : one_of({1, 2, 4}));
       pass(up_to(3s));
       board_.judge_waiting();
-      if (chance(10)) board_.create_letter_topic();
+      if (chance(8)) board_.create_letter_topic();
       if (chance(stop_percent)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
     }
     trouble.heal();
@@ -206,12 +206,13 @@ class share_program {
   }
 
   void add_jobs() {
-    std::vector<job_plan> plans(static_cast<std::size_t>(between(1, one_of({1, 3, 10}))));
-    const bool are_slow = chance(slow_percent_);
+    std::vector<job_plan> plans(static_cast<std::size_t>(between(1, one_of({1, 3, 12}))));
+    // Slow jobs may follow quick ones.
+    int quick = chance(slow_percent_) ? between(0, 3) : 12;
     for (job_plan& plan : plans) {
-      plan.duration = are_slow ? up_to(one_of({3s, 3s, 12s})) : one_of({0ms, 0ms, 20ms});
+      plan.duration = quick-- <= 0 ? one_of({300ms, 1000ms, 3000ms, 11'000ms}) : one_of({0ms, 0ms, 20ms});
       if (!chance(failing_percent_)) continue;
-      plan.failures = one_of({0, 1, 100});
+      plan.failures = one_of({0, 1, 100, 100});
       plan.is_rejected = plan.failures == 0;
       plan.duration = std::min(plan.duration, 500ms);
     }
@@ -229,11 +230,10 @@ class share_program {
       return board_.is_finished();
     };
     if (!pass_until(is_finished, 5min, 1s)) return broken("no-progress", {"jobs stay open on a healthy cluster"});
-    // A letter may still be under way for a job whose lock was lost.
+    board_.judge_end();
     for (share_member& one : members_) one.stop();
     if (!pass_until([this] { return std::ranges::all_of(members_, &share_member::has_ended); }, 3min, 500ms))
       broken("no-progress", {"a member does not stop"});
-    board_.judge_end();
   }
 
   board_rules rules_{one_of({2, 3, 5}), chance(50), one_of({0ms, 200ms, 1000ms})};
