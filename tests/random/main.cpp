@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Runs each seed in a process of its own, several at a time, and reports the promises that were broken.
+#include <sched.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
@@ -29,11 +30,7 @@ The families take turns.
 --summary  prints no calls
 families:)";
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint64_t usual_seeds = 70;
-#else
-constexpr std::uint64_t usual_seeds = 1400;
-#endif
+constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 1400;
 
 std::uint64_t setting(const char* name, std::uint64_t otherwise) {
   const char* text = std::getenv(name);
@@ -51,7 +48,22 @@ struct attempt {
   const family* of = nullptr;
   std::uint64_t seed = 0;
   int output = -1;
+  /// Differs among the seeds that run at the same time.
+  std::size_t slot = 0;
 };
+
+/// The threads of a seed take turns, which is cheapest on one processor.
+void use_one_processor(std::size_t slot) {
+  cpu_set_t set;
+  if (::sched_getaffinity(0, sizeof set, &set) != 0) return;
+  std::vector<std::size_t> allowed;
+  for (std::size_t processor = 0; processor < CPU_SETSIZE; ++processor) {
+    if (CPU_ISSET(processor, &set)) allowed.push_back(processor);
+  }
+  CPU_ZERO(&set);
+  CPU_SET(allowed[(static_cast<std::size_t>(::getppid()) + slot) % allowed.size()], &set);
+  ::sched_setaffinity(0, sizeof set, &set);
+}
 
 int checked(int result, const char* call) {
   if (result < 0) throw std::system_error(errno, std::system_category(), call);
@@ -111,8 +123,10 @@ class runner {
   };
 
   void start(std::uint64_t seed) {
-    const attempt next{options_.chosen[seed % options_.chosen.size()], seed,
-                       checked(::memfd_create("calls", 0), "memfd_create")};
+    attempt next{options_.chosen[seed % options_.chosen.size()], seed,
+                 checked(::memfd_create("calls", 0), "memfd_create")};
+    while (std::ranges::any_of(running_, [&](const auto& other) { return other.second.slot == next.slot; }))
+      ++next.slot;
     std::fflush(stdout);
     const pid_t child = checked(::fork(), "fork");
     if (child == 0) {
@@ -121,6 +135,7 @@ class runner {
       // The same descriptors are free in every run of a seed.
       ::close(next.output);
       for (const auto& [other, its] : running_) ::close(its.output);
+      use_one_processor(next.slot);
       run_seed(*next.of, seed);
     }
     running_[child] = next;

@@ -46,6 +46,7 @@ class member {
         closes_(is_last || chance(80)),
         stalls_(is_last ? 0 : one_of({0, 1, 1, 2})) {
     configure();
+    if (!is_last) config_.max_poll_interval = one_of({8000ms, 60'000ms, 60'000ms});
     thread_ = std::jthread([this](const std::stop_token& stop) { live(stop); });
   }
 
@@ -53,6 +54,7 @@ class member {
     if (thread_.request_stop()) note({"member ", number_, " is stopped"});
   }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  [[nodiscard]] bool is_ending() const { return has_failed_ || thread_.get_stop_token().stop_requested(); }
 
  private:
   [[nodiscard]] bool polls() const { return loop_ == loop::poll || loop_ == loop::poll_and_commit; }
@@ -70,7 +72,7 @@ class member {
       config_.poll_records_max = 500;
       config_.prefetch_bytes_max = 64 << 20;
     }
-    config_.max_poll_interval = 30s;
+
     config_.auto_commit = loop_ != loop::poll_and_commit;
     config_.auto_commit_interval = one_of({300ms, 2000ms});
     const auto release = [this](const std::vector<topic_partition>& gone) { judge_.released(number_, gone); };
@@ -106,7 +108,9 @@ class member {
       // While one record stalls, the other threads of run_parallel get far ahead.
       const bool stalls = loop_ == loop::run_parallel && (fails || (chance(5) && stalls_-- > 0));
       pass(stalls ? up_to(4s) : record.key() == "busy" ? plan_.busy_time : plan_.other_time);
-      if (fails) throw handler_failure();
+      if (!fails) return;
+      has_failed_ = true;
+      throw handler_failure();
     });
   }
 
@@ -155,6 +159,7 @@ class member {
   bool closes_;
   std::atomic<int> stalls_;
   bool has_failed_commit_ = false;
+  std::atomic<bool> has_failed_ = false;
   std::atomic<bool> has_ended_ = false;
   std::jthread thread_;
 };
@@ -175,7 +180,8 @@ class group_program {
       if (members_.size() < 5 && std::ranges::count(members_, false, &member::has_ended) < members_max)
         add_member(false);
       pass(up_to(2s));
-      if (trouble.is_calm()) judge_.judge_commit_lag();
+      // A loop that ends or gives up partitions commits when its handlers have returned.
+      if (trouble.is_calm() && members_.size() == 1 && !members_.front().is_ending()) judge_.judge_commit_lag();
       if (chance(50)) history_.change();
       if (chance(20)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
     }

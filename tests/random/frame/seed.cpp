@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <malloc.h>
-#include <sched.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -18,8 +17,8 @@ namespace {
 
 constexpr std::chrono::nanoseconds virtual_time_max = 30min;
 /// For loops without a wait, and for waits that the scheduler does not know. A seed needs milliseconds.
-constexpr rlim_t processor_seconds_max = 20;
-constexpr unsigned real_seconds_max = 300;
+constexpr rlim_t processor_seconds_max = is_sanitized ? 120 : 20;
+constexpr unsigned real_seconds_max = is_sanitized ? 600 : 300;
 /// Tables that the library builds on first use stay below this.
 constexpr std::int64_t static_bytes_max = 512;
 
@@ -46,14 +45,8 @@ std::int64_t run_once(const family& of, std::uint64_t seed) {
   return world::heap_bytes() - before;
 }
 
-/// Only one thread runs at a time. Hand-overs are cheaper on one processor, and memory in one arena.
-void economize() {
-  if (const int processor = ::sched_getcpu(); processor >= 0) {
-    cpu_set_t one;
-    CPU_ZERO(&one);
-    CPU_SET(static_cast<std::size_t>(processor), &one);
-    ::sched_setaffinity(0, sizeof one, &one);
-  }
+/// Only one thread runs at a time, so more arenas would only cost page faults.
+void tune_allocator() {
   ::mallopt(M_ARENA_MAX, 1);
   ::mallopt(M_MMAP_THRESHOLD, 16 << 20);
   ::mallopt(M_TRIM_THRESHOLD, 64 << 20);
@@ -65,7 +58,7 @@ void run_seed(const family& of, std::uint64_t seed) {
   const rlimit processor_time{processor_seconds_max, processor_seconds_max + 1};
   ::setrlimit(RLIMIT_CPU, &processor_time);
   ::alarm(real_seconds_max);
-  economize();
+  tune_allocator();
   world::enter(seed, virtual_time_max.count(), [] {
     broken("hang", {"the program does not end"});
     ::_exit(0);
