@@ -83,7 +83,9 @@ void sent_records::settle(sent_record& record, const delivery_result& result) {
     note({"record ", record.number, is_unknown ? " may be written: " : " is not written: ", result.error()});
     judge_failure(record, result.error());
   }
-  if (record.how != way::send_span && now() - record.called > config_.max_block + config_.delivery_timeout + slack)
+  // The records of a batch fail together, when the time of the newest one is over.
+  const millis limit = config_.max_block + config_.linger + config_.delivery_timeout;
+  if (record.how != way::send_span && now() - record.called > limit + slack)
     broken("late-outcome", {record.name(), " has its outcome after ", now() - record.called});
 }
 
@@ -118,6 +120,11 @@ void sent_records::judge_failure(const sent_record& record, const error& failure
   if (std::ranges::any_of(allowed_, [&](client_errc code) { return failure == code; })) return;
   if (may_have_waited && (failure == client_errc::buffer_full || failure == client_errc::record_too_large)) return;
   if (may_have_waited && failure == broker_errc::unknown_topic_or_partition) return;
+  // After a gap in the sequence numbers, a batch that may be written cannot be sent again.
+  const auto has_failed_before = [&](const sent_record& other) {
+    return &other != &record && other.outcome && !*other.outcome;
+  };
+  if (failure.outcome() == write_outcome::unknown && std::ranges::any_of(records_, has_failed_before)) return;
   if (failure == client_errc::connect_failed) {
     broken("unsent-retry", {record.name(), " is given up for a request that was never sent: ", failure});
   } else if (config_.retries == producer_config().retries) {
