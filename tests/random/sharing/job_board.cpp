@@ -110,7 +110,7 @@ void job_board::judge_waiting() {
     return one.second.threads > 0 && one.second.stopped == never && one.second.free_since < long_ago;
   });
   // With several partitions, the idle member may not be assigned to the job's.
-  if (!is_calm_ || idle == workers_.end() || std::ranges::any_of(jobs_, &job::partition)) return;
+  if (!is_calm_ || idle == workers_.end() || partitions_ > 1) return;
   const auto waiting =
       std::ranges::find_if(jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago; });
   if (waiting == jobs_.end()) return;

@@ -38,7 +38,8 @@ class job_board {
   static constexpr const char* letter_topic = "letters";
   static constexpr const char* group = "workers";
 
-  job_board(fake_cluster& cluster, board_rules rules) : cluster_(cluster), rules_(rules) {}
+  job_board(fake_cluster& cluster, std::size_t partitions, board_rules rules)
+      : cluster_(cluster), partitions_(partitions), rules_(rules) {}
 
   /// Faults end locks and use up attempts that no handler sees, so less is promised with them.
   void set_calm(bool is_calm) { is_calm_ = is_calm; }
@@ -89,6 +90,7 @@ class job_board {
   void judge_lost(int number, const job& lost);
 
   fake_cluster& cluster_;
+  std::size_t partitions_;
   board_rules rules_;
   bool is_calm_ = true;
   std::mutex mutex_;

@@ -240,7 +240,7 @@ class share_program {
   fake_cluster_options options_ = with_limits(rules_);
   fake_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = create_partitions(cluster_, job_board::topic, one_of({1, 1, 2, 3}));
-  job_board board_{cluster_, rules_};
+  job_board board_{cluster_, partitions_.size(), rules_};
   int slow_percent_ = one_of({0, 20, 50});
   int failing_percent_ = one_of({0, 10, 30});
   bool is_calm_ = true;
