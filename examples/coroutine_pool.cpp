@@ -44,6 +44,7 @@ int main(int argc, char** argv) try {
     if (thrown) std::rethrow_exception(thrown);
   });
   context.run();
+  return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
