@@ -59,7 +59,7 @@ class share_consumer {
   [[nodiscard]] share_metrics metrics() const;
 
   /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
-  /// decisions and problems that may pass. A poll that is cancelled too late completes with its records.
+  /// decisions and problems that may pass. A cancelled poll leaves its records to the next one.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(std::chrono::milliseconds timeout = std::chrono::milliseconds::max(), Token&& token = {}) {
     return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);

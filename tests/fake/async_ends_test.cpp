@@ -2,6 +2,7 @@
 // Every asynchronous operation of every client, with every way in which it can end before a broker responds.
 #include <algorithm>
 #include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/bind_executor.hpp>
 #include <boost/asio/io_context.hpp>
 #include <fstream>
 #include <functional>
@@ -510,6 +511,34 @@ TEST_CASE("a commit that is cancelled after its request was sent has an unknown 
   REQUIRE(why == client_errc::invalid_state);
   cluster.drop_connections(1);
   succeed(context, [&](const any_handler& done) { sender.async_commit(done); });
+}
+
+TEST_CASE("a share poll that is cancelled when it has its records leaves them to the next one, at the same attempt") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  cluster.append("t", 0, {{.value = "job"}});
+  asio::io_context context;
+  clients all(context, cluster.bootstrap_servers(), 1min);
+  succeed(context,
+          [&](const any_handler& done) { all.admin.async_alter_share_group_offsets("s", {{{"t", 0}, 0}}, done); });
+  all.share.subscribe({"t"});
+  asio::io_context late;  // the handler's; it runs only after the cancellation
+  asio::cancellation_signal signal;
+  const any_handler cancelled{.slot = signal.slot()};
+  all.share.async_poll(asio::bind_executor(late, cancelled));
+  while (all.share.metrics().acquired == 0) context.run_one();
+  context.poll();
+  signal.emit(asio::cancellation_type::terminal);
+  run_until_called(late, *cancelled.seen);
+  REQUIRE(cancelled.seen->code == asio::error::operation_aborted);
+  int attempt = 0;
+  succeed(context, [&](const any_handler& done) {
+    all.share.async_poll([&attempt, done](error_code code, const acquired_records& jobs) {
+      if (!jobs.empty()) attempt = (*jobs.begin()).attempt();
+      done(code);
+    });
+  });
+  REQUIRE(attempt == 1);
 }
 
 TEST_CASE("a partial cancellation does not end async_close") {

@@ -95,7 +95,7 @@ class async_operation final : public open_operation {
   }
   /// Likewise before. `take_back` is asked directly before the handler gets a result without an error. If it returns
   /// true, the handler gets operation_aborted instead.
-  void on_result(std::function<bool(const Result&...)> take_back) { waiter_->take_back = std::move(take_back); }
+  void on_result(std::function<bool(Result&...)> take_back) { waiter_->take_back = std::move(take_back); }
 
   /// False if the operation was over already; the result is then dropped. Any thread.
   bool complete(error why, Result... result) {
@@ -143,7 +143,7 @@ class async_operation final : public open_operation {
     boost::asio::executor_work_guard<boost::asio::any_completion_executor> work;
     handler done;
     error* failure;
-    std::function<bool(const Result&...)> take_back;
+    std::function<bool(Result&...)> take_back;
   };
 
   [[nodiscard]] waiter take_waiter() {

@@ -26,7 +26,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   void start(steady_time until) {
     if (!engine_->begin_poll()) return void(done_->fail({client_errc::invalid_state, "another poll waits"}));
     until_ = until;
-    done_->on_cancel(on_strand(&share_poll::cancel));
+    if (done_->may_be_cancelled()) allow_cancellation();
     boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {
       self->attempt();
       if (self->done_->over()) return;
@@ -36,6 +36,19 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   }
 
  private:
+  /// If the poll has its records already, the next one gets them, at the same attempt.
+  void allow_cancellation() {
+    const auto unwanted = std::make_shared<std::atomic<bool>>(false);
+    done_->on_cancel([unwanted, end = on_strand(&share_poll::cancel)] {
+      *unwanted = true;
+      end();
+    });
+    done_->on_result([unwanted, engine = engine_](acquired_records& polled) {
+      if (!*unwanted) return false;
+      if (!polled.empty()) engine->put_back(std::move(polled));
+      return true;
+    });
+  }
   std::function<void()> on_strand(void (share_poll::*what)()) {
     return [weak = weak_from_this(), what] {
       if (const auto self = weak.lock())
