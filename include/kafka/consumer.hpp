@@ -152,7 +152,8 @@ class consumer {
   void commit_async(const Offsets& offsets) {
     commit_async(offsets, nullptr);
   }
-  /// The committed offsets of the group. Partitions without one are left out. Throws kafka::error.
+  /// The committed offsets of the group, once this consumer's earlier commits of these partitions have completed.
+  /// Partitions without one are left out. Throws kafka::error.
   [[nodiscard]] std::vector<group_offset> committed(const std::vector<topic_partition>& partitions,
                                                     std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                                     std::stop_token stop = {});

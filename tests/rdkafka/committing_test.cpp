@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <cstring>
 #include <vector>
 
 #include "session.hpp"
@@ -22,6 +23,22 @@ TEST_CASE("what is stored is committed after a seek, too") {
   REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 7}}).get(), 30'000) == nullptr);
   REQUIRE(rd_kafka_consumer_close(client.get()) == 0);
   REQUIRE(committed_in(brokers) == 7);
+}
+
+TEST_CASE("the progress of run_parallel is removed before the first message is returned") {
+  const cluster brokers;
+  brokers.fill(5);
+  const auto client = brokers.consumer({{"enable.auto.commit", "false"}});
+  const auto offsets = list_of({{0, 1}});
+  offsets->elems->metadata = strdup("asio-kafka:2:AAAA");
+  offsets->elems->metadata_size = std::strlen("asio-kafka:2:AAAA");
+  REQUIRE(rd_kafka_commit(client.get(), offsets.get(), 0) == 0);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_STORED}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 1);
+  const auto found = list_of({{0, 0}});
+  REQUIRE(rd_kafka_committed(brokers.consumer().get(), found.get(), 30'000) == 0);
+  CHECK(found->elems->offset == 1);
+  CHECK(found->elems->metadata_size == 0);
 }
 
 TEST_CASE("a member that polled too late does not move the offsets of its empty group back") {

@@ -60,7 +60,7 @@ class parallel_member {
     if (is_leaving_ && !going_ && !has_asked_ && is_done(all(), leave_at_)) leave();
     if (!is_leaving_) read();
     if (now() >= store_at_ && !has_asked_) {
-      store_at_ = now() + std::chrono::milliseconds(100);
+      store_at_ = now() + (loop_ == loop::poll ? config_.auto_commit_interval : std::chrono::milliseconds(100));
       commit(progress(all()));
     }
     work();
@@ -71,6 +71,8 @@ class parallel_member {
     drop_tails(all());
     leave_at_ = now() + closing_time;
   }
+  /// Whether it uses `poll` and is in the middle of its records.
+  [[nodiscard]] bool is_polling() const noexcept { return loop_ == loop::poll && !running_.empty(); }
   [[nodiscard]] bool has_left() const noexcept { return has_left_; }
 
  private:
@@ -349,6 +351,8 @@ class parallel_world : public cluster_fixture {
       if (trouble_ == trouble::everything) {
         if (random_.below(15) == 0) write(3000, true);
         if (random_.below(10) == 0) truncate();
+        if (random_.below(3) == 0) std::erase_if(members_, [](const auto& one) { return one->is_polling(); });
+        if (members_.empty()) add_member();
       }
       if (random_.below(10) == 0) add_member();
       if (random_.below(15) == 0) members_[pick()]->close();
