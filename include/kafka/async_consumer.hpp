@@ -149,22 +149,20 @@ class consumer {
     return commit(std::move(offsets), std::forward<Rest>(rest)...);
   }
 
-  /// The committed offsets of the group. Partitions without one are left out.
+  /// The committed offsets of the group. Partitions without one are left out. Ends with timed_out after a minute, or
+  /// after `timeout`.
   template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_committed(std::vector<topic_partition> partitions,
-                       std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                       Token&& token = {}) {
-    return initiate<std::vector<group_offset>>(std::forward<Token>(token), engine_, start_committed,
-                                               std::move(partitions), timeout, failure);
+  auto async_committed(std::vector<topic_partition> partitions, failure_target failure = {}, Token&& token = {}) {
+    return committed(std::move(partitions), std::chrono::minutes(1), failure, std::forward<Token>(token));
   }
   template <other_than<failure_target> Token>
-  auto async_committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout, Token&& token) {
-    return async_committed(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
+    requires other_than<Token, std::chrono::milliseconds>
+  auto async_committed(std::vector<topic_partition> partitions, Token&& token) {
+    return async_committed(std::move(partitions), nullptr, std::forward<Token>(token));
   }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_committed(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
-    return async_committed(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
-                           std::forward<Rest>(rest)...);
+  template <std::convertible_to<std::chrono::milliseconds> Timeout, class... Rest>
+  auto async_committed(std::vector<topic_partition> partitions, Timeout timeout, Rest&&... rest) {
+    return committed(std::move(partitions), timeout, std::forward<Rest>(rest)...);
   }
 
   /// The partitions that a topic has now. See kafka::consumer.
@@ -275,6 +273,16 @@ class consumer {
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
     return commit(std::move(offsets), std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout,
+                 failure_target failure = {}, Token&& token = {}) {
+    return initiate<std::vector<group_offset>>(std::forward<Token>(token), engine_, start_committed,
+                                               std::move(partitions), timeout, failure);
+  }
+  template <other_than<failure_target> Token>
+  auto committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout, Token&& token) {
+    return committed(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
   }
   [[nodiscard]] std::vector<group_offset> positions() const;
   [[nodiscard]] static std::vector<group_offset> ends_of(const records& processed);

@@ -138,7 +138,8 @@ class share_consumer {
   engine_ptr engine_;
 };
 
-/// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt the write of a letter.
+/// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt the write of a letter, so
+/// `writer` must live until async_run has completed.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                                share_consumer::record_handler handler);
 

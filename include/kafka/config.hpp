@@ -114,14 +114,16 @@ struct producer_config {
   std::size_t buffer_memory = 32U << 20U;
   /// The longest time a call may block while it waits for metadata or for buffer space.
   std::chrono::milliseconds max_block = std::chrono::seconds(60);
-  /// A record that is not acknowledged this long after it was sent fails, with its last error as the cause.
+  /// A record that is not acknowledged this long after it was sent fails, with its last error as the cause. It may
+  /// get a little longer, because it times out together with the later records of its batch.
   std::chrono::milliseconds delivery_timeout = std::chrono::seconds(120);
   /// Whether brokers discard duplicates, so that a retry never writes a record twice or out of order (KIP-98).
   kafka::idempotence idempotence = kafka::idempotence::automatic;
   /// The most requests in flight that contain batches of the same partition. 1 keeps records in order even without
   /// idempotence.
   std::int32_t in_flight_max = 5;
-  /// The most times a batch is resent. Normally delivery_timeout ends the retries first.
+  /// The most times a batch is resent; attempts to connect do not count. Normally delivery_timeout ends the retries
+  /// first.
   std::int32_t retries = 2'147'483'647;
   /// Identifies this producer for transactions. A later producer with the same id fences this one (KIP-98). Empty: no
   /// transactions.
@@ -292,6 +294,9 @@ struct consumer_config {
   /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
   std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
   std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
+  /// Share groups: the group's share.delivery.count.limit, which brokers do not report to members. The member does not
+  /// release a record unseen at this delivery, because the group would skip it for good.
+  std::int32_t share_delivery_count_limit = 5;
 };
 
 /// Configuration of kafka::admin.

@@ -132,8 +132,8 @@ class producer {
   /// Never blocks: for event loops and callbacks. `done` is called once, never inside this call, also for a record that
   /// cannot be sent. A record whose topic is not known yet, or that finds the buffer full, is copied and waits for at
   /// most max_block; while more than buffer_memory of such records wait, further ones fail with
-  /// client_errc::buffer_full. Records of one topic are written in the order of the calls. Without `done`, the next
-  /// flush reports a failure.
+  /// client_errc::buffer_full. In a transaction, each such failure makes the commit fail. Records of one topic are
+  /// written in the order of the calls. Without `done`, the next flush reports a failure.
   void enqueue(const message& record, delivery_callback done = nullptr);
   void enqueue(const message& record, detached_t);
 
@@ -153,6 +153,7 @@ class producer {
   error flush(std::chrono::milliseconds timeout = std::chrono::minutes(3));
 
   /// Discards records now. Their callbacks are called soon, but not inside this call, with client_errc::cancelled.
+  /// Records that wait for their topic or for room count as queued; a send that is blocked for one fails.
   void purge(kafka::purge what);
 
   /// Flushes for at most `timeout`, then ends the producer. Records not acknowledged by then fail with

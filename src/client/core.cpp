@@ -84,7 +84,7 @@ void core::take(event::transaction_cancelled& event, steady_time) {
 }
 
 void core::take(event::record_rejected& event, steady_time) {
-  if (transaction_) transaction_->on_batch_failed(event.why);
+  if (transaction_) transaction_->on_record_rejected(event.why);
 }
 
 void core::take(event::topic_wanted& event, steady_time now) {
@@ -119,7 +119,12 @@ void core::take(event::transaction_asked& event, steady_time now) {
     end->before = records_->next_batch_id();
     if (end->commit) producer_->flush_before(end->before);
   }
-  transaction_->start(event.operation, std::move(event.call), event.deadline, now);
+  const bool is_cancelled = event.stop.stop_requested();
+  // The other calls take effect as far as they would have after a later cancellation.
+  if (!is_cancelled || !std::holds_alternative<transaction_call::begin>(event.call)) {
+    transaction_->start(event.operation, std::move(event.call), event.deadline, now);
+  }
+  if (is_cancelled) transaction_->cancel(event.operation);
 }
 
 void core::take(event::partitions_assigned& event, steady_time now) {

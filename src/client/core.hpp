@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -81,6 +82,8 @@ struct transaction_asked {
   operation_id operation = 0;
   transaction_call::any call;
   steady_time deadline = never;
+  /// If a stop is requested by now, the call is cancelled before it can send anything.
+  std::stop_token stop = {};
 };
 struct partitions_assigned {
   std::vector<fetch_machine::assigned> partitions;

@@ -87,9 +87,10 @@ void offsets::cancel_commit(std::uint64_t done) {
   waiting_.erase(found);
   for (const auto& [where, offset] : cancelled.what) {
     const auto next = pending_.find(where);
-    if (next == pending_.end() || next->second.offset != offset.offset) continue;
-    const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(),
-                                   [&partition = where](const waiting& one) { return one.what.contains(partition); });
+    if (next == pending_.end() || next->second.offset != offset.offset || cancelled.settled.contains(where)) continue;
+    const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(), [&partition = where](const waiting& one) {
+      return one.what.contains(partition) && !one.settled.contains(partition);
+    });
     if (last == waiting_.rend()) {
       pending_.erase(next);
       continue;
@@ -136,6 +137,11 @@ std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
 void offsets::forget(const std::set<topic_partition>& partitions, const error& why) {
   for (const topic_partition& one : partitions) {
     pending_.erase(one);
+    for (std::vector<waiting>* who : {&waiting_, &sent_for_}) {
+      for (waiting& caller : *who) {
+        if (caller.what.contains(one)) caller.settled.insert(one);
+      }
+    }
     if (const auto sent = sent_.find(one); sent != sent_.end()) sent->second.given_up = true;
   }
   fail_forgotten(why);
@@ -286,6 +292,9 @@ void offsets::complete_callers(const verdicts& said, const error& whole) {
   for (waiting& one : sent_for_) {
     for (const auto& [where, why] : said.failures) {
       if (!one.refused && one.what.contains(where)) one.refused = why;
+    }
+    for (const auto& [where, offset] : one.what) {
+      if (!said.again.contains(where)) one.settled.insert(where);
     }
   }
   waiting_.insert(waiting_.begin(), std::make_move_iterator(sent_for_.begin()),

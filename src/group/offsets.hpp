@@ -162,6 +162,8 @@ class offsets {
     steady_time deadline = never;
     error refused;
     std::uint64_t number = 0;
+    /// The partitions of `what` whose offsets are not to be sent again.
+    std::set<topic_partition> settled = {};
   };
   /// Drops pending offsets of topics that were deleted since.
   void drop_replaced(const topic_ids& ids);

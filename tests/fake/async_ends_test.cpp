@@ -452,7 +452,7 @@ TEST_CASE("an operation that is cancelled before the context runs sends nothing 
   };
   succeed(context, [&](const any_handler& done) { commit(1, done); });
   cancel([&](const any_handler& done) { commit(2, done); });
-  succeed(context, [&](const any_handler& done) { all.consumer.async_committed({{"t", 0}}, done); });
+  succeed(context, [&](const any_handler& done) { all.consumer.async_committed({{"t", 0}}, {}, done); });
   REQUIRE(cluster.committed_offset("g", "t", 0) == 1);
 
   succeed(context, [&](const any_handler& done) { all.admin.async_delete_topics({"missing"}, done); });

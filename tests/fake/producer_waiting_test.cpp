@@ -60,6 +60,15 @@ struct open_transaction {
     while (!is_over) context.run_one();
     return why;
   }
+  /// Cancels the operation before the context runs.
+  template <class Start>
+  error cancel(const Start& start) {
+    asio::cancellation_signal signal;
+    return wait([&](error& why, const auto& done) {
+      start(why, asio::bind_cancellation_slot(signal.slot(), done));
+      signal.emit(asio::cancellation_type::terminal);
+    });
+  }
   error commit() {
     return wait([&](error& why, const auto& done) { sender.async_commit(why, done); });
   }
@@ -149,6 +158,96 @@ TEST_CASE("a record that is sent after async_commit was called is rejected, and 
   }));
   REQUIRE(late == client_errc::invalid_state);
   REQUIRE(self.cluster.records("t", 0).size() == 1);
+}
+
+TEST_CASE("a commit that follows async_begin at once fails if a record between them was rejected") {
+  open_transaction self;
+  REQUIRE_FALSE(self.commit());
+  self.sender.async_begin(asio::detached);
+  self.sender.async_send({.topic = "t"}, asio::detached);
+  REQUIRE(self.commit().severity() == error_class::abortable);
+}
+
+TEST_CASE("an abort that is cancelled at once continues") {
+  open_transaction self;
+  REQUIRE(self.cancel([&](error& why, const auto& done) { self.sender.async_abort(why, done); }) ==
+          client_errc::cancelled);
+  REQUIRE(self.commit() == client_errc::invalid_state);
+  REQUIRE_FALSE(self.abort());
+}
+
+TEST_CASE("a transaction accepts records again after its commit was cancelled unsent") {
+  open_transaction self;
+  const error why = self.cancel([&](error& failure, const auto& done) { self.sender.async_commit(failure, done); });
+  REQUIRE(why.outcome() == write_outcome::not_written);
+  self.sender.async_send({.topic = "t", .value = "second"}, asio::detached);
+  REQUIRE_FALSE(self.commit());
+  REQUIRE(self.cluster.records("t", 0).size() == 2);
+}
+
+TEST_CASE("a commit that timed out unsent can be aborted after its repetition was cancelled") {
+  open_transaction self;
+  REQUIRE_FALSE(self.wait([&](error& why, const auto& done) { self.sender.async_flush(why, done); }));
+  self.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(300ms); }, 1);
+  self.sender.async_send({.topic = "t"}, asio::detached);
+  REQUIRE(self.wait([&](error& why, const auto& done) { self.sender.async_commit(1ms, why, done); }).retriable());
+  const error why = self.cancel([&](error& failure, const auto& done) { self.sender.async_commit(failure, done); });
+  REQUIRE(why.outcome() == write_outcome::not_written);
+  REQUIRE_FALSE(self.abort());
+}
+
+TEST_CASE("a commit needs the offsets again after async_send_offsets was cancelled at once") {
+  open_transaction self;
+  const auto send = [&](error& why, const auto& done) {
+    self.sender.async_send_offsets({{{"t", 0}, 1}}, {.group_id = "g"}, why, done);
+  };
+  REQUIRE(self.cancel(send) == client_errc::cancelled);
+  REQUIRE(self.commit() == client_errc::invalid_state);
+  REQUIRE_FALSE(self.wait(send));
+  REQUIRE_FALSE(self.commit());
+  REQUIRE(self.cluster.committed_offset("g", "t", 0) == 1);
+}
+
+TEST_CASE("the response to a cancelled async_send_offsets does not confirm other offsets") {
+  open_transaction self;
+  const std::future<void> asked = arrival_of(self.cluster, api_key::txn_offset_commit);
+  self.cluster.control(api_key::txn_offset_commit, [](fake_request& request) { return request.delay(200ms); }, 1);
+  asio::cancellation_signal signal;
+  self.sender.async_send_offsets({{{"t", 0}, 1}}, {.group_id = "g"},
+                                 asio::bind_cancellation_slot(signal.slot(), [](error_code) {}));
+  while (asked.wait_for(0s) != std::future_status::ready) self.context.run_one_for(1ms);
+  signal.emit(asio::cancellation_type::terminal);
+  const error why = self.wait([&](error& failure, const auto& done) {
+    self.sender.async_send_offsets({{{"t", 0}, 2}}, {.group_id = "g"}, failure, done);
+  });
+  REQUIRE(why.severity() == error_class::abortable);
+}
+
+TEST_CASE("a commit whose request was sent has an unknown outcome if it is cancelled after its producer's end") {
+  open_transaction self;
+  const std::future<void> asked = arrival_of(self.cluster, api_key::end_txn);
+  self.cluster.control(api_key::end_txn, [](fake_request& request) { return request.apply_then_swallow(); });
+  asio::cancellation_signal signal;
+  const error why = self.wait([&](error& failure, const auto& done) {
+    self.sender.async_commit(failure, asio::bind_cancellation_slot(signal.slot(), done));
+    while (asked.wait_for(0s) != std::future_status::ready) self.context.run_one_for(1ms);
+    {
+      const async::producer ending(std::move(self.sender));
+    }
+    signal.emit(asio::cancellation_type::terminal);
+  });
+  REQUIRE(why.outcome() == write_outcome::unknown);
+}
+
+TEST_CASE("close sends lingering batches while another record waits for its topic") {
+  fake_cluster cluster({.auto_create_topics = false});
+  cluster.create_topic("t");
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .linger = 1min});
+  sender.send({.topic = "t", .value = "first"});
+  sender.send({.topic = "t", .value = "lingers"}, detached);
+  sender.enqueue({.topic = "missing"}, [](const delivery_result&) {});
+  REQUIRE(sender.close(1s) == client_errc::timed_out);
+  REQUIRE(cluster.records("t", 0).size() == 2);
 }
 
 TEST_CASE("cancelling a flush does not affect a transaction call") {

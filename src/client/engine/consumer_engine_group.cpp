@@ -61,13 +61,21 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
 
 operation_id consumer_engine::commit(group::offsets::positions what, steady_time deadline,
                                      std::function<void(error)> done, const std::stop_token& stop) {
+  group::offsets::positions replaced;
   tenures heard = locked([&] {
     tenures out = partitions_.tenures_of(what);
-    partitions_.on_commit_requested(what);
+    replaced = partitions_.on_commit_requested(what);
     if (!on_offer_) return out;
     for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
     return out;
   });
+  if (!replaced.empty() && stop.stop_possible()) {
+    // Otherwise the removal of run_parallel's progress would commit the cancelled offsets.
+    done = [this, what, replaced = std::move(replaced), done = std::move(done)](error failure) {
+      if (failure == client_errc::cancelled) locked([&] { partitions_.on_commit_cancelled(what, replaced); });
+      done(std::move(failure));
+    };
+  }
   return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
 }
 

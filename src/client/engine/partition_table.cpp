@@ -314,10 +314,20 @@ std::size_t partition_table::skip_handled(const fetched& set, std::vector<record
   return skipped;
 }
 
-void partition_table::on_commit_requested(const positions& what) {
+partition_table::positions partition_table::on_commit_requested(const positions& what) {
+  positions before;
   for (const auto& [where, offset] : what) {
     partition_state* const one = find(where);
+    if (one && one->ranges_commit) before[where] = *one->ranges_commit;
     if (one && (one->ranges_commit || group::is_own_metadata(offset.metadata))) one->ranges_commit = offset;
+  }
+  return before;
+}
+
+void partition_table::on_commit_cancelled(const positions& what, const positions& before) {
+  for (const auto& [where, offset] : before) {
+    partition_state* const one = find(where);
+    if (one && one->ranges_commit == what.at(where)) one->ranges_commit = offset;
   }
 }
 

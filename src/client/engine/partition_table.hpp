@@ -185,7 +185,9 @@ class partition_table {
   void end_removal(const topic_partition& where);
   /// Removes the handled records from the chunks from index `first` on, which were opened from `set`. Returns how many.
   std::size_t skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
-  void on_commit_requested(const positions& what);
+  /// Returns what on_commit_cancelled needs.
+  positions on_commit_requested(const positions& what);
+  void on_commit_cancelled(const positions& what, const positions& before);
   void on_committed(const positions& what);
 
   // --- what to store

@@ -57,7 +57,10 @@ void producer_engine::take(actions& step) {
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
   for (completed_batch& batch : step.batches) complete(batch);
   for (error& why : step.transaction_failure) keep_transaction_failure(std::move(why));
-  for (completed_transaction_call& call : step.transaction_calls) finish_call(call.operation, std::move(call.failure));
+  for (completed_transaction_call& call : step.transaction_calls) {
+    leaves_open_ = call.leaves_open;
+    finish_call(call.operation, std::move(call.failure));
+  }
   for (auto& [operation, failure] : step.flushes) {
     if (const auto done = calls_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
   }

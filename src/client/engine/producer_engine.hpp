@@ -112,7 +112,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   operation_id flush(steady_time deadline, result_callback done);
   /// Ends one of these two with `cancelled`.
   void cancel(operation_id id);
-  /// The core does not see the call if `stop` is requested first; cancel_transaction_call() must follow then.
+  /// The call sends nothing if `stop` is requested before the core sees it.
   operation_id transact(transaction_call::any call, steady_time deadline, result_callback done,
                         const std::stop_token& stop = {});
   /// See transaction::cancel.
@@ -250,11 +250,13 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void after_waiting(lock_type lock, operation_id id, steady_time deadline, std::function<void(bool is_due)> then);
   void finish_call(operation_id id, error result);
   /// After the end, no event reaches the core, so a late call is completed here.
-  void post_call(operation_id id, any_event call, const std::stop_token& stop = {});
+  void post_call(operation_id id, any_event call);
   /// With the lock; see producer_config::transactions_optional. False if records were sent without a transaction.
   [[nodiscard]] bool choose_transactions();
-  void on_begun();
-  void on_ended();
+  void on_begin_result(const error& failure);
+  void on_end_result(const error& failure);
+  /// With the lock.
+  void admit_records();
 
   /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
   /// outdated table.
@@ -299,10 +301,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;
   error transaction_failure_;
-  /// The first record that the caller of an asynchronous begin sent before that had completed. It was meant for the
-  /// transaction.
-  error early_failure_;
+  /// The thread whose begin has not completed. Records that it sends meanwhile are meant for that transaction.
   std::thread::id beginner_;
+  int running_ends_ = 0;  // calls of commit and abort
   bool uses_transactions_;
   bool has_rejected_ = false;  // the core was told of a rejected record of this transaction
 
@@ -316,6 +317,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Set whenever waiting_ or deferred_ has something; the strand clears it.
   std::atomic<bool> has_waiting_{false};
 
+  bool leaves_open_ = false;  // of the transaction call that the strand is completing
   std::atomic<bool> has_listeners_{false};
   std::atomic<std::uint64_t> changes_{0};  // counts report_change()
 };

@@ -19,8 +19,8 @@ void producer_engine::finish_call(operation_id id, error result) {
   if (const auto done = calls_.take(id)) done(std::move(result));
 }
 
-void producer_engine::post_call(operation_id id, any_event call, const std::stop_token& stop) {
-  runtime_->post(std::move(call), stop);
+void producer_engine::post_call(operation_id id, any_event call) {
+  runtime_->post(std::move(call));
   if (over_) finish_call(id, producer_closed());
 }
 
@@ -40,6 +40,8 @@ void producer_engine::defer(lock_type lock, operation_id id, deferred_call call)
 
 void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time deadline,
                                     std::function<void(bool)> then) {
+  // The open batches do not linger meanwhile. Nobody waits for this flush.
+  if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
   const auto is_due = [this, turn = next_turn_] { return oldest_turn() >= turn; };
   defer(std::move(lock), id, {deadline, is_due, std::move(then)});
 }
@@ -65,8 +67,6 @@ operation_id producer_engine::await_room(result_callback done) {
 operation_id producer_engine::flush(steady_time deadline, result_callback done) {
   const operation_id id = calls_.add(std::move(done));
   lock_type lock(mutex_);
-  // The open batches do not linger meanwhile. Nobody waits for this flush.
-  if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
   after_waiting(std::move(lock), id, deadline, [this, id, deadline](bool is_due) {
     if (!is_due) return finish_call(id, still_waiting());
     post_call(id, event::flush_requested{id, deadline});
@@ -101,51 +101,63 @@ bool producer_engine::choose_transactions() {
   return true;
 }
 
-void producer_engine::on_begun() {
-  const std::lock_guard lock(mutex_);
-  transaction_failed_ = has_rejected_ = false;
-  if (early_failure_) fail_transaction(std::exchange(early_failure_, {}));
+void producer_engine::admit_records() {
+  if (running_ends_ > 0 || closing_) return;
   records_.resume();
-  may_append_ = !closing_;
+  may_append_ = true;
 }
 
-void producer_engine::on_ended() {
+void producer_engine::on_begin_result(const error& failure) {
   const std::lock_guard lock(mutex_);
-  may_append_ = false;  // begin may have completed after the end was called
-  kept_failure_ = {};   // the outcome of these records is decided: the next transaction's flush must not report it
+  beginner_ = {};
+  if (failure) return;
+  transaction_failed_ = false;
+  admit_records();
+}
+
+void producer_engine::on_end_result(const error& failure) {
+  const std::lock_guard lock(mutex_);
+  --running_ends_;
+  // The outcome of its records is decided, so the next transaction's flush must not report their failures.
+  if (!failure) kept_failure_ = {};
+  // Only the core reports these two, on the strand.
+  const bool had_no_effect = failure == client_errc::cancelled || failure == client_errc::invalid_state;
+  if (had_no_effect && leaves_open_) admit_records();
 }
 
 operation_id producer_engine::transact(transaction_call::any call, steady_time deadline, result_callback done,
                                        const std::stop_token& stop) {
-  const bool begins = std::holds_alternative<transaction_call::begin>(call);
-  const auto* const end = std::get_if<transaction_call::end>(&call);
-  const bool ends = end != nullptr;
-  const operation_id id = calls_.add([this, begins, ends, done = std::move(done)](error failure) {
-    if (begins && !failure) on_begun();
-    if (ends && !failure) on_ended();
-    done(std::move(failure));
-  });
   lock_type lock(mutex_);
   if (std::holds_alternative<transaction_call::init>(call) && !choose_transactions()) {
     lock.unlock();
-    finish_call(id, {client_errc::invalid_state, "init_transactions after a send without a transaction"});
-    return id;
+    done({client_errc::invalid_state, "init_transactions after a send without a transaction"});
+    return 0;
   }
+  const bool begins = std::holds_alternative<transaction_call::begin>(call);
+  const auto* const end = uses_transactions_ ? std::get_if<transaction_call::end>(&call) : nullptr;
+  const operation_id id = calls_.add([this, begins, ends = end != nullptr, done = std::move(done)](error failure) {
+    if (begins) on_begin_result(failure);
+    if (ends) on_end_result(failure);
+    done(std::move(failure));
+  });
   if (begins) {
-    early_failure_ = {};
+    has_rejected_ = false;
     beginner_ = std::this_thread::get_id();
   }
-  if (!ends || !uses_transactions_) {
+  if (end == nullptr) {
     lock.unlock();
-    post_call(id, event::transaction_asked{id, std::move(call), deadline}, stop);
+    post_call(id, event::transaction_asked{id, std::move(call), deadline, stop});
     return id;
   }
+  ++running_ends_;
   may_append_ = false;  // records sent from here on cannot belong to the transaction that ends
   if (!end->commit) discard_waiting({client_errc::cancelled, "the transaction was aborted"});
-  after_waiting(std::move(lock), id, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
-    if (!is_due) return finish_call(id, still_waiting());
+  // An abort continues after a cancellation, which removes only what is deferred under the call's own id.
+  const operation_id deferred_as = end->commit ? id : next_operation_id();
+  after_waiting(std::move(lock), deferred_as, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
+    if (!is_due) return finish_call(id, over_ ? producer_closed() : still_waiting());
     records_.pause();  // for a thread that was admitted just before, and has not appended yet
-    post_call(id, event::transaction_asked{id, call, deadline}, stop);
+    post_call(id, event::transaction_asked{id, call, deadline, stop});
   });
   return id;
 }
@@ -155,7 +167,8 @@ void producer_engine::cancel_transaction_call(operation_id id) {
     const std::lock_guard lock(mutex_);
     deferred_.erase(id);
   }
-  post_call(id, event::transaction_cancelled{id});
+  // If the producer ends first, that completes the call, with the outcome that only the core knows.
+  runtime_->post(event::transaction_cancelled{id});
 }
 
 // --- the end

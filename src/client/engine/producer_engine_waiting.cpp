@@ -153,7 +153,7 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
   if (!may_append_) {
     if (!failure) failure = why_not_admitted();
-    if (!early_failure_ && std::this_thread::get_id() == beginner_) early_failure_ = failure;
+    if (std::this_thread::get_id() == beginner_) fail_transaction(failure);
     report_failed(std::move(callback), failure);
     return 0;
   }

@@ -9,13 +9,28 @@
 
 namespace kafka::client {
 
+namespace {
+
+bool is_same(const transaction_call::send_offsets& left, const transaction_call::send_offsets& right) {
+  return left.group.group_id == right.group.group_id &&
+         std::ranges::equal(left.offsets, right.offsets, [](const group_offset& one, const group_offset& other) {
+           return one.partition == other.partition && one.offset == other.offset && one.metadata == other.metadata;
+         });
+}
+
+}  // namespace
+
 transaction::transaction(const producer_config& config, std::uint64_t seed) : config_(config), random_(seed) {}
 
 // --- the user's calls
 
+void transaction::report(operation_id operation, error failure) {
+  completed_.push_back({operation, std::move(failure), state_ == state::open && !abort_reason_});
+}
+
 void transaction::finish(error failure) {
   if (!call_) return;
-  completed_.push_back({call_->operation, std::move(failure)});
+  report(call_->operation, std::move(failure));
   call_.reset();
 }
 
@@ -37,12 +52,13 @@ bool transaction::withdraw(asked what) {
 }
 
 void transaction::cancel(operation_id operation) {
+  const error cancelled(client_errc::cancelled, "the transaction call was cancelled");
   const bool is_committed = unclaimed_ == unclaimed::commit || (state_ == state::renewing && commit_);
+  if (!call_ || call_->operation != operation) {
+    const bool may_commit = is_committed || state_ == state::committing;
+    return report(operation, may_commit ? cancelled.with_outcome(write_outcome::unknown) : cancelled);
+  }
   const write_outcome outcome = is_committed ? write_outcome::unknown : outcome_so_far();
-  completed_.push_back(
-      {operation, error(client_errc::cancelled, "the transaction call was cancelled").with_outcome(outcome)});
-  if (!call_ || call_->operation != operation) return;
-  call_.reset();
   if (state_ == state::initializing && withdraw(asked::producer_id)) {
     state_ = state::fresh;
     asked_ = asked::nothing;
@@ -54,11 +70,12 @@ void transaction::cancel(operation_id operation) {
     withdraw(asked::offsets_added);
     withdraw(asked::offsets);
   }
+  finish(cancelled.with_outcome(outcome));
 }
 
 void transaction::start(operation_id operation, transaction_call::any call, steady_time deadline, steady_time now) {
   if (call_) {
-    completed_.push_back({operation, {client_errc::invalid_state, "another transaction call is in progress"}});
+    report(operation, {client_errc::invalid_state, "another transaction call is in progress"});
     return;
   }
   call_ = running_call{operation, deadline};
@@ -116,6 +133,10 @@ void transaction::start_offsets(transaction_call::send_offsets&& call) {
     if (one.offset >= 0 && !one.partition.topic.empty()) continue;
     return finish({client_errc::invalid_argument, "send_offsets: " + std::to_string(one.offset) + " for partition " +
                                                       to_string(one.partition) + " is no position"});
+  }
+  // The response to an earlier call, which timed out or was cancelled, says nothing about other offsets.
+  if (offsets_ && !is_same(*offsets_, call) && !(withdraw(asked::offsets_added) && withdraw(asked::offsets))) {
+    may_come_late(std::exchange(asked_, asked::nothing));
   }
   for (const group_offset& one : call.offsets) {
     const auto earlier = offsets_unheard_.find({call.group.group_id, one.partition});

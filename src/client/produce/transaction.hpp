@@ -39,6 +39,8 @@ using any = std::variant<init, begin, send_offsets, end>;
 struct completed_transaction_call {
   operation_id operation = 0;
   error failure;
+  /// The transaction is open afterwards, and can be committed.
+  bool leaves_open = false;
 };
 
 /// Manages the transactions of a producer: its requests to the coordinators, and their responses (KIP-98, KIP-360,
@@ -65,6 +67,10 @@ class transaction {
   /// Completes the call with `cancelled`. What it has not sent yet is not sent: the transaction stays open, and must
   /// get its offsets again before a commit. Only an abort, and a commit that may have been applied, continue.
   void cancel(operation_id operation);
+  /// A record failed before it was in a batch. It concerns the transaction unless its end was requested first.
+  void on_record_rejected(const error& why) {
+    if (state_ == state::open) on_batch_failed(why);
+  }
   /// `oldest_batch`: the results of all batches with lower ids are known. `idle`: no batch is in flight.
   struct progress {
     std::uint64_t oldest_batch = 0;
@@ -122,6 +128,7 @@ class transaction {
   void start_offsets(transaction_call::send_offsets&& call);
   void start_end(const transaction_call::end& call);
   void finish(error failure = {});
+  void report(operation_id operation, error failure);
   /// The operation that `what` names has succeeded.
   void succeed(unclaimed what);
   [[nodiscard]] bool claim(unclaimed what);
