@@ -98,7 +98,8 @@ std::string_view nearest_name(std::string_view unknown, const std::vector<std::s
   std::size_t distance = std::min<std::size_t>(4, unknown.size() / 3 + 1);
   std::string_view found;
   const auto consider = [&](std::string_view name) {
-    if (name.ends_with('*')) return;
+    const std::size_t least = std::max(name.size(), unknown.size()) - std::min(name.size(), unknown.size());
+    if (name.ends_with('*') || least >= distance) return;
     const std::size_t now = edit_distance(unknown, name);
     if (now >= distance) return;
     distance = now;
