@@ -60,7 +60,7 @@ class Doctor(CliTest):
 
     def test_a_plain_port_that_closes_while_tls_begins_is_told_as_one(self):
         def serve(listener):
-            for _ in range(10):
+            for _ in range(10 * 8):  # each run tries eight connections
                 with listener.accept()[0] as client:
                     client.recv(4)  # what is left unread breaks the connection
                     client.shutdown(socket.SHUT_WR)
@@ -73,6 +73,7 @@ class Doctor(CliTest):
                 self.assertEqual([each["step"] for each in found], ["tcp", "tls"])
                 self.assertIn("a plain one", found[1]["text"])
             server.join(PATIENCE)
+            self.assertFalse(server.is_alive())
 
     def test_a_login_that_fails_is_tried_once(self):
         properties = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", "sasl.username=me", "sasl.password=hidden")
