@@ -107,7 +107,7 @@ TEST_CASE_METHOD(header_relay,
   const record_view first = *all.begin();
   CHECK(first.headers().find("trace").value() == "0");
   CHECK(first.headers().find("null").value().is_null());
-  CHECK(first.headers().find("").value() == "");
+  CHECK(first.headers().find("").value() == bytes_view(""));
   CHECK_FALSE(first.headers().find("Trace").has_value());
   CHECK(copy_of(first).headers.size() == 4);
 
