@@ -34,19 +34,19 @@ struct group_plan {
 /// Runs on a thread of its own from its construction on.
 class member {
  public:
-  /// The last member neither fails nor dies.
+  /// A reliable member neither fails nor dies.
   member(int number, const fake_cluster& cluster, const history& written, handled_records& judge,
-         const group_plan& plan, bool is_last)
+         const group_plan& plan, bool is_reliable)
       : number_(number),
         history_(written),
         judge_(judge),
         plan_(plan),
         config_(any_consumer(cluster, joined({"member ", number}))),
-        calls_until_failure_(is_last || !chance(plan.failing_percent) ? -1 : between(0, 20)),
-        closes_(is_last || chance(80)),
-        stalls_(is_last ? 0 : one_of({0, 1, 1, 2})) {
+        calls_until_failure_(is_reliable || !chance(plan.failing_percent) ? -1 : between(0, 20)),
+        closes_(is_reliable || chance(80)),
+        stalls_(is_reliable ? 0 : one_of({0, 1, 1, 2})) {
     configure();
-    if (!is_last) config_.max_poll_interval = one_of({8000ms, 60'000ms, 60'000ms});
+    if (!is_reliable) config_.max_poll_interval = one_of({8000ms, 60'000ms, 60'000ms});
     thread_ = std::jthread([this](const std::stop_token& stop) { live(stop); });
   }
 
@@ -170,11 +170,12 @@ class group_program {
     note({plan_.has_new_protocol ? "the consumer protocol" : plan_.assignors, "; the busy key takes ", plan_.busy_time,
           ", others ", plan_.other_time});
     if (plan_.is_large) history_.append(0, 4000);
-    const int records_max = options_.broker_configs.contains("offset.metadata.max.bytes") ? 400 : 80;
+    const int records_max = limits_metadata() ? 400 : 80;
     for (const topic_partition& one : history_.partitions())
       history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
     faults trouble(cluster_, options_.nodes, {requests(), history_.partitions(), {handled_records::group}}, 45);
+    if (trouble.is_calm() && limits_metadata()) watch_one_member();
     const std::ptrdiff_t members_max = one_of({1, 1, 2, 3});
     for (int steps = between(4, 16); steps > 0; --steps) {
       if (members_.size() < 5 && std::ranges::count(members_, false, &member::has_ended) < members_max)
@@ -210,8 +211,19 @@ class group_program {
             heartbeat,     join_group, sync_group,   leave_group};
   }
 
-  void add_member(bool is_last) {
-    members_.emplace_back(static_cast<int>(members_.size()) + 1, cluster_, history_, judge_, plan_, is_last);
+  [[nodiscard]] bool limits_metadata() const { return options_.broker_configs.contains("offset.metadata.max.bytes"); }
+
+  /// Commits that fall behind show only while one member works undisturbed for some seconds.
+  void watch_one_member() {
+    add_member(true);
+    for (int left = 10; left > 0; --left) {
+      pass(500ms);
+      judge_.judge_commit_lag();
+    }
+  }
+
+  void add_member(bool is_reliable) {
+    members_.emplace_back(static_cast<int>(members_.size()) + 1, cluster_, history_, judge_, plan_, is_reliable);
   }
 
   /// One more member reads what is left.

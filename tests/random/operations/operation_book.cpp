@@ -37,7 +37,7 @@ void operation_handler::complete(boost::system::error_code code) const {
   of_->result = code;
 }
 
-operation& operation_book::add(int client, std::string name, role its_role, millis limit) {
+operation& operation_book::add(int client, const std::string& name, role its_role, millis limit) {
   operation& one = operations_.emplace_back();
   one.name = joined({name, " #", operations_.size(), " of client ", client});
   one.client = client;

@@ -67,7 +67,7 @@ class operation_handler {
 /// For one strand. Clients have numbers.
 class operation_book {
  public:
-  operation& add(int client, std::string name, role its_role, millis limit);
+  operation& add(int client, const std::string& name, role its_role, millis limit);
   /// The operations of this client that have not completed.
   [[nodiscard]] std::vector<operation*> open(int client);
   [[nodiscard]] bool has_open(int client, role wanted);
