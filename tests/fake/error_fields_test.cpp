@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Errors name their partition, and the offset at which reading can continue.
+#include <future>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -143,6 +145,47 @@ TEST_CASE_METHOD(second_partition, "the error of one item of an admin call names
   const auto found = client.list_offsets({{"t", 1, position::newest()}, {"t", 7, position::newest()}});
   CHECK_FALSE(found.at(0).failure.partition());
   CHECK(found.at(1).failure.partition() == topic_partition{"t", 7});
+}
+
+TEST_CASE_METHOD(second_partition,
+                 "run_parallel handles the records before an error's next offset before it reports the error") {
+  const bool is_truncated = GENERATE(false, true);
+  cluster.append("t", 1, std::vector<fake_record>(5));
+  if (is_truncated) {
+    cluster.append("t", 1, {{.value = "lost"}});
+  } else {
+    producer({.bootstrap_servers = cluster.bootstrap_servers(), .compression = compression::gzip})
+        .send({.topic = "t", .value = std::string(3000, 'x'), .partition = 1});
+    cluster.append("t", 1, {{.value = "last"}});
+  }
+  consumer_config config = reading();
+  config.decompressed_batch_bytes_max = 2048;
+  consumer reader(config);
+  reader.assign({{"t", 1, position::oldest()}});
+  std::promise<void> reported;
+  const std::future<void> report = reported.get_future();
+  std::vector<std::int64_t> handled_at_report;
+  std::mutex mutex;
+  const auto handle = [&](const record_view& record) {
+    if (record.offset() == 0) {
+      if (is_truncated) {
+        cluster.elect_uncleanly("t", 1, 3 - cluster.leader("t", 1), 5);
+        cluster.append("t", 1, {{.value = "last"}});
+      }
+      (void)report.wait_for(2s);  // ends early only if the error overtakes this record
+    }
+    const std::lock_guard lock(mutex);
+    if (record.offset() < 5) offsets.push_back(record.offset());
+    if (record.value().view() == "last") reader.stop();
+  };
+  reader.run_parallel(2, handle, {}, [&](const error& failure) {
+    if (!failure.next_offset()) return;
+    const std::lock_guard lock(mutex);
+    handled_at_report = offsets;
+    reader.seek(*failure.partition(), position::at(*failure.next_offset()));
+    reported.set_value();
+  });
+  CHECK(handled_at_report == std::vector<std::int64_t>{0, 1, 2, 3, 4});
 }
 
 }  // namespace

@@ -445,6 +445,14 @@ error consumer_engine::finish(fetched_set&& opened, error failure, bool has_reco
   return failure;
 }
 
+void consumer_engine::put_back(error failure) {
+  const topic_partition where = failure.partition().value();
+  const auto guard = lock();
+  const partition_state* const state = partitions_.find(where);
+  if (state && state->course == state->polled_course)
+    fetched_.add_failure(where, state->version, std::move(failure), true);
+}
+
 void consumer_engine::shut_down(std::function<void()> done) {
   {
     const auto guard = lock();

@@ -79,6 +79,8 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] decision decision_on(const topic_partition& partition) const {
     return locked([&] { return partitions_.decision_on(partition); });
   }
+  /// The next poll of its partition returns this error of the last poll again, unless the partition is moved first.
+  void put_back(error failure);
   [[nodiscard]] std::vector<topic_partition> assignment_now() const {
     return locked([&] { return partitions_.all(); });
   }
@@ -291,8 +293,8 @@ class consumer_engine final : public poll_waiter, public std::enable_shared_from
   [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                steady_time stored_by);
   void store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done);
-  /// Commits what partition_table::admits asks for. Polls return records of these partitions again afterwards, even if
-  /// the commit fails.
+  /// Commits what partition_table::admits asks for. Polls return records of these partitions again when the
+  /// coordinator has accepted or rejected it.
   void remove_ranges(group::offsets::positions what);
   /// Handles the result of an automatic commit. A failure is reported once, until a commit succeeds again.
   void on_automatic_commit(const error& failure);

@@ -55,6 +55,8 @@ class consumer_workers {
     /// Where its records end that were polled.
     std::int64_t polled_end = 0;
     bool is_held = false;
+    /// It is held while records before this offset are unfinished; see hold_back().
+    std::int64_t held_before = 0;
     /// The user has paused it: it is forgotten when nothing of it runs any more.
     bool is_parting = false;
     /// What was stored last: the position (-1: nothing yet), and how many records were handled then.
@@ -91,6 +93,11 @@ class consumer_workers {
   // --- the polling thread
 
   void poll();
+  /// Leaves an error with next_offset() to a later poll if records before that offset are unfinished, because a seek in
+  /// on_error would drop them. False: it is to be reported now.
+  [[nodiscard]] bool hold_back(const error& failure);
+  /// With the lock.
+  [[nodiscard]] bool has_unfinished_before(const reading& one, std::int64_t offset) const;
   void dispatch(std::vector<record_chunk> polled);
   [[nodiscard]] reading& reading_of(const topic_partition& where, const record_view& first);
   /// The log was truncated: `first` replaces a record that was polled before.

@@ -68,6 +68,7 @@ void consumer_workers::poll() {
   std::vector<record_chunk> polled = engine_.poll_unhandled(failure, std::min(room, engine_.config().poll_records_max));
   if (!polled.empty()) return dispatch(std::move(polled));
   if (failure == client_errc::topic_recreated) drop_replaced();
+  if (hold_back(failure)) return;
   progress_.check(failure);
   if (failure) return;
   bool is_busy = parts_;
@@ -77,6 +78,24 @@ void consumer_workers::poll() {
   }
   (void)engine_.wait(after(is_busy ? look_interval : idle_interval),
                      [this] { return !goes_on() || has_room_.exchange(false) || engine_.choices() != choices_; });
+}
+
+bool consumer_workers::has_unfinished_before(const reading& one, std::int64_t offset) const {
+  return schedule_.of(one.number).records > 0 && schedule_.position_of(one.number).offset < offset;
+}
+
+bool consumer_workers::hold_back(const error& failure) {
+  const std::optional<std::int64_t> next = failure.next_offset();
+  const std::optional<topic_partition>& where = failure.partition();
+  const auto found = next && where ? readings_.find(*where) : readings_.end();
+  if (!next || found == readings_.end()) return false;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!has_unfinished_before(found->second, *next)) return false;
+  }
+  found->second.held_before = *next;  // for share_room(), which comes before the next poll
+  engine_.put_back(failure);
+  return true;
 }
 
 consumer_workers::reading& consumer_workers::reading_of(const topic_partition& where, const record_view& first) {
@@ -156,7 +175,9 @@ void consumer_workers::share_room() {
     for (auto& [where, one] : readings_) {
       const key_schedule::load& its = schedule_.of(one.number);
       const std::size_t weight = one.is_held ? 2 : 1;  // not to and fro with each record
-      const bool is_over = weight * its.records >= records_free || weight * its.bytes >= bytes_free;
+      if (!has_unfinished_before(one, one.held_before)) one.held_before = 0;
+      const bool is_over =
+          one.held_before > 0 || weight * its.records >= records_free || weight * its.bytes >= bytes_free;
       if (std::exchange(one.is_held, is_over) != is_over) (is_over ? held : resumed).push_back(where);
     }
     const bool any =
