@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Programs and files of versions 0.2.0 and 0.3.0 keep working.
 #include <algorithm>
+#include <array>
 #include <kafka/admin.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
@@ -127,13 +128,73 @@ TEST_CASE_METHOD(old_file,
   const std::string text = GENERATE(
       "consumer.ssl.crl.location=x", "consumer.security.protocol=SSSL", "consumer.secrity.protocol=SSL",
       "consumer.sasl.bananas=x", "spring.kafka.consumer.secuirty-protocol=SSL", "spring.kafka.jaas.bananas=x",
-      "producer.security.protocol=SSL",
+      "producer.security.protocol=SSL", "spring.kafka.property.security.protocol=SASL_SSL",
+      "spring.kafka.consumr.security.protocol=SSL", "consumer.overide.security.protocol=SSL",
+      "spring.kafka.consumr.ssl.trust-store-location=x", "SPRING_KAFKA_PROPERTY_SASL_MECHANISM=PLAIN",
       "mp.messaging.incoming.a.security.protocol=SSL\nmp.messaging.incoming.b.security.protocol=PLAINTEXT",
       "my.setting=1", "spring.kafka.properties.my.setting=1", "kafka.bootstrap.servers=a:1\nkafka.my.setting=1");
   CAPTURE(text);
   auto config = logging<consumer_config>();
   CHECK(load(text, config) == client_errc::invalid_config);
   CHECK(warnings.empty());
+}
+
+std::string login_after(const std::string& prefix) {
+  return prefix + "security.protocol=SASL_SSL\n" + prefix + "sasl.mechanism=PLAIN\n" + prefix + "sasl.username=a\n" +
+         prefix + "sasl.password=b\n";
+}
+
+TEST_CASE_METHOD(old_file, "servers are skipped only if no login that is written for them would go to others") {
+  const std::string unset = "=${env:KAFKA_NO_SUCH_VARIABLE}\n";
+  const std::string plain = "bootstrap.servers=a:1\n";
+  const std::string quarkus = "kafka.bootstrap.servers=a:1\n";
+  const std::string spring = "spring.kafka.bootstrap-servers=a:1\n";
+  const std::string channels =
+      "mp.messaging.incoming.b.bootstrap.servers=b:1\nmp.messaging.incoming.c.bootstrap.servers=c:1\n";
+  // The file, the prefix of a login for the skipped servers, and that of a login for the remaining ones.
+  const std::vector<std::array<std::string, 3>> files{
+      {plain + "consumer.bootstrap.servers" + unset, "consumer.", ""},
+      {plain + "consumer.bootstrap.server=b:1\n", "consumer.", ""},
+      {plain + "consumer.overide.bootstrap.servers=b:1\n", "consumer.override.", ""},
+      {quarkus + "%prod.kafka.bootstrap.servers" + unset, "%prod.kafka.", "kafka."},
+      {quarkus + "%prod.mp.messaging.incoming.b.bootstrap.servers" + unset, "%prod.kafka.", "kafka."},
+      {quarkus + channels, "mp.messaging.incoming.b.", "kafka."},
+      {"%prod." + quarkus + channels, "mp.messaging.incoming.c.", "%prod.kafka."},
+      {spring + "spring.kafka.consumer.bootstrapServers" + unset, "spring.kafka.consumer.properties.",
+       "spring.kafka.properties."},
+      {spring + "spring.kafka.consumer.bootstrap-servers[0]" + unset, "spring.kafka.consumer.properties.",
+       "spring.kafka.properties."},
+      {spring + "SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS" + unset, "spring.kafka.consumer.properties.",
+       "spring.kafka.properties."},
+  };
+  for (const auto& [lines, own, other] : files) {
+    const std::string text = lines + "config.providers=env\n";
+    CAPTURE(text);
+    warnings.clear();
+    auto config = logging<consumer_config>();
+    CHECK(load(text + login_after(own), config) == client_errc::invalid_config);
+    CHECK(loaded<consumer_config>(text).bootstrap_servers == "a:1");
+    CHECK(loaded<consumer_config>(text + login_after(other)).bootstrap_servers == "a:1");
+    CHECK(warnings.size() == 2);
+  }
+  auto config = logging<consumer_config>();
+  CHECK(load("SPRING_KAFKA_BOOTSTRAP_SERVERS" + unset + login_after("spring.kafka.properties."), config) ==
+        client_errc::invalid_config);
+  CHECK_THAT(load(quarkus + "mp.messaging.incoming.b.bootstrap.servers=b:1\n" + login_after("mp.messaging.incoming.c."),
+                  config)
+                 .message(),
+             Contains("is for another channel"));
+}
+
+TEST_CASE_METHOD(old_file, "a group or an isolation level that cannot be applied is skipped, also beside a login") {
+  const std::string text =
+      GENERATE("group.id=all\nconfig.providers=env\nconsumer.group.id=${env:KAFKA_NO_SUCH_VARIABLE}\n" +
+                   login_after("consumer."),
+               "group.id=all\nconsumer.isolation.level=read_commited\n" + login_after("consumer."),
+               "spring.kafka.group-id=all\nspring.kafka.consumer.groupId=${KAFKA_NO_SUCH_VARIABLE}\n" +
+                   login_after("spring.kafka.consumer.properties."));
+  CHECK(loaded<consumer_config>(text).group_id == "all");
+  CHECK(warnings.size() == 1);
 }
 
 TEST_CASE_METHOD(old_file, "without a log handler, the warning about skipped lines goes to standard error") {

@@ -50,7 +50,7 @@ void sort_plain(std::string_view client, property one, int rank, layout_sorter& 
       [&](const client_prefix& each) { return one.key.starts_with(each.text) && known_name(one.key) != one.key; });
   if (prefix == client_prefixes.end()) return sorter.take(std::move(one), rank);
   const std::string_view rest = std::string_view(one.key).substr(prefix->text.size());
-  sorter.mark_optional(one, rest, prefix->client == client);
+  sorter.mark_optional(one, rest, prefix->client == client, rank + prefix->rank);
   std::string name = known_name(rest);
   if (name.empty()) return sorter.refuse_name(one, one.key, rest);
   if (prefix->client != client) return sorter.leave(std::move(one), std::string(prefix->text));

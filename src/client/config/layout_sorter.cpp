@@ -26,15 +26,40 @@ bool concerns_security(std::string_view name) {
                      [&](std::string_view each) { return letters.starts_with(each); });
 }
 
+/// The keys that a name may stand for: its own, or else the nearest one and those that follow a mistyped prefix.
+std::vector<std::string> keys_meant_by(std::string_view name) {
+  if (const std::string known = known_name(name); !known.empty()) return {row_key_of(known)};
+  std::string dotted(name);
+  std::replace(dotted.begin(), dotted.end(), '-', '.');
+  std::vector<std::string> keys{row_key_of(std::string(nearest_name(dotted, all_config_keys())))};
+  constexpr std::size_t key_max = 80;
+  for (std::size_t dot = name.find('.', name.size() - std::min(name.size(), key_max)); dot != std::string_view::npos;
+       dot = name.find('.', dot + 1)) {
+    keys.push_back(row_key_of(known_name(name.substr(dot + 1))));
+  }
+  return keys;
+}
+
 }  // namespace
 
-void layout_sorter::mark_optional(const property& one, std::string_view name, bool is_for_client) {
-  const auto resembles_security = [name] {
-    std::string dotted(name);
-    std::replace(dotted.begin(), dotted.end(), '-', '.');
-    return known_name(name).empty() && concerns_security(nearest_name(dotted, all_config_keys()));
+void layout_sorter::mark_optional(const property& one, std::string_view name, bool is_for_client, int rank) {
+  if (is_for_client) {
+    const std::vector<std::string> keys = keys_meant_by(name);
+    if (concerns_security(name) || std::any_of(keys.begin(), keys.end(), concerns_security)) return;
+    if (std::find(keys.begin(), keys.end(), servers_key) != keys.end()) servers_ranks_[one.line] = rank;
+  }
+  optional_.insert(one.line);
+}
+
+bool layout_sorter::has_login_for_servers(int rank) const {
+  const auto has_other_servers = [&](const ranked& login) {
+    return login.rank <= 0 || std::any_of(taken_.begin(), taken_.end(), [&](const ranked& each) {
+             return each.rank >= login.rank && each.rank < rank && row_key_of(each.what.key) == servers_key;
+           });
   };
-  if (!is_for_client || !(concerns_security(name) || resembles_security())) optional_.insert(one.line);
+  return std::any_of(taken_.begin(), taken_.end(), [&](const ranked& each) {
+    return is_of_login(each.what) && (each.rank >= rank || !has_other_servers(each));
+  });
 }
 
 void layout_sorter::take(property one, int rank) {
@@ -70,6 +95,9 @@ file_content layout_sorter::finish() {
     int& rank = highest.try_emplace(row_key_of(each.what.key), each.rank).first->second;
     rank = std::max(rank, each.rank);
   }
+  for (const auto& [line, rank] : servers_ranks_) {
+    if (has_login_for_servers(rank)) optional_.erase(line);
+  }
   file_content content{.mistakes = std::move(mistakes_), .optional_lines = std::move(optional_)};
   for (ranked& each : taken_) {
     if (each.rank == highest[row_key_of(each.what.key)]) content.properties.push_back(std::move(each.what));
@@ -91,6 +119,13 @@ bool take_off(std::string_view& text, std::string_view beginning) noexcept {
   if (!text.starts_with(beginning)) return false;
   text.remove_prefix(beginning.size());
   return true;
+}
+
+bool is_of_login(const property& one) {
+  const std::string key = row_key_of(one.key);
+  if (key != "security.protocol") return key.starts_with("sasl.") || key.starts_with("ssl.key");
+  const std::string protocol = letters_of(one.value);
+  return protocol != "plaintext" && protocol != "ssl";
 }
 
 bool names_one_client(std::string_view key) noexcept {

@@ -2,6 +2,7 @@
 // What the readers of all layouts of files share.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +15,8 @@
 
 namespace kafka::client {
 
+constexpr std::string_view servers_key = "bootstrap.servers";
+
 /// Takes the properties of a file one by one, and puts those for the client in order.
 class layout_sorter {
  public:
@@ -21,10 +24,11 @@ class layout_sorter {
   explicit layout_sorter(std::set<std::size_t> skipped) : skipped_(std::move(skipped)) {}
 
   /// Adds the property to file_content::optional_lines, unless it is for this client and `name`, its key without the
-  /// layout's prefix, is or resembles a setting of TLS or SASL.
-  void mark_optional(const property& one, std::string_view name, bool is_for_client);
+  /// layout's prefix, is, resembles or ends with a setting of TLS or SASL, or with the servers that a login is meant
+  /// for. `rank`: as for take().
+  void mark_optional(const property& one, std::string_view name, bool is_for_client, int rank);
   /// A property for this client. Its key is Kafka's. One of a higher rank replaces those of lower ranks, under any of
-  /// its names.
+  /// its names. Ranks up to 0 are for all clients and profiles.
   void take(property one, int rank);
   /// A property for somebody else, with the key as the file has it. `owner` names whom. It is empty if that is the same
   /// application at another time, as with profiles.
@@ -47,7 +51,12 @@ class layout_sorter {
     std::string owner;
   };
 
+  /// Whether a login would go to servers that it was not written for if the servers of this rank were skipped.
+  [[nodiscard]] bool has_login_for_servers(int rank) const;
+
   std::set<std::size_t> skipped_;
+  /// By line: the optional properties that choose this client's servers.
+  std::map<std::size_t, int> servers_ranks_;
   std::set<std::size_t> optional_;
   std::vector<ranked> taken_;
   std::vector<left_out> left_;
@@ -56,6 +65,9 @@ class layout_sorter {
 
 /// Removes `beginning` from the front of `text`; false if it is not there.
 [[nodiscard]] bool take_off(std::string_view& text, std::string_view beginning) noexcept;
+
+/// Whether the property has credentials, or makes the client use them.
+[[nodiscard]] bool is_of_login(const property& one);
 
 /// Whether the key names one client, so that each client of an application has its own value: its id, or its group.
 [[nodiscard]] bool names_one_client(std::string_view key) noexcept;

@@ -165,6 +165,8 @@ class channel_settings {
   }
 
   void give(const std::vector<property>& winning, layout_sorter& sorter) {
+    const auto is_servers = [](const property& each) { return each.key == servers_key; };
+    if (std::none_of(winning.begin(), winning.end(), is_servers)) refuse_logins_for_other_servers(sorter);
     for (auto& [key, channels] : settings_) {
       setting& first = channels.begin()->second;
       const auto other = std::find_if(channels.begin(), channels.end(),
@@ -187,6 +189,20 @@ class channel_settings {
     int rank = 0;
     std::string shown = {};
   };
+
+  /// The login of one channel must not go to the servers of another.
+  void refuse_logins_for_other_servers(layout_sorter& sorter) const {
+    const auto servers = settings_.find(std::string(servers_key));
+    if (servers == settings_.end()) return;
+    const setting& first = servers->second.begin()->second;
+    for (const auto& [key, channels] : settings_) {
+      const auto has_servers = [&](const auto& each) { return servers->second.contains(each.first); };
+      const setting& login = channels.begin()->second;
+      if (is_of_login(login.what) && std::none_of(channels.begin(), channels.end(), has_servers))
+        return sorter.refuse(first.what, first.shown + ": is for another channel than " + login.shown);
+    }
+  }
+
   std::map<std::string, std::map<std::string, setting>> settings_;
 };
 
@@ -238,7 +254,8 @@ void read_quarkus(std::string_view client, const std::vector<property>& winning,
     }
     each.value = replace_placeholders(each.value, values);
     const bool is_for_client = rank && (place->client.empty() || place->client == client);
-    if (!written.starts_with("kafka.")) sorter.mark_optional(each, name, is_for_client);
+    const int place_and_profile = place->rank + (place->channel.empty() ? rank.value_or(0) : 0);
+    if (!written.starts_with("kafka.")) sorter.mark_optional(each, name, is_for_client, place_and_profile);
     std::string key = known_name(name);
     if (key.empty()) {
       sorter.refuse_name(each, name, name);
@@ -249,7 +266,7 @@ void read_quarkus(std::string_view client, const std::vector<property>& winning,
     } else {
       each.key = std::move(key);
       if (place->channel.empty()) {
-        sorter.take(std::move(each), place->rank + *rank);
+        sorter.take(std::move(each), place_and_profile);
       } else {
         channels.take(std::move(each), place->channel, *rank, written);
       }

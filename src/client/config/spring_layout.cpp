@@ -18,6 +18,8 @@ namespace {
 constexpr std::string_view spring_prefix = "spring.kafka.";
 /// How the names of environment variables begin, which such files may have, too.
 constexpr std::string_view variable_prefix = "SPRING_KAFKA_";
+/// Of Spring's own names for all clients. The map `properties` for all clients overrides them.
+constexpr int lowest_rank = -1;
 
 /// A setting of Spring's own whose name or value differs from Kafka's.
 struct spring_name {
@@ -204,14 +206,14 @@ class spring_login {
     for (const auto& [name, value] : options_) {
       // Outside of the quotes, a password that comes from a variable may have any character.
       if (name == "username" || name == "password") {
-        sorter.take({"sasl." + name, value, line_}, 0);
+        sorter.take({"sasl." + name, value, line_}, lowest_rank);
         continue;
       }
       text += ' ' + name + "=\"";
       for (const char one : value) text.append(one == '"' || one == '\\' ? "\\" : "").append(1, one);
       text += '"';
     }
-    sorter.take({"sasl.jaas.config", text + ';', line_}, 0);
+    sorter.take({"sasl.jaas.config", text + ';', line_}, lowest_rank);
   }
 
  private:
@@ -288,8 +290,9 @@ void read_spring(std::string_view client, const std::vector<std::size_t>& starts
     if (is_idle && below->starts_with("jaas.")) continue;
     spring_place place = place_of(*below);
     const bool is_item = !place.is_map && take_index_off(place.name);
+    const int rank = lowest_rank + (place.owner.empty() ? 0 : 2) + (place.is_map ? 1 : 0);
     if (is_idle || !is_binding(each.key, client))
-      sorter.mark_optional(each, place.name, !is_idle && (place.owner.empty() || place.owner == client));
+      sorter.mark_optional(each, place.name, !is_idle && (place.owner.empty() || place.owner == client), rank);
     const std::string letters = letters_of(place.name);
     const auto* const own = place.is_map ? own_names.end()
                                          : std::find_if(own_names.begin(), own_names.end(),
@@ -305,7 +308,6 @@ void read_spring(std::string_view client, const std::vector<std::size_t>& starts
     } else {
       if (own != own_names.end()) each.value = from_spring(own->type, each.value);
       each.key = std::move(key);
-      const int rank = (place.owner.empty() ? 0 : 2) + (place.is_map ? 1 : 0);
       if (!is_item) {
         sorter.take(std::move(each), rank);
         continue;
