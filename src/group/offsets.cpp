@@ -40,6 +40,10 @@ bool is_unknown(const error& why) noexcept {
 /// the topic counts as deleted. A group that revokes its partitions must not be kept waiting.
 constexpr unsigned unknown_max = 8;
 
+/// Replaces `done` of a commit that has timed out. Its offsets are still sent, so it stays open, with nobody to report
+/// to.
+constexpr std::uint64_t timed_out_caller = UINT64_MAX;
+
 /// Whether a commit with this error was refused because of the membership.
 bool concerns_membership(broker_errc code) noexcept {
   return code == broker_errc::unknown_member_id || code == broker_errc::illegal_generation ||
@@ -153,7 +157,7 @@ void offsets::fail_forgotten(const error& why) {
                                              [&](const auto& entry) { return pending_.contains(entry.first); });
   };
   for (const waiting& one : waiting_) {
-    if (all_gone(one)) committed_.push_back({one.done, one.what, why});
+    if (all_gone(one) && one.done != timed_out_caller) committed_.push_back({one.done, one.what, why});
   }
   std::erase_if(waiting_, all_gone);
   release_idle();
@@ -200,6 +204,7 @@ std::string offsets::sent_topic(const uuid& id) const {
 
 void offsets::finish(std::vector<waiting>& who, const std::map<topic_partition, error>& failures, const error& whole) {
   for (waiting& one : who) {
+    if (one.done == timed_out_caller) continue;
     error failure = whole ? whole : std::move(one.refused);
     for (const auto& [where, offset] : one.what) {
       const auto refused = failures.find(where);
@@ -522,13 +527,24 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
 void offsets::expire(steady_time now) {
   const auto late = [&](const waiting& one) { return now >= one.deadline; };
   for (std::vector<waiting>* who : {&waiting_, &sent_for_}) {
-    for (const waiting& one : *who) {
-      if (!late(one)) continue;
-      std::string cause = "the offsets were not committed in time";
-      if (last_error_) cause += "; last error: " + last_error_.message();
-      committed_.push_back({one.done, one.what, {client_errc::timed_out, std::move(cause)}});
+    if (std::ranges::none_of(*who, late)) continue;
+    for (waiting& one : std::exchange(*who, {})) {
+      if (late(one)) {
+        std::string cause = "the offsets were not committed in time";
+        if (last_error_) cause += "; last error: " + last_error_.message();
+        committed_.push_back({one.done, one.what, {client_errc::timed_out, std::move(cause)}});
+        if (one.what.empty()) continue;
+        one.done = timed_out_caller;
+        one.deadline = never;
+      }
+      // Periodic commits must not pile up during an outage.
+      if (!who->empty() && one.done == timed_out_caller && who->back().done == timed_out_caller &&
+          std::ranges::all_of(who->back().what, [&](const auto& each) { return one.what.contains(each.first); })) {
+        one.number = who->back().number;
+        who->pop_back();
+      }
+      who->push_back(std::move(one));
     }
-    std::erase_if(*who, late);
   }
 }
 

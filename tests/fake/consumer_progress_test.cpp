@@ -168,6 +168,19 @@ TEST_CASE_METHOD(progress_fixture, "poll returns records even if it may not remo
   CHECK_FALSE(assigned(config).poll(20s).empty());
 }
 
+TEST_CASE_METHOD(progress_fixture, "poll returns no records while the removal of the ranges is retried") {
+  append(50, few_keys);
+  leave_ranges(0, 49);
+  cluster.control(
+      api_key::offset_commit, [](auto& request) { return request.fail(broker_errc::coordinator_load_in_progress); }, 4);
+  consumer_config config = settings();
+  config.auto_commit = false;
+  config.max_poll_interval = 200ms;  // less than the retries take
+  consumer reader = assigned(config);
+  REQUIRE_FALSE(reader.poll(20s).empty());
+  CHECK(committed().metadata.empty());
+}
+
 TEST_CASE_METHOD(progress_fixture, "run passes on the ranges that it has not reached") {
   append(50, [](std::int64_t offset) { return offset % 10 == 0 ? "blocked" : own_key(offset); });
   leave_ranges(0, 45);

@@ -122,7 +122,8 @@ void consumer_engine::remove_ranges(group::offsets::positions what) {
   std::vector<topic_partition> waiting;
   waiting.reserve(what.size());
   for (const auto& [where, offset] : what) waiting.push_back(where);
-  commit(std::move(what), after(commit_patience()), [this, waiting = std::move(waiting)](const error&) {
+  // Without a deadline: a commit that has timed out is still sent, and would arrive after records were returned.
+  commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {
     {
       const auto guard = lock();
       for (const topic_partition& where : waiting) partitions_.end_removal(where);

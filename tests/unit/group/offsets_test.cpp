@@ -518,5 +518,100 @@ TEST_CASE_METHOD(fixture,
   REQUIRE(reported[0].failure == broker_errc::unknown_topic_or_partition);
 }
 
+using offsets_by_partition = std::map<std::int32_t, std::int64_t>;
+
+offsets_by_partition offsets_in(const protocol::offset_commit_request& request) {
+  offsets_by_partition out;
+  for (const auto& partition : request.topics.at(0).partitions)
+    out[partition.partition_index] = partition.committed_offset;
+  return out;
+}
+
+TEST_CASE_METHOD(fixture,
+                 "a commit that has timed out is reported once, and stays open until its offsets are committed") {
+  self.commit(1, {{zero, {10}}}, now + 1s);
+  const auto first = sent();
+  self.commit(2, {{zero, {20}}}, now + 1s);
+  self.commit(3, {{zero, {30}}}, now + 1s);
+  answer(first, broker_errc::coordinator_load_in_progress);
+  now += 2s;
+  self.expire(now);
+  CHECK(self.take_committed().size() == 3);
+  CHECK(self.expiry() == never);
+  const std::map<topic_partition, std::uint64_t> open{{zero, 1}};
+  CHECK(self.oldest_open_commits() == open);
+  self.commit(4, {{zero, {40}}}, never);
+  self.cancel_commit(4);
+  const auto again = sent();
+  CHECK(offsets_in(again) == offsets_by_partition{{0, 30}});
+  CHECK(self.oldest_open_commits() == open);
+  answer(again);
+  CHECK(self.oldest_open_commits().empty());
+  CHECK(self.take_committed().empty());
+}
+
+TEST_CASE_METHOD(fixture, "a cancelled commit is not sent, and the other commits of its partitions are") {
+  self.commit(1, {{zero, {5}}}, never);
+  self.commit(2, {{zero, {9}}, {one, {9}}}, never);
+  const bool cancels_last = GENERATE(false, true);
+  self.cancel_commit(cancels_last ? 2 : 1);
+  const auto request = sent();
+  CHECK(offsets_in(request) == (cancels_last ? offsets_by_partition{{0, 5}} : offsets_by_partition{{0, 9}, {1, 9}}));
+  answer(request);
+  const auto reported = self.take_committed();
+  REQUIRE(reported.size() == 1);
+  CHECK(reported[0].done == (cancels_last ? 1U : 2U));
+  CHECK_FALSE(reported[0].failure);
+}
+
+TEST_CASE_METHOD(fixture, "a cancelled commit does not bring back an offset older than the committed one") {
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never);
+  self.commit(2, {{zero, {7}}}, never);
+  REQUIRE(offsets_in(sent()) == offsets_by_partition{{0, 7}, {1, 5}});
+  protocol::offset_commit_response response;
+  auto& topic = response.topics.emplace_back();
+  topic.name = "t";
+  topic.partitions.push_back({0, 0, {}});
+  topic.partitions.push_back({1, static_cast<std::int16_t>(broker_errc::coordinator_load_in_progress), {}});
+  (void)self.on_commit(&response, {}, "b:1", true, now);
+  self.commit(3, {{zero, {9}}}, never);
+  self.cancel_commit(3);
+  now = self.deadline();
+  CHECK(offsets_in(sent()) == offsets_by_partition{{1, 5}});
+}
+
+TEST_CASE_METHOD(fixture, "a commit in flight is cancelled only after it is taken back") {
+  self.commit(1, {{zero, {5}}}, never);
+  self.await(2, never);
+  (void)sent();
+  self.cancel_commit(1);
+  REQUIRE(self.is_sent(1));
+  self.take_back_commit();
+  CHECK_FALSE(self.is_sent(1));
+  self.cancel_commit(1);
+  CHECK(self.is_idle());
+  const auto reported = self.take_committed();
+  REQUIRE(reported.size() == 1);
+  CHECK(reported[0].done == 2);
+}
+
+TEST_CASE_METHOD(fixture, "a commit that is taken back is sent again, without replaced offsets and lost partitions") {
+  const topic_partition two{"t", 2};
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never);
+  self.commit(2, {{two, {5}}}, never);
+  (void)sent();
+  self.commit(3, {{zero, {9}}}, never);
+  self.forget({two}, broker_errc::illegal_generation);
+  self.take_back_commit();
+  const auto lost = self.take_committed();
+  REQUIRE(lost.size() == 1);
+  CHECK(lost[0].done == 2);
+  CHECK(lost[0].failure == broker_errc::illegal_generation);
+  const auto again = sent();
+  CHECK(offsets_in(again) == offsets_by_partition{{0, 9}, {1, 5}});
+  answer(again);
+  CHECK(self.take_committed().size() == 2);
+}
+
 }  // namespace
 }  // namespace kafka::group
