@@ -147,7 +147,8 @@ handshake::step handshake::take_login_check(const shared_bytes& body) {
   protocol::sasl_handshake_response response;
   if (error failure = protocol::decode(body, framed_login_since, response)) return fail(std::move(failure));
   state_ = state::finished;
-  if (static_cast<broker_errc>(response.error_code) != broker_errc::unsupported_sasl_mechanism) {
+  if (static_cast<broker_errc>(response.error_code) != broker_errc::unsupported_sasl_mechanism ||
+      response.mechanisms.empty()) {
     memory_.unheard = 0;
     return versions_;
   }

@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "fake/control.hpp"
+#include "protocol/messages/sasl.hpp"
 #include "sim/seeds.hpp"
 #include "support/client_fixtures.hpp"
 
@@ -233,6 +234,13 @@ TEST_CASE("init can be called again after a broker wrongly expected a login") {
       4);
   self.cluster.control(
       api_key::metadata, [](fake::call&) { return fake_verdict{fake_verdict::kind::drop_connection, {}, {}}; }, 4);
+  const auto expect_login = [](fake::call&) {
+    return fake::verdict::edited<protocol::sasl_handshake_response>([](auto& response) {
+      response.error_code = static_cast<std::int16_t>(broker_errc::unsupported_sasl_mechanism);
+      response.mechanisms.push_back("PLAIN");
+    });
+  };
+  self.cluster.control(api_key::sasl_handshake, expect_login, 1);
   REQUIRE(self.transact(call::init{}) == client_errc::authentication_failed);
   REQUIRE_FALSE(self.transact(call::init{}));
 }

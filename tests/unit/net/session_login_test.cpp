@@ -234,7 +234,8 @@ TEST_CASE("after two such connections, the broker's response decides whether a l
     CHECK(why.message().find("PLAIN, GSSAPI (security.protocol, sasl.mechanism)") != std::string::npos);
   }
   SECTION("it expects no login") {
-    with.say_mechanism(static_cast<std::int16_t>(broker_errc::illegal_sasl_state), {});
+    const broker_errc code = GENERATE(broker_errc::illegal_sasl_state, broker_errc::unsupported_sasl_mechanism);
+    with.say_mechanism(static_cast<std::int16_t>(code), {});
     CHECK(with.session.is_ready());
     CHECK(with.memory.unheard == 0);
   }
