@@ -132,6 +132,30 @@ TEST_CASE_METHOD(read_by_group, "a sum of lags is not known while one of them is
   CHECK(run({"groups", "lag", "g", "-s", "--json"}) == "{\"group\":\"g\",\"lag\":null}\n");
 }
 
+TEST_CASE_METHOD(read_by_group, "the lag is not known if the committed offset is beyond the end") {
+  run({"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"});
+  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t0\n");
+  cluster.elect_uncleanly("t", 0, 1, 0);
+  cluster.append("t", 0, {{.value = "new"}});
+  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t-\n");
+  CHECK(run({"groups", "lag", "g", "--lag", ">0"}) == "g\tt\t0\t3\t1\t-\t-\t-\t-\n");
+}
+
+TEST_CASE_METHOD(read_by_group, "a sum of lags is not known if a topic of the group cannot be described") {
+  cluster.cap_version(api_key::metadata, 12);  // later versions would fail as a whole
+  // The topics are described right after the offsets are fetched.
+  const auto describes = std::make_shared<bool>(false);
+  cluster.control(api_key::offset_fetch, [describes](fake_request& asked) {
+    *describes = true;
+    return asked.pass();
+  });
+  cluster.control(api_key::metadata, [describes](fake_request& asked) {
+    return std::exchange(*describes, false) ? asked.fail(broker_errc::topic_authorization_failed) : asked.pass();
+  });
+  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t-\n");
+  CHECK(run({"groups", "lag", "g", "--by-topic"}) == "g\tt\t-\n");
+}
+
 TEST_CASE_METHOD(read_by_group, "a partition without a leader does not hide the lag of the others") {
   cluster.stop_node(2);
   CHECK(run({"groups", "lag", "g"}) == "g\tt\t0\t0\t3\t3\t-\t-\t-\ng\tt\t1\t0\t-\t-\t-\t-\t-\n");

@@ -42,13 +42,15 @@ struct partition_lag {
   const described_member* owner = nullptr;
   /// Of a share group, which has finished some records behind its offset, too.
   std::optional<std::int64_t> unfinished;
-  /// Where nothing is committed: the number of offsets that the log has.
+  /// Where members would reset their position: the number of offsets that the log has.
   std::optional<std::int64_t> unread;
 
+  /// Nothing is committed, or an offset beyond the end, as after a truncation.
+  [[nodiscard]] bool needs_reset() const { return end && (!committed || *committed > *end); }
   /// Not known for unread records: the settings of the members decide whether they will be read or skipped.
   [[nodiscard]] std::optional<std::int64_t> lag() const {
     if (unfinished) return unfinished;
-    if (committed && end) return std::max<std::int64_t>(0, *end - *committed);
+    if (committed && end && *committed <= *end) return *end - *committed;
     return unread == 0 ? unread : std::nullopt;
   }
   /// What filters compare, so that they do not hide unread records.
@@ -76,6 +78,8 @@ struct group_lag {
   std::map<topic_partition, partition_lag> partitions;
   /// The topics that its members subscribe to.
   std::set<std::string> subscribed = {};
+  /// Those of its topics that could not be described, so that partitions may be missing.
+  std::set<std::string> undescribed = {};
 
   /// The sum for the partitions that pass the filter; not known if there are none.
   [[nodiscard]] lag_sum total(const lag_filter& filter) const {
@@ -86,7 +90,7 @@ struct group_lag {
       sum.add(each);
       has_any = true;
     }
-    return has_any ? sum : lag_sum{std::nullopt, std::nullopt};
+    return has_any && undescribed.empty() ? sum : lag_sum{std::nullopt, std::nullopt};
   }
 };
 
@@ -155,10 +159,11 @@ void add_unread_partitions(admin_session& admin, std::vector<group_lag>& groups,
   if (names.empty()) return;
   for (const topic_description& topic : admin->describe_topics({names.begin(), names.end()})) {
     // A member may wait for its topic. Other partitions report their failure when their end is requested.
-    if (topic.failure != broker_errc::unknown_topic_or_partition && !with_partitions.contains(topic.name))
-      wrong.add(topic.failure);
+    const bool has_failed = topic.failure && topic.failure != broker_errc::unknown_topic_or_partition;
+    if (has_failed && !with_partitions.contains(topic.name)) wrong.add(topic.failure);
     for (group_lag& group : groups) {
       if (!group.subscribed.contains(topic.name)) continue;
+      if (has_failed) group.undescribed.insert(topic.name);
       for (const partition_description& each : topic.partitions)
         group.partitions.try_emplace({topic.name, each.partition});
     }
@@ -190,17 +195,17 @@ void look_up_ends(admin_session& admin, std::vector<group_lag>& groups, failures
     partitions.erase(where);
   }
   auto ends = offsets_at(admin, partitions, position::newest(), wrong);
-  std::set<topic_partition> uncommitted;
+  std::set<topic_partition> to_reset;
   for (group_lag& group : groups) {
     for (auto& [where, each] : group.partitions) {
       each.end = ends[where];
-      if (each.end && !each.committed) uncommitted.insert(where);
+      if (each.needs_reset()) to_reset.insert(where);
     }
   }
-  auto starts = offsets_at(admin, uncommitted, position::oldest(), wrong);
+  auto starts = offsets_at(admin, to_reset, position::oldest(), wrong);
   for (group_lag& group : groups) {
     for (auto& [where, each] : group.partitions) {
-      if (each.end && !each.committed && starts[where])
+      if (each.end && each.needs_reset() && starts[where])
         each.unread = std::max<std::int64_t>(0, *each.end - *starts[where]);
     }
   }
@@ -219,6 +224,7 @@ void append_lines(std::string& out, const group_lag& group, const groups_lag_opt
 void append_topics(std::string& out, const group_lag& group, const groups_lag_options& options) {
   std::map<std::string, lag_sum> topics;
   for (const auto& [where, each] : group.partitions) topics[where.topic].add(each);
+  for (const std::string& topic : group.undescribed) topics[topic] = {std::nullopt, std::nullopt};
   for (const auto& [topic, sum] : topics) {
     if (!options.filter.passes(sum.lag_max)) continue;
     append_line(out, options.json, {{"group", group.group}, {"topic", topic}, {"lag", sum.lag}});
@@ -304,8 +310,9 @@ void declare_groups_lag(command_set& program) {
       "  kafka-cli groups lag -s --watch                            the sum of each group, live\n"
       "  kafka-cli groups lag billing --by-topic\n"
       "  kafka-cli groups lag -t orders                             who reads the topic\n"
-      "All partitions of the group's topics are shown. If one has records but no committed offset, its lag and the\n"
-      "sum are unknown; --lag then counts all its records, and JSON has their number as unread.\n"
+      "All partitions of the group's topics are shown. If one has records but no committed offset, or one beyond\n"
+      "its end, its lag and the sum are unknown; --lag then counts all its records, and JSON has their number as\n"
+      "unread. The sum is also unknown if a topic cannot be described.\n"
       "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed. Of a share group, the\n"
       "records before the offset are finished, the lag counts what is not finished, and one of the readers is "
       "shown.\n"
