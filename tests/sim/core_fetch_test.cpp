@@ -302,6 +302,7 @@ TEST_CASE_METHOD(consumer_fixture, "batches that all end before the position are
   REQUIRE(values_received() == strings{"a"});
   REQUIRE(failures.size() == 1);
   REQUIRE(failures[0] == client_errc::corrupt_batch);
+  REQUIRE(failures[0].next_offset() == 2);
 }
 
 TEST_CASE_METHOD(consumer_fixture,

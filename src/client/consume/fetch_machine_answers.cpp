@@ -419,7 +419,7 @@ void fetch_machine::on_standstill(entry& partition, steady_time now) {
   constexpr unsigned lasting = 3;
   if (state.standstills != lasting) return;
   state.reported_failure = state.last_error.code();
-  report(partition, state.last_error);
+  report(partition, state.last_error.with_partition(partition.first, state.offset + 1));
 }
 
 void fetch_machine::leave_follower(partition_state& state, steady_time now) {
