@@ -94,6 +94,7 @@ TEST_CASE_METHOD(old_file, "a transactional id for the client itself is not opti
 TEST_CASE_METHOD(old_file, "lines that earlier versions skipped load with one warning that names them") {
   const auto [text, name] = GENERATE(table<std::string, std::string>({
       {"consumer.my.interceptor.endpoint=x\nproducer.my.interceptor.endpoint=y", "consumer.my.interceptor.endpoint"},
+      {"consumer.monitoring.interceptor.security.protocol=SSL", "monitoring.interceptor.security.protocol"},
       {"consumer.enable.auto.offset.store=false", "enable.auto.offset.store"},
       {"main.consumer.group.protocol=streams", "group.protocol"},
       {"restore.consumer.ssl.bananas=x", "ssl.bananas"},

@@ -32,10 +32,17 @@ std::vector<std::string> keys_meant_by(std::string_view name) {
   std::string dotted(name);
   std::replace(dotted.begin(), dotted.end(), '-', '.');
   std::vector<std::string> keys{row_key_of(std::string(nearest_name(dotted, all_config_keys())))};
-  constexpr std::size_t key_max = 80;
-  for (std::size_t dot = name.find('.', name.size() - std::min(name.size(), key_max)); dot != std::string_view::npos;
-       dot = name.find('.', dot + 1)) {
-    keys.push_back(row_key_of(known_name(name.substr(dot + 1))));
+  // Not after any prefix: plug-ins have clients of their own, as in `my.interceptor.security.protocol`.
+  static const std::vector<std::string_view> prefix_words{"admin",    "consumer",   "override",
+                                                          "producer", "properties", "property"};
+  constexpr int words_max = 3;
+  for (int word = 0; word < words_max; ++word) {
+    const std::size_t dot = name.find('.');
+    if (dot == std::string_view::npos) break;
+    const std::string_view nearest = nearest_name(letters_of(name.substr(0, dot)), prefix_words);
+    if (std::ranges::find(prefix_words, nearest) == prefix_words.end()) break;
+    name.remove_prefix(dot + 1);
+    keys.push_back(row_key_of(known_name(name)));
   }
   return keys;
 }
