@@ -139,7 +139,7 @@ class share_consumer {
 };
 
 /// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt the write of a letter, so
-/// `writer` must live until async_run has completed.
+/// `writer` must live until async_run has completed. A cancelled handler causes a letter only at the last delivery.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                                share_consumer::record_handler handler);
 

@@ -46,12 +46,14 @@ class share_consumer {
 
   /// Replaces the topics, and joins the group. Throws kafka::error (invalid_argument, closed).
   void subscribe(const std::vector<std::string>& topics);
-  /// Leaves the group. Records that polls have returned can still be decided.
+  /// Leaves the group. Records that polls have returned can still be decided. As after subscribe(), polls still return
+  /// the records that were acquired at their last delivery.
   void unsubscribe() { subscribe({}); }
 
   /// At most poll_records_max records; none after `timeout`, wakeup() or `stop`. Nothing is fetched ahead of a poll,
   /// because each delivery uses up an attempt. Records that arrive too late for this poll, or exceed its limit, wait
-  /// two seconds for further polls; those at their first attempt are then released.
+  /// two seconds for further polls, or up to 20 between polls that do not wait. They are then released if that leaves
+  /// two deliveries; see consumer_config::share_delivery_count_limit.
   /// Throws kafka::error if no records can come: closed, invalid_state without topics, or the group has refused this
   /// member for good.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, const std::stop_token& stop = {});
@@ -91,9 +93,9 @@ class share_consumer {
 
   [[nodiscard]] share_metrics metrics() const;
 
-  /// Sends the decisions, releases all other records, and leaves the group. Returns the first failed decision that
-  /// no call has reported yet, the error of a dead letter that is given up, or timed_out; the consumer is closed
-  /// anyway.
+  /// Sends the decisions, releases all other records, and leaves the group. Returns an error if that ends a record at
+  /// its last delivery which the program has not got, or which may need a dead letter. Otherwise returns the first
+  /// failed decision that no call has reported yet, or timed_out. The consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
@@ -117,7 +119,8 @@ struct dead_letter_options {
 ///
 /// If the letter cannot be written, that error is thrown, and the record stays locked. It comes back after a growing
 /// delay for another write, without a call of `handler`. The last attempt, too, is made under the lock of the one
-/// before, so that the broker has a delivery left if this member ends before the letter is written.
+/// before, so that the broker has a delivery left if this member ends before the letter is written. After a write
+/// that blocked and failed, no letter is tried for the same time again.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,

@@ -9,6 +9,7 @@
 
 #include <kafka/async.hpp>
 
+#include "client/engine/share_engine.hpp"
 #include "fake/job_queue.hpp"
 
 namespace kafka::test {
@@ -217,6 +218,97 @@ TEST_CASE("close returns the error of a dead letter that it has to give up") {
   }));
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 2}});
   REQUIRE(worker.close().message().find("without a dead letter") != std::string::npos);
+}
+
+/// A group with two deliveries, whose jobs are at the last one.
+struct last_deliveries : job_queue {
+  last_deliveries() : job_queue(3) {
+    manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+    REQUIRE(member().poll(30s).size() == 3);
+  }
+  /// Accepts the first job, and leaves the others in the queue of the member.
+  void acquire(share_consumer& worker) const {
+    worker.subscribe({"t"});
+    worker.set_poll_records_max(1);
+    const acquired_records first = worker.poll(30s);
+    REQUIRE(first.size() == 1);
+    first.accept_all();
+  }
+  [[nodiscard]] consumer_config with_limit() const {
+    consumer_config out = config();
+    out.share_delivery_count_limit = 2;
+    return out;
+  }
+};
+
+TEST_CASE("a loop that stops handles all last deliveries though on_error throws") {
+  const last_deliveries jobs;
+  share_consumer worker(jobs.with_limit());
+  jobs.acquire(worker);
+  worker.stop();
+  int calls = 0;
+  const auto fail = [&](const acquired_record&) { throw std::runtime_error(std::to_string(++calls)); };
+  REQUIRE_THROWS_AS(worker.run(fail, {}, [](const error&) { throw std::logic_error("enough"); }), std::logic_error);
+  REQUIRE(calls == 2);
+}
+
+TEST_CASE("a loop takes the attempts of its dead letters for the limit before its first record, on all its threads") {
+  const last_deliveries jobs;
+  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  share_consumer worker(jobs.config());
+  jobs.acquire(worker);
+  worker.stop();
+  std::latch both(2);
+  worker.run_parallel(
+      2, with_dead_letters(writer, {"failed", "g", 2}, [&](const acquired_record&) { both.arrive_and_wait(); }));
+  REQUIRE(worker.metrics().accepted == 3);
+}
+
+TEST_CASE("after unsubscribe, polls return the waiting last deliveries, and close reports the rest") {
+  const last_deliveries jobs;
+  share_consumer worker(jobs.with_limit());
+  jobs.acquire(worker);
+  worker.unsubscribe();
+  REQUIRE(worker.poll(0s).size() == 1);
+  REQUIRE(worker.close().message().find("offset 2 of t") != std::string::npos);
+}
+
+TEST_CASE("a poll that waits looks again if the records that ended its demand have left the queue") {
+  const job_queue jobs(1);
+  consumer_config config = jobs.config();
+  client::runtime_options options = client::runtime_options_of(config);
+  const auto engine = client::share_engine::make(config, {}, client::make_threaded_runtime(std::move(options)));
+  engine->subscribe({"t"});
+  REQUIRE(engine->poll_now({engine->usual_demand()}).records.empty());
+  REQUIRE(engine->wait(client::after(30s)));
+  engine->subscribe({"other"});
+  CHECK(engine->wait(steady_time::min()));
+  client::shut_down_and_wait(*engine, client_errc::closed);
+}
+
+TEST_CASE("terminal cancellation writes no dead letter for a job that has a delivery left") {
+  job_queue jobs(1);
+  jobs.cluster.create_topic("failed");
+  boost::asio::io_context context;
+  async::producer writer(context, {.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  async::share_consumer worker(context, jobs.config());
+  worker.subscribe({"t"});
+  bool has_started = false;
+  bool has_ended = false;
+  const auto wait = [&](const acquired_record&) -> awaitable<void> {
+    has_started = true;
+    boost::asio::steady_timer timer(context, 1h);
+    co_await timer.async_wait(boost::asio::use_awaitable);
+  };
+  boost::asio::cancellation_signal cancel;
+  worker.async_run(
+      1, async::with_dead_letters(writer, {"failed", "g", 1}, wait),
+      boost::asio::bind_cancellation_slot(cancel.slot(), [&](boost::system::error_code) { has_ended = true; }));
+  while (!has_started) context.run_one();
+  cancel.emit(boost::asio::cancellation_type::terminal);
+  while (!has_ended) context.run_one();
+  REQUIRE(jobs.cluster.records("failed", 0).empty());
+  while (jobs.state().records != std::vector{job_state{job_status::available, 1}}) context.run_one_for(10ms);
 }
 
 /// An async_run whose handlers wait until they are let go or cancelled.

@@ -44,7 +44,8 @@ kafka_add_test(sim_core
 # Members that handle records on several threads.
 kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)
 
-kafka_add_test(sim_share SOURCES share_faults_test.cpp share_queue_test.cpp share_records_test.cpp share_sim_test.cpp
+kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.cpp share_queue_test.cpp
+  share_records_test.cpp share_sim_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
 
 kafka_trust_strings(sim_client sim_core sim_parallel sim_share)

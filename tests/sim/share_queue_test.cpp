@@ -14,14 +14,14 @@ using job_status = fake_share_state::status;
 bool fail_job(const acquired_record& job, int attempts, const error& written) {
   const dead_letter_options options{"dlq", "g", attempts};
   client::dead_letter letter(options, job);
-  if (!letter.is_due(letter.needs_handler() ? std::make_exception_ptr(std::runtime_error("poison")) : nullptr)) {
+  if (!letter.is_due(letter.needs_handler() ? std::make_exception_ptr(std::runtime_error("poison")) : nullptr, {})) {
     job.retry();
     return false;
   }
   if (written) {
-    REQUIRE_THROWS_AS(letter.on_written(written), error);
+    REQUIRE_THROWS_AS(letter.on_written(written, {}), error);
   } else {
-    letter.on_written({});
+    letter.on_written({}, {});
   }
   return true;
 }
@@ -31,7 +31,7 @@ TEST_CASE("a retry waits twice as long at each attempt up to the maximum, while 
   world.set("share.record.lock.duration.ms", "3000");
   world.set("share.delivery.count.limit", "10");
   world.fill(1);
-  share_user user(world);
+  share_user user(world, {.share_delivery_count_limit = 10});
   acquired_records failed = user.poll();
   for (const std::chrono::milliseconds delay : {1s, 2s, 4s, 8s, 10s, 10s}) {
     const steady_time failed_at = world.now();

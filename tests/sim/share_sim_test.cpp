@@ -79,7 +79,8 @@ class share_run : share_world {
                                           .poll_records_max = 1 + random_.below(20),
                                           .exact_records = below(2) == 0,
                                           .share_retry_backoff = retry_delay,
-                                          .share_retry_backoff_max = retry_delay});
+                                          .share_retry_backoff_max = retry_delay,
+                                          .share_delivery_count_limit = 30'000});
   }
 
   void disturb() {
@@ -209,13 +210,13 @@ class share_run : share_world {
     const dead_letter_options options{"dlq", "g", 30'000};
     client::dead_letter letter(options, record);
     if (letter.needs_handler()) record.reject();
-    if (!letter.is_due(nullptr)) return;
+    if (!letter.is_due(nullptr, now())) return;
     if (below(2) == 0) {
-      REQUIRE_THROWS_AS(letter.on_written(client_errc::timed_out), error);
+      REQUIRE_THROWS_AS(letter.on_written(client_errc::timed_out, now()), error);
       return;
     }
     records_[at].has_letter = true;
-    letter.on_written({});
+    letter.on_written({}, now());
     if (one.is_closing) return;  // closing has released the record before
     one.owed.emplace(at, decision::reject);
     ++records_[at].endings;

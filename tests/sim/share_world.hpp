@@ -108,6 +108,11 @@ class share_user {
     return out;
   }
   void put_back(acquired_records taken) { queue_.put_back(std::move(taken), true); }
+  void subscribe(const std::set<std::string>& topics) {
+    queue_.keep(topics);
+    machine.subscribe(topics);
+    tick();
+  }
   /// Accepts records until none comes for this long, and returns their offsets.
   std::vector<std::int64_t> drain(std::chrono::milliseconds quiet = 10s) {
     std::vector<std::int64_t> out;

@@ -411,6 +411,14 @@ constexpr std::array consumer_rows{
                  longest,
                  {},
                  own},
+    consumer_row{"share.delivery.count.limit",
+                 "share_delivery_count_limit",
+                 &consumer_config::share_delivery_count_limit,
+                 "For share consumers: the group's setting of this name, which brokers do not report to members.",
+                 2,
+                 INT16_MAX,
+                 {},
+                 own},
 };
 
 using admin_row = config_row<admin_config>;

@@ -86,15 +86,18 @@ share_demand share_engine::usual_demand(steady_time until) const noexcept {
 }
 
 bool share_engine::has_ready() {
-  return !queue_.empty() || refusal_ || shut_out_ || (hears_problems_ && !problems_.empty());
+  return has_met_demand_ || !queue_.empty() || refusal_ || shut_out_ || (hears_problems_ && !problems_.empty());
 }
 
 share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   auto guard = lock();
+  has_met_demand_ = false;
   if (is_closed()) return {{}, {client_errc::closed, "the consumer was closed"}, true};
   if (refusal_) return {{}, refusal_, true};
   if (shut_out_) return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0};
-  if (topics_.empty()) return {{}, {client_errc::invalid_state, "the consumer is not subscribed to a topic"}, true};
+  // Records at their last delivery outlast the subscription.
+  if (topics_.empty() && queue_.empty())
+    return {{}, {client_errc::invalid_state, "the consumer is not subscribed to a topic"}, true};
   poll_result out;
   hears_problems_ = request.hears_problems;
   if (hears_problems_ && !problems_.empty()) {
@@ -152,7 +155,8 @@ void share_engine::put_back(acquired_records taken, bool was_handed_over) {
 
 // --- loops
 
-void share_engine::begin_loop(std::function<void()> on_interrupt) {
+void share_engine::begin_loop(int letter_attempts, std::function<void()> on_interrupt) {
+  if (letter_attempts > 0) machine_.expect_letters(letter_attempts);
   const auto guard = lock();
   on_interrupt_ = std::move(on_interrupt);
   is_in_loop_ = true;
@@ -248,7 +252,7 @@ void share_engine::keep(share_results& results) {
     if (problems_.size() < problems_max) problems_.push_back(std::move(one));
   }
   if (results.refusal) refusal_ = results.refusal;
-  if (results.given_up) given_up_ = results.given_up;
+  if (!given_up_) given_up_ = results.given_up;
   if (results.has_withdrawn) pace_.on_withdrawn();
   if (results.records.empty() && !results.has_withdrawn) return;
   for (leased_chunk& one : results.records) {
@@ -258,7 +262,9 @@ void share_engine::keep(share_results& results) {
     queue_.add(std::move(one));
   }
   queue_.keep(topics_);
-  if (!queue_.empty()) machine_.want({});
+  if (queue_.empty()) return;
+  machine_.want({});
+  has_met_demand_ = true;
 }
 
 void share_engine::take(actions& step) {

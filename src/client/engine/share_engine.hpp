@@ -59,7 +59,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void put_back(acquired_records taken, bool was_handed_over = true);
 
   /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes.
-  void begin_loop(std::function<void()> on_interrupt = {});
+  /// `letter_attempts`: of the handler's dead letters, if it is known to write them.
+  void begin_loop(int letter_attempts, std::function<void()> on_interrupt = {});
   void interrupt_loop();
   /// As poll_waiter::stop_loops. A loop acquires nothing more, even if all its threads are busy.
   void stop_loops() noexcept;
@@ -116,6 +117,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   // Under the lock.
   std::set<std::string> topics_;
   acquired_queue queue_;
+  /// Records have ended the demand of a poll. It must look again, even if they have left the queue since.
+  bool has_met_demand_ = false;
   poll_pace pace_;
   std::function<void()> on_interrupt_;
   std::deque<error> problems_;

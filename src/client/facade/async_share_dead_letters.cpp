@@ -26,13 +26,15 @@ boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const letter_rules>
   } catch (...) {
     thrown = std::current_exception();
   }
-  if (letter.is_due(thrown)) {
+  const boost::asio::cancellation_state cancellation = co_await boost::asio::this_coro::cancellation_state;
+  const bool is_cancelled = cancellation.cancelled() != boost::asio::cancellation_type::none;
+  if (letter.is_due(thrown, std::chrono::steady_clock::now(), is_cancelled)) {
     co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
     const message written = letter.to_message();
     error failure;
     boost::system::error_code code;
     co_await rules->writer.async_send(written, failure, boost::asio::redirect_error(boost::asio::use_awaitable, code));
-    letter.on_written(failure);
+    letter.on_written(failure, std::chrono::steady_clock::now());
   }
   if (thrown) std::rethrow_exception(thrown);
 }
@@ -42,8 +44,9 @@ boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const letter_rules>
 share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                  share_consumer::record_handler handler) {
   client::dead_letter::check(options, static_cast<bool>(handler));
-  return [rules = std::make_shared<const letter_rules>(letter_rules{writer, std::move(options), std::move(handler)})](
-             const acquired_record& record) { return handle_or_write(rules, record); };
+  const auto rules = std::make_shared<const letter_rules>(letter_rules{writer, std::move(options), std::move(handler)});
+  return client::letter_handler<share_consumer::record_handler>{
+      [rules](const acquired_record& record) { return handle_or_write(rules, record); }, rules->options.attempts};
 }
 
 }  // namespace kafka::async

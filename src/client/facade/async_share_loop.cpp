@@ -11,6 +11,7 @@
 
 #include "client/async/async_operation.hpp"
 #include "client/loops/share_loop.hpp"
+#include "client/share/dead_letter.hpp"
 
 namespace kafka::async {
 
@@ -38,7 +39,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       });
     });
     owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
-    engine_->begin_loop(waker());
+    engine_->begin_loop(client::letter_attempts_of(handler_), waker());
     waker()();
   }
 

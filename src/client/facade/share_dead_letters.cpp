@@ -32,7 +32,8 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
 share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                  share_consumer::record_handler handler) {
   client::dead_letter::check(options, static_cast<bool>(handler));
-  return [&writer, options = std::move(options), handler = std::move(handler)](const acquired_record& record) {
+  const int attempts = options.attempts;
+  auto call = [&writer, options = std::move(options), handler = std::move(handler)](const acquired_record& record) {
     client::dead_letter letter(options, record);
     std::exception_ptr thrown;
     try {
@@ -40,13 +41,14 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
     } catch (...) {
       thrown = std::current_exception();
     }
-    if (letter.is_due(thrown)) {
+    if (letter.is_due(thrown, std::chrono::steady_clock::now())) {
       error failure;
       writer.send(letter.to_message(), failure);
-      letter.on_written(failure);
+      letter.on_written(failure, std::chrono::steady_clock::now());
     }
     if (thrown) std::rethrow_exception(thrown);
   };
+  return client::letter_handler<share_consumer::record_handler>{std::move(call), attempts};
 }
 
 }  // namespace kafka

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/loops/share_workers.hpp"
 
+#include <algorithm>
 #include <thread>
 #include <vector>
 
 #include "base/signals.hpp"
 #include "client/runtime/thread_start.hpp"
+#include "client/share/dead_letter.hpp"
 
 namespace kafka::client {
 
@@ -23,28 +25,33 @@ void share_workers::run(std::size_t threads) {
     engine_.stop_acquiring();
     engine_.nudge();
   });
-  engine_.begin_loop();
-  {
-    std::vector<std::jthread> others;
-    try {
-      const signals_blocked during_the_start;
-      while (others.size() + 1 < threads) {
-        others.emplace_back([this] {
-          begin_thread(engine_.config().connection, "worker");
-          work();
-        });
-      }
-    } catch (...) {
-      fail(std::current_exception());
-    }
-    work();
-  }
-  const error late = finish();
+  engine_.begin_loop(letter_attempts_of(handler_));
+  on_threads(threads, [this] { work(); });
+  const error late = finish(threads);
   engine_.end_loop();
+  if (late && !has_failed_) report(late);
+  if (on_error_ && !has_failed_) {
+    for (const error& problem : engine_.take_problems()) {
+      if (!has_failed_) report(problem);
+    }
+  }
   if (thrown_) std::rethrow_exception(thrown_);
-  if (late) report(late);
-  if (!on_error_) return;
-  for (const error& problem : engine_.take_problems()) report(problem);
+}
+
+void share_workers::on_threads(std::size_t threads, const std::function<void()>& each) noexcept {
+  std::vector<std::jthread> others;
+  try {
+    const signals_blocked during_the_start;
+    while (others.size() + 1 < threads) {
+      others.emplace_back([&] {
+        begin_thread(engine_.config().connection, "worker");
+        each();
+      });
+    }
+  } catch (...) {
+    fail(std::current_exception());
+  }
+  each();
 }
 
 void share_workers::work() noexcept {
@@ -92,16 +99,25 @@ bool share_workers::handle(const acquired_record& record) {
   return true;
 }
 
-error share_workers::finish() noexcept {
+error share_workers::finish(std::size_t threads) noexcept {
   const auto flush = [this] { return engine_.flush_and_wait(after(engine_.config().connection.request_timeout)); };
   try {
     if (supply_) supply_->put_back(engine_);
     error late = flush();
     if (engine_.running().inside()) return late;
-    share_supply rest(engine_.take_rest());
-    if (rest.is_used_up()) return late;
-    for (const acquired_record* record = nullptr; !engine_.is_closed() && (record = rest.take()) != nullptr;)
-      handle(*record);
+    acquired_records last = engine_.take_rest();
+    if (last.empty()) return late;
+    threads = std::min(threads, last.size());
+    share_supply rest(std::move(last));
+    on_threads(threads, [&] {
+      try {
+        for (const acquired_record* record = nullptr; !engine_.is_closed() && (record = rest.take()) != nullptr;)
+          handle(*record);
+      } catch (...) {
+        fail(std::current_exception());
+      }
+    });
+    rest.put_back(engine_);
     return late ? late : flush();
   } catch (...) {
     fail(std::current_exception());
@@ -112,7 +128,11 @@ error share_workers::finish() noexcept {
 void share_workers::report(const error& problem) {
   const std::lock_guard lock(reporting_);
   if (engine_.is_abandoned()) return;
-  on_error_ ? on_error_(problem) : engine_.config().log(log_level::error, problem.message());
+  try {
+    on_error_ ? on_error_(problem) : engine_.config().log(log_level::error, problem.message());
+  } catch (...) {
+    fail(std::current_exception());
+  }
 }
 
 void share_workers::fail(std::exception_ptr thrown) noexcept {

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <stop_token>
@@ -24,6 +25,8 @@ class share_workers {
   void run(std::size_t threads);
 
  private:
+  /// Calls `each` on so many threads, of which the caller's is one, and waits for them.
+  void on_threads(std::size_t threads, const std::function<void()>& each) noexcept;
   void work() noexcept;
   /// Null at the end.
   [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
@@ -31,7 +34,8 @@ class share_workers {
   bool handle(const acquired_record& record);
   /// After the threads: sends the decisions, and handles the records that cannot be released. Returns why not all
   /// decisions have ended.
-  [[nodiscard]] error finish() noexcept;
+  [[nodiscard]] error finish(std::size_t threads) noexcept;
+  /// What `on_error` throws goes to fail().
   void report(const error& problem);
   /// Ends all threads; run() throws the first of these.
   void fail(std::exception_ptr thrown) noexcept;

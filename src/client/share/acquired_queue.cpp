@@ -43,7 +43,7 @@ void client::acquired_queue::put_back(acquired_records taken, bool was_handed_ov
 
 void client::acquired_queue::keep(const std::set<std::string>& topics) {
   std::erase_if(waiting_, [&](const leased_chunk& one) {
-    if (!topics.contains(*one.chunk.topic)) {
+    if (!topics.contains(*one.chunk.topic) && !one.lease->may_be_last()) {
       one.lease->withdraw();
       one.lease->announce();
     }

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/share/dead_letter.hpp"
 
-#include <algorithm>
+#include <chrono>
+#include <mutex>
 
 namespace kafka::client {
 
 namespace {
+
+/// A write that fails sooner costs the loop little, and its cause may lie in that letter alone.
+constexpr std::chrono::milliseconds blocking_write{200};
 
 std::string reason_of(const std::exception_ptr& thrown, bool is_rejected) {
   if (!thrown) return is_rejected ? "the handler rejected the record" : "the handler released the record";
@@ -27,29 +31,35 @@ void dead_letter::check(const dead_letter_options& options, bool has_handler) {
 
 dead_letter::dead_letter(const dead_letter_options& options, const acquired_record& record)
     : options_(options), record_(record), lease_(*record.lease_) {
-  // Brokers allow no limit below 2.
-  const int last = std::max(2, options.attempts);
-  if (auto& known = lease_.from->link->last_delivery; known != last) known = last;
+  if (auto& known = lease_.from->link->letter_attempts; known != options.attempts) known = options.attempts;
   acknowledged undecided = acknowledged::not_yet;
   lease_.state_of(record.offset()).compare_exchange_strong(undecided, acknowledged::guarded);
 }
 
-bool dead_letter::is_due(const std::exception_ptr& thrown) {
+bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool is_cancelled) {
   auto& state = lease_.state_of(record_.offset());
   const bool fails_by_itself = thrown || lease_.letter;
   if (state.compare_exchange_strong(state_, fails_by_itself ? acknowledged::releasing : acknowledged::not_yet)) {
     if (!fails_by_itself) return false;
     state_ = acknowledged::releasing;
   }
-  // Closing has released the record while the handler ran. If that was its last delivery, only the letter can save it.
-  const bool is_taken = state_ < acknowledged::guarded;
-  if (is_taken && !(fails_by_itself && lease_.from->link->is_closed)) return false;
-  if (lease_.letter || state_ == acknowledged::rejecting || lease_.attempt >= options_.attempts) {
-    reason_ = lease_.letter ? lease_.letter->reason : reason_of(thrown, state_ == acknowledged::rejecting);
+  // The record had a decision before this handler got it.
+  if (state_ < acknowledged::guarded) return false;
+  share_link& link = *lease_.from->link;
+  const bool is_closed = link.is_closed;
+  const bool is_rejected = state_ == acknowledged::rejecting;
+  const bool is_left_to_others = (is_closed || (is_cancelled && thrown && !is_rejected)) && !lease_.may_be_last();
+  if (!is_left_to_others && (lease_.letter || is_rejected || lease_.attempt >= options_.attempts)) {
+    reason_ = lease_.letter ? lease_.letter->reason : reason_of(thrown, is_rejected);
+    due_at_ = now;
+    std::unique_lock lock(link.pause_mutex);
+    const letter_pause pause = link.pause;
+    lock.unlock();
+    // After closing, this is the only chance.
+    if (now < pause.until && !is_closed) keep_unwritten(pause.failure, 0, pause.until - now);
     return true;
   }
-  if (is_taken) return false;
-  if (lease_.attempt + 1 == options_.attempts) {
+  if (!is_left_to_others && lease_.attempt + 1 == options_.attempts) {
     lease_.keep(record_.offset(), state_, std::nullopt);
   } else if (state.compare_exchange_strong(state_, thrown ? acknowledged::not_yet : acknowledged::retry)) {
     lease_.announce();  // whoever catches what was thrown decides
@@ -72,15 +82,24 @@ message dead_letter::to_message() {
   return {.topic = options_.topic, .key = record_.key(), .value = record_.value(), .headers = headers_};
 }
 
-void dead_letter::on_written(const error& failure) {
-  const bool is_held = state_ > acknowledged::guarded;
+void dead_letter::on_written(const error& failure, steady_time now) {
   if (!failure) {
-    if (is_held && lease_.state_of(record_.offset()).compare_exchange_strong(state_, acknowledged::reject))
-      lease_.announce();
+    if (lease_.state_of(record_.offset()).compare_exchange_strong(state_, acknowledged::reject)) lease_.announce();
     return;
   }
-  const int writes = lease_.letter ? lease_.letter->writes + 1 : 1;
-  const bool is_kept = is_held && lease_.keep(record_.offset(), state_, unwritten_letter{reason_, failure, writes});
+  // The loop gets as much time for other records as the write has taken from it.
+  const steady_time::duration pause = now - due_at_ >= blocking_write ? now - due_at_ : steady_time::duration();
+  if (pause.count() > 0) {
+    share_link& link = *lease_.from->link;
+    const std::lock_guard lock(link.pause_mutex);
+    link.pause = {failure, now + pause};
+  }
+  keep_unwritten(failure, lease_.letter ? lease_.letter->writes + 1 : 1, pause);
+}
+
+void dead_letter::keep_unwritten(const error& failure, int writes, steady_time::duration pause) {
+  const bool is_kept = lease_.keep(record_.offset(), state_, unwritten_letter{reason_, failure, writes, pause}) &&
+                       !lease_.from->link->is_closed;
   throw failure.with_context("the dead letter for " + options_.topic + " is not written, and the record " +
                              (is_kept ? "stays locked" : "was released by closing"));
 }

@@ -27,7 +27,7 @@ struct share_results {
   std::vector<leased_chunk> records;
   /// Records were released because the user did not get to them in time.
   bool has_withdrawn = false;
-  /// Closing has released a record at its last delivery whose dead letter is not written.
+  /// Closing has released a record at its last delivery that the user has not got, or that may need a dead letter.
   error given_up;
   std::vector<std::pair<operation_id, error>> flushes;
   /// How closing has ended.

@@ -25,6 +25,9 @@ using share_key = std::pair<uuid, std::int32_t>;
 
 /// How long acquired records wait for the user before other members get them.
 inline constexpr std::chrono::seconds unshown_timeout_min{2};
+/// Of share.delivery.count.limit at brokers.
+inline constexpr int default_delivery_limit = 5;
+inline constexpr int delivery_limit_min = 2;
 
 /// How many records the user waits for.
 struct share_demand {
@@ -41,18 +44,34 @@ struct share_demand {
   std::int32_t records_later = 0;
 };
 
+/// A write of a dead letter that blocked before it failed. The next ones would most likely do the same.
+struct letter_pause {
+  error failure;
+  steady_time until{};
+};
+
 /// What all leases of a consumer know of it. Any thread.
 struct share_link {
-  explicit share_link(std::function<void()> wake_machine) : wake(std::move(wake_machine)) {}
+  share_link(std::function<void()> wake_machine, int limit) : wake(std::move(wake_machine)), delivery_limit(limit) {}
+
+  /// Another delivery that may be the last, or 0. A program that leaves the limit at its default may name the group's
+  /// real one only as the attempts of its dead letters.
+  [[nodiscard]] int possible_limit() const noexcept {
+    const int attempts = letter_attempts;
+    return delivery_limit == default_delivery_limit && attempts >= delivery_limit_min ? attempts : 0;
+  }
 
   /// Makes the machine take a step.
   const std::function<void()> wake;
   std::atomic<bool> is_closed{false};
   /// A loop ends, or has ended and no poll has followed. Nothing is acquired, and whatever waits is released.
   std::atomic<bool> is_stopping{false};
-  /// The delivery after which a release may skip a record for good. Brokers do not report it to members, so it is their
-  /// default unless the options for dead letters name it.
-  std::atomic<int> last_delivery{5};
+  /// consumer_config::share_delivery_count_limit.
+  const int delivery_limit;
+  /// dead_letter_options::attempts; 0 without dead letters.
+  std::atomic<int> letter_attempts{0};
+  std::mutex pause_mutex;  // guards pause
+  letter_pause pause;
 };
 
 /// What is said of an acquired offset. The numbers of the user's decisions are those of kafka::decision.
@@ -81,7 +100,10 @@ struct unwritten_letter {
   std::string reason;
   /// Of the last write.
   error failure;
+  /// How many writes in a row have failed; 0 if a pause prevented the last one.
   int writes = 0;
+  /// What was left of the letter_pause.
+  steady_time::duration pause{};
 };
 
 /// Records with consecutive offsets that one fetch has acquired. Deciding takes no lock, and wakes the IO thread only
@@ -111,7 +133,7 @@ struct share_lease {
   bool decide(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
     const bool any = set(offset, count, what);
     if (any) announce();
-    return any;
+    return any && !is_given_up;
   }
   /// The same without telling the ledger.
   bool set(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
@@ -153,11 +175,20 @@ struct share_lease {
 
   /// Whether a release may skip the records for good. Brokers make the last of three or more deliveries alone.
   [[nodiscard]] bool may_be_last() const noexcept {
-    const int last = from->link->last_delivery;
-    return deliveries >= last && (states.size() == 1 || last == 2);
+    const share_link& link = *from->link;
+    return (deliveries >= link.delivery_limit || deliveries == link.possible_limit()) &&
+           (states.size() == 1 || deliveries == delivery_limit_min);
   }
-  /// Whether nobody should start on the records. A letter is written without a lock, too, if no delivery follows.
-  [[nodiscard]] bool is_void() const noexcept { return is_lost && !(letter && may_be_last()); }
+  /// Whether records that wait for the user may go to other members. Two deliveries must remain: one for the work, and
+  /// one in case that member ends. A record that comes alone may be at the end of a limit that is lower than it seems.
+  [[nodiscard]] bool has_spare_delivery() const noexcept {
+    const share_link& link = *from->link;
+    const int possible = link.possible_limit();
+    return deliveries + 2 <= link.delivery_limit && (possible == 0 || deliveries + 2 <= possible) &&
+           (states.size() > 1 || deliveries <= delivery_limit_min);
+  }
+  /// Whether nobody should start on the records. If no delivery follows, they are handled without a lock, too.
+  [[nodiscard]] bool is_void() const noexcept { return is_lost && !may_be_last(); }
 
   /// At most `count` records from this offset on; none after forget_records().
   [[nodiscard]] record_chunk records_from(std::int64_t offset, std::size_t count);
@@ -180,6 +211,8 @@ struct share_lease {
   std::vector<std::atomic<acknowledged>> states;
   std::atomic<attention> news{attention::quiet};
   std::atomic<bool> is_lost{false};
+  /// Closing has released the open records, and left their states to a dead_letter.
+  std::atomic<bool> is_given_up{false};
   std::atomic<bool> is_in_loop{false};
   std::atomic<bool> wants_renewal{false};
 

@@ -61,7 +61,9 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
-    if (one.lease->deliveries == 1) one.lease->withdraw_at = context_.now + context_.unshown_timeout;
+    // Where locks expire, so does a redelivered record that waits for too long.
+    if (one.lease->deliveries == 1 || context_.renews_locks)
+      one.lease->withdraw_at = context_.now + context_.unshown_timeout;
   }
   if (acquired.answered.empty()) return;
   const auto without_records = std::make_shared<share_lease>(acquired.from, 0, record_chunk(), 0);
@@ -95,7 +97,11 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
     const std::int64_t offset = lease->first_offset + (first - begin);
     const auto count = static_cast<std::size_t>(at - first);
     if (what == acknowledged::retry) {
-      lease->delayed.push_back({offset, count, context_.now + retry_delay(lease->attempt)});
+      // A record that comes later or in a batch shows that the group's limit is higher.
+      const int limit = context_.link->delivery_limit;
+      const bool is_final =
+          lease->deliveries == limit && lease->may_be_last() && context_.link->letter_attempts <= limit;
+      lease->delayed.push_back({offset, count, is_final ? context_.now : context_.now + retry_delay(lease->attempt)});
       lease->delayed_count += count;
       continue;
     }
@@ -118,6 +124,7 @@ void share_ledger::adopt_successors(share_lease& lease) {
     mark_lost(*next, lease.why_lost);
     next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
                                                   : retry_delay(lease.attempt));
+    if (next->letter) next->offer_at += next->letter->pause;
     leases_.push_back(std::move(next));
   }
 }
@@ -136,7 +143,7 @@ void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bo
 
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
   if (!lease->first_unshown()) return;
-  const bool is_late = context_.has_reached(lease->withdraw_at);
+  const bool is_late = lease->has_spare_delivery() && context_.has_reached(lease->withdraw_at);
   if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last())) {
     context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
     lease->withdraw();
@@ -198,22 +205,50 @@ bool share_ledger::collect(bool listens) {
   return has_news;
 }
 
+void share_ledger::report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last,
+                                   std::string_view why) {
+  if (!lease.may_be_last()) return;
+  const std::string offsets = first == last ? "offset " + std::to_string(first)
+                                            : "offsets " + std::to_string(first) + " to " + std::to_string(last);
+  const std::string what = "closing gives up " + offsets + " of " + to_string(lease.from->partition()) +
+                           " at delivery " + std::to_string(lease.deliveries) + ", which may be the last, ";
+  const error lost = lease.letter ? lease.letter->failure.with_context(what + "without a dead letter")
+                                  : error(client_errc::closed, what + std::string(why));
+  context_.out.log.push_back({log_level::error, lost.message()});
+  if (!context_.out.given_up) context_.out.given_up = lost.with_partition(lease.from->partition());
+}
+
+void share_ledger::release_open(const std::shared_ptr<share_lease>& lease) {
+  const auto is_open = [](const auto& state) { return state != acknowledged::collected; };
+  const auto begin = lease->states.begin();
+  const auto end = lease->states.end();
+  for (auto at = std::find_if(begin, end, is_open); at != end; at = std::find_if(at, end, is_open)) {
+    const std::int64_t first = lease->first_offset + (at - begin);
+    at = std::find_if_not(at + 1, end, is_open);
+    const std::int64_t last = lease->first_offset + (at - begin) - 1;
+    queue(lease, {first, last, acknowledged::unused});
+    report_given_up(*lease, first, last, "while a handler or the write of a dead letter is in progress");
+  }
+}
+
 void share_ledger::release_all() {
   for (std::size_t at = 0; at < leases_.size(); ++at) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
     lease->news = share_lease::attention::changed;
-    const bool is_unshown = lease->first_unshown().has_value();
-    if (lease->set(lease->first_offset, lease->states.size(), acknowledged::unused) && is_unshown &&
-        lease->may_be_last()) {
-      const std::string what = "offset " + std::to_string(lease->first_offset) + " of " +
-                               to_string(lease->from->partition()) + " is released at delivery " +
-                               std::to_string(lease->deliveries) + ", which may be its last";
-      if (lease->letter) context_.out.given_up = lease->letter->failure.with_context(what + ", without a dead letter");
-      context_.out.log.push_back(
-          {log_level::error, lease->letter ? context_.out.given_up.message() : what + ": no poll has returned it"});
+    if (const auto first = lease->first_unshown()) {
+      lease->withdraw();
+      report_given_up(*lease, *first, lease->last_offset(), "before the program has got it");
+    }
+    // With dead letters, the states of records in work stay as they are: the handler may still fail the record, and at
+    // its last delivery the letter must then be written.
+    if (context_.link->letter_attempts != 0) {
+      lease->is_given_up = true;
+    } else {
+      lease->set(lease->first_offset, lease->states.size(), acknowledged::unused);
     }
     collect_decisions(lease);
     release_delayed(lease, true);
+    release_open(lease);
   }
   leases_.clear();
 }
@@ -238,8 +273,9 @@ share_ledger::ranges share_ledger::send() {
     if (!spans.empty() && (one.goes_alone || sent_.back().goes_alone) && one.lease->from != sent_.back().lease->from)
       return false;
     const std::int8_t type = type_on_wire(one.what);
-    if (!spans.empty() && spans.back().last_offset + 1 == one.first && spans.back().acknowledge_types.front() == type) {
-      spans.back().last_offset = one.last;
+    // The renewals of a lease and of its successor may overlap, which brokers refuse.
+    if (!spans.empty() && spans.back().last_offset + 1 >= one.first && spans.back().acknowledge_types.front() == type) {
+      spans.back().last_offset = std::max(spans.back().last_offset, one.last);
     } else {
       spans.push_back({one.first, one.last, {type}});
     }

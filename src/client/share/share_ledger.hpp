@@ -20,7 +20,7 @@ namespace kafka::client {
 /// therefore sent again, acquisition by acquisition.
 /// - Brokers deliver a released record again at once, so a retry waits here, under its lock.
 /// - Records that the user does not get to are released for other members. That uses up an attempt, so it happens only
-/// at their first delivery, or when the member stops.
+/// while deliveries are to spare, or when the member stops.
 class share_ledger {
  public:
   using ranges = std::map<share_key, compact_vector<protocol::acknowledged_range>>;
@@ -32,7 +32,7 @@ class share_ledger {
   /// Takes the user's decisions, lets locks expire, and queues renewals and the releases that are due. `listens`: the
   /// next decision shall cause a step. Returns whether the user did anything.
   bool collect(bool listens);
-  /// Releases what has no decision.
+  /// Releases what has no decision, and reports the jobs that this may end unseen or without their letter.
   void release_all();
   /// The locks of the partitions for which `why` returns an error are gone.
   void lose(const std::function<error(const share_lease::origin&)>& why);
@@ -77,6 +77,8 @@ class share_ledger {
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
   /// Offers or withdraws records that the user has not got.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
+  void release_open(const std::shared_ptr<share_lease>& lease);
+  void report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view why);
   void renew(const std::shared_ptr<share_lease>& lease);
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
   /// These offsets were acquired again, so their earlier locks are gone.

@@ -15,7 +15,8 @@ constexpr std::chrono::milliseconds probe_interval{250};
 }  // namespace
 
 share_machine::share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed)
-    : context_{std::move(config), std::make_shared<share_link>(std::move(wake)), random_source(seed)} {
+    : context_{std::move(config), nullptr, random_source(seed)} {
+  context_.link = std::make_shared<share_link>(std::move(wake), context_.config.share_delivery_count_limit);
   uuid id;
   for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
   context_.member_id = id.str();

@@ -25,6 +25,8 @@ class share_machine final : public attached_machine {
 
   /// For users who rely on locks to expire.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
+  /// See share_link::letter_attempts. Any thread.
+  void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
   /// Any thread. Stays until its time or the next call, so whoever takes records from the results ends it. Returns
   /// whether a step must follow.

@@ -26,6 +26,11 @@ void set_retry_delay(Config& config, millis delay) {
   if constexpr (requires { config.share_retry_backoff; }) config.share_retry_backoff = delay;
 }
 
+template <class Config>
+void set_delivery_limit(Config& config, int limit) {
+  if constexpr (requires { config.share_delivery_count_limit; }) config.share_delivery_count_limit = limit;
+}
+
 /// Runs on a thread of its own from its construction on.
 class share_member {
  public:
@@ -40,6 +45,8 @@ class share_member {
     config_.exact_records = chance(40);
     config_.log = log_as(config_.client_id);
     set_retry_delay(config_, rules.retry_delay);
+    // With dead letters, their attempts name the limit.
+    if (!rules.has_dead_letters) set_delivery_limit(config_, rules.attempts_max);
     note({config_.client_id, " starts with ", threads, " threads (0: it polls), poll_records_max ",
           config_.poll_records_max, config_.exact_records ? ", exact" : ""});
     board_.starts(number, threads);

@@ -1,0 +1,154 @@
+// SPDX-License-Identifier: Apache-2.0
+// A member of a share group ends no job unseen or without its dead letter, and says so if it has to.
+#include "client/share/dead_letter.hpp"
+#include "sim/share_world.hpp"
+
+namespace kafka::test {
+namespace {
+
+/// Acquires and releases all records so many times.
+void use_up_deliveries(share_world& world, int count) {
+  share_user earlier(world);
+  for (int round = 0; round < count; ++round) REQUIRE_FALSE(earlier.poll().empty());
+  REQUIRE_FALSE(earlier.close());
+}
+
+std::vector<fake_share_state::record> locked_at(int delivery, std::size_t count = 1) {
+  return {count, {fake_share_state::status::acquired, delivery}};
+}
+
+TEST_CASE("a record that waits at its last delivery goes to the next poll after a lost lock or another subscription") {
+  share_world world;
+  world.fill(1);
+  use_up_deliveries(world, 4);
+  share_user user(world);
+  user.put_back(user.poll());
+  const bool loses_lock = GENERATE(true, false);
+  loses_lock ? world.cluster.drop_connections(1) : user.subscribe({});
+  user.wait(5s);
+  const acquired_records found = user.poll();
+  REQUIRE(first_of(found).attempt() == 5);
+  REQUIRE(first_of(found).is_lost() == loses_lock);
+  found.accept_all();
+  REQUIRE(user.flush().size() == (loses_lock ? 1 : 0));
+}
+
+TEST_CASE("closing reports a record at its last delivery that no poll has returned") {
+  share_world world;
+  world.fill(1);
+  const int before = GENERATE(3, 4);
+  use_up_deliveries(world, before);
+  share_user user(world);
+  user.put_back(user.poll());
+  REQUIRE_FALSE(user.close());
+  REQUIRE((user.given_up.message().find("offset 0 of t") != std::string::npos) == (before == 4));
+}
+
+TEST_CASE("closing during a handler at the last delivery is reported, and a rejection still gets its letter") {
+  share_world world;
+  world.fill(1);
+  const int before = GENERATE(0, 4);
+  use_up_deliveries(world, before);
+  share_user user(world);
+  const acquired_records found = user.poll();
+  const dead_letter_options options{"dlq", "g", 5};
+  client::dead_letter letter(options, first_of(found));
+  const bool rejects_first = GENERATE(true, false);
+  if (rejects_first) REQUIRE(first_of(found).reject());
+  REQUIRE_FALSE(user.close());
+  if (!rejects_first) REQUIRE_FALSE(first_of(found).reject());
+  REQUIRE(static_cast<bool>(user.given_up) == (before == 4));
+  REQUIRE(letter.is_due(nullptr, world.now()) == (before == 4));
+}
+
+TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
+  const auto [limit, setting, attempts, withdrawals] =
+      GENERATE(std::tuple(5, 5, 0, 3), std::tuple(5, 5, 1, 3), std::tuple(3, 3, 0, 1), std::tuple(2, 2, 0, 0),
+               std::tuple(2, 5, 2, 0), std::tuple(3, 5, 3, 1), std::tuple(4, 4, 2, 2));
+  share_world world;
+  world.set("share.delivery.count.limit", std::to_string(limit));
+  world.fill(16);
+  share_user user(world, {.share_delivery_count_limit = setting});
+  user.machine.expect_letters(attempts);
+  for (int delivery = 1; delivery <= withdrawals + 1; ++delivery) {
+    acquired_records found = user.poll();
+    REQUIRE(first_of(found).attempt() == delivery);
+    user.put_back(std::move(found));
+    user.wait(3s);
+  }
+  user.wait(1min);
+  REQUIRE(world.state().records.at(0) == locked_at(withdrawals + 1)[0]);
+  REQUIRE(user.drain().size() == 16);
+}
+
+TEST_CASE("a member that stops keeps a batch at its second delivery only if the limit may be 2") {
+  const auto [setting, attempts, keeps] =
+      GENERATE(std::tuple(5, 1, false), std::tuple(10, 2, false), std::tuple(2, 0, true), std::tuple(5, 2, true));
+  share_world world;
+  world.fill(3);
+  use_up_deliveries(world, 1);
+  share_user user(world, {.share_delivery_count_limit = setting});
+  user.machine.expect_letters(attempts);
+  user.put_back(user.poll());
+  user.machine.stop();
+  REQUIRE(user.flush().empty());
+  REQUIRE((world.state().records == locked_at(2, 3)) == keeps);
+}
+
+TEST_CASE("a record that fails at its last delivery is released without a delay") {
+  share_world world;
+  world.fill(1);
+  use_up_deliveries(world, 4);
+  share_user user(world);
+  first_of(user.poll()).retry();
+  REQUIRE(user.until([&] { return world.state().start_offset == 1; }, 500ms));
+}
+
+TEST_CASE("the renewals of a batch and of a record that is kept from it do not overlap") {
+  share_world world;
+  world.fill(10);
+  share_user user(world);
+  const acquired_records found = user.poll();
+  // The renewal of the batch waits for the response to this decision.
+  world.answer(api_key::share_acknowledge, fake_verdict{fake_verdict::kind::delay, {}, 2s}, 1);
+  first_of(found).accept();
+  user.wait(500ms);
+  first_of(found).renew();
+  user.wait(500ms);
+  const dead_letter_options options{"dlq", "g", 2};
+  auto third = found.begin();
+  while ((*third).offset() < 2) ++third;
+  client::dead_letter letter(options, *third);
+  REQUIRE_FALSE(letter.is_due(std::make_exception_ptr(std::runtime_error("poison")), world.now()));
+  user.wait(2min);
+  REQUIRE(user.problems.empty());
+  REQUIRE(world.state().records == locked_at(1, 9));
+}
+
+TEST_CASE("after the write of a letter has blocked, none is tried for as long, and then another one goes first") {
+  share_world world;
+  world.fill(2);
+  share_user user(world, {.poll_records_max = 1});
+  user.machine.expect_letters(2);
+  const dead_letter_options options{"dlq", "g", 2};
+  std::vector<std::int64_t> tried;
+  const steady_time begin = world.now();
+  while (tried.size() < 4) {
+    const acquired_records found = user.poll(1min);
+    client::dead_letter letter(options, first_of(found));
+    first_of(found).reject();
+    const auto write = [&] {
+      if (!letter.is_due(nullptr, world.now())) return;
+      tried.push_back(first_of(found).offset());
+      user.wait(20s);
+      letter.on_written(client_errc::timed_out, world.now());
+    };
+    REQUIRE_THROWS_AS(write(), error);
+  }
+  REQUIRE(world.now() - begin >= 7 * 20s);
+  REQUIRE(std::ranges::count(tried, 1) > 0);
+  REQUIRE(world.state().records == locked_at(1, 2));
+}
+
+}  // namespace
+}  // namespace kafka::test
