@@ -143,6 +143,7 @@ target_sources(asio_kafka_compact PRIVATE
   facade/async_share_dead_letters.cpp
   facade/async_share_loop.cpp
   share/dead_letter.cpp
+  share/limit_lookup.cpp
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)

@@ -198,8 +198,9 @@ TEST_CASE("an exact number of records holds for all brokers together") {
   REQUIRE(user.drain().size() == 13);
 }
 
-TEST_CASE("redelivered records of a large batch keep their locks while they wait for polls") {
+TEST_CASE("redelivered records of a large batch keep their locks while they wait, if the group's limit is unknown") {
   share_world world;
+  world.fail(api_key::describe_configs, broker_errc::group_authorization_failed);
   world.fill(10'000);
   REQUIRE(share_user(world).poll().size() == 500);
   share_user user(world);

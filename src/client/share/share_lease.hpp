@@ -179,14 +179,6 @@ struct share_lease {
     return (deliveries >= link.delivery_limit || deliveries == link.possible_limit()) &&
            (states.size() == 1 || deliveries == delivery_limit_min);
   }
-  /// Whether records that wait for the user may go to other members. Two deliveries must remain: one for the work, and
-  /// one in case that member ends. A record that comes alone may be at the end of a limit that is lower than it seems.
-  [[nodiscard]] bool has_spare_delivery() const noexcept {
-    const share_link& link = *from->link;
-    const int possible = link.possible_limit();
-    return deliveries + 2 <= link.delivery_limit && (possible == 0 || deliveries + 2 <= possible) &&
-           (states.size() > 1 || deliveries <= delivery_limit_min);
-  }
   /// Whether nobody should start on the records. If no delivery follows, they are handled without a lock, too.
   [[nodiscard]] bool is_void() const noexcept { return is_lost && !may_be_last(); }
 

@@ -61,7 +61,7 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
-    // Where locks expire, so does a redelivered record that waits for too long.
+    // Where locks expire, a redelivered record that waits goes to other members that way.
     if (one.lease->deliveries == 1 || context_.renews_locks)
       one.lease->withdraw_at = context_.now + context_.unshown_timeout;
   }
@@ -141,9 +141,23 @@ void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bo
   });
 }
 
+bool share_ledger::is_overdue(const share_lease& lease) {
+  const share_link& link = *context_.link;
+  const int possible = link.possible_limit();
+  // Two deliveries must remain: one for the work, and one in case that member ends.
+  const int needed = lease.deliveries + 2;
+  if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
+  if (!context_.has_reached(lease.withdraw_at)) return false;
+  if (lease.deliveries == 1 || link.delivery_limit != default_delivery_limit || possible != 0) return true;
+  // The default says nothing about the group, whose last delivery this might be.
+  if (context_.now < context_.confirmed_until) return needed <= context_.confirmed_limit;
+  context_.needs_limit = true;
+  return false;
+}
+
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
   if (!lease->first_unshown()) return;
-  const bool is_late = lease->has_spare_delivery() && context_.has_reached(lease->withdraw_at);
+  const bool is_late = is_overdue(*lease);
   if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last())) {
     context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
     lease->withdraw();

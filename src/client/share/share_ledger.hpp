@@ -75,6 +75,8 @@ class share_ledger {
   [[nodiscard]] std::chrono::milliseconds retry_delay(int failure) const noexcept;
   /// `all`: also those whose time has not come.
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
+  /// Whether records have waited for the user for too long, and can afford another delivery.
+  [[nodiscard]] bool is_overdue(const share_lease& lease);
   /// Offers or withdraws records that the user has not got.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
   void release_open(const std::shared_ptr<share_lease>& lease);

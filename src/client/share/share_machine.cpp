@@ -195,6 +195,7 @@ void share_machine::step(const turn& core) {
   for (auto& [id, session] : sessions_) {
     if (close_by_) session.ledger().release_all();
     session.look(core);
+    if (std::exchange(context_.needs_limit, false)) limit_.ask(core, id);
   }
   if (close_by_) context_.out.records.clear();
   end_flushes();
@@ -224,6 +225,7 @@ void share_machine::step(const turn& core) {
 std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, steady_time now) {
   context_.now = now;
   if (member_.awaits(answer.id)) return member_.on_reply(answer);
+  if (limit_.awaits(answer.id)) limit_.on_reply(answer);
   for (auto& [id, session] : sessions_) {
     if (!session.awaits(answer.id)) continue;
     if (id == asked_node_ && answer.id == session.last_fetch()) {

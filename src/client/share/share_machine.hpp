@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "client/share/limit_lookup.hpp"
 #include "client/share/share_member.hpp"
 #include "client/share/share_session.hpp"
 
@@ -75,6 +76,7 @@ class share_machine final : public attached_machine {
   share_context context_;
   buffer_pool pool_;
   share_member member_{context_};
+  limit_lookup limit_{context_};
   std::map<std::int32_t, share_session> sessions_;
   std::mutex demand_mutex_;
   share_demand demand_;

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/limit_lookup.hpp"
+
+#include <charconv>
+
+#include "protocol/messages/configs.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+constexpr std::int8_t broker_resource = 4;
+constexpr std::int8_t group_resource = 32;
+constexpr const char* group_limit_key = "share.delivery.count.limit";
+/// Before Kafka 4.3, all groups have the same.
+constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
+/// The limit can be changed at any time.
+constexpr std::chrono::minutes limit_lifetime{1};
+
+/// 0 if the response does not say.
+int limit_in(const protocol::describe_configs_response& response) {
+  int own = 0;
+  int common = 0;
+  for (const auto& result : response.results) {
+    if (result.error_code != 0 && result.resource_type == group_resource) return 0;
+    for (const auto& one : result.configs) {
+      if (!one.value || (one.name != group_limit_key && one.name != broker_limit_key)) continue;
+      const std::string& text = *one.value;
+      std::from_chars(text.data(), text.data() + text.size(), one.name == group_limit_key ? own : common);
+    }
+  }
+  return own != 0 ? own : common;
+}
+
+}  // namespace
+
+void limit_lookup::ask(const attached_machine::turn& core, std::int32_t node) {
+  if (request_ != 0 || !context_.has_reached(context_.confirmed_until)) return;
+  protocol::describe_configs_request request;
+  request.resources.push_back({group_resource, context_.config.group_id, std::vector<std::string>{group_limit_key}});
+  request.resources.push_back({broker_resource, std::to_string(node), std::vector<std::string>{broker_limit_key}});
+  request_ = core.send(node, lane::control, remote(std::move(request)), context_.config.connection.request_timeout);
+}
+
+void limit_lookup::on_reply(reply& answer) {
+  request_ = 0;
+  const auto* const response = response_to<protocol::describe_configs_request>(answer.response);
+  context_.confirmed_limit = response && !answer.failure ? limit_in(*response) : 0;
+  context_.confirmed_until = context_.now + limit_lifetime;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,24 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "client/cluster/attached_machine.hpp"
+#include "client/share/share_context.hpp"
+
+namespace kafka::client {
+
+/// Asks a broker how often the group delivers a record, for share_context::confirmed_limit. Pure.
+class limit_lookup {
+ public:
+  explicit limit_lookup(share_context& context) : context_(context) {}
+
+  /// Does nothing while the last result counts, even if that was a failure.
+  void ask(const attached_machine::turn& core, std::int32_t node);
+  [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
+  void on_reply(reply& answer);
+
+ private:
+  share_context& context_;
+  request_id request_ = 0;
+};
+
+}  // namespace kafka::client
