@@ -111,6 +111,8 @@ void job_board::judge_waiting() {
   });
   // With several partitions, the idle member may not be assigned to the job's.
   if (!is_calm_ || idle == workers_.end() || partitions_ > 1) return;
+  // With two deliveries, a member has none to spare for passing a job on.
+  if (rules_.attempts_max == 2) return;
   const auto waiting =
       std::ranges::find_if(jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago; });
   if (waiting == jobs_.end()) return;
