@@ -27,7 +27,7 @@ struct share_results {
   std::vector<leased_chunk> records;
   /// Records were released because the user did not get to them in time.
   bool has_withdrawn = false;
-  /// Closing has released a record at its last delivery whose dead letter is not written.
+  /// Closing has released a record at its last delivery that the user has not got, or that may need a dead letter.
   error given_up;
   std::vector<std::pair<operation_id, error>> flushes;
   /// How closing has ended.
@@ -52,6 +52,11 @@ struct share_context {
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
   bool renews_locks = true;
+  /// The group's delivery limit as a broker has described it; 0 if it would not.
+  int confirmed_limit = 0;
+  steady_time confirmed_until = {};
+  /// A ledger waits for confirmed_limit.
+  bool needs_limit = false;
   /// Of the last demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
 

@@ -15,7 +15,8 @@ constexpr std::chrono::milliseconds probe_interval{250};
 }  // namespace
 
 share_machine::share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed)
-    : context_{std::move(config), std::make_shared<share_link>(std::move(wake)), random_source(seed)} {
+    : context_{std::move(config), nullptr, random_source(seed)} {
+  context_.link = std::make_shared<share_link>(std::move(wake), context_.config.share_delivery_count_limit);
   uuid id;
   for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
   context_.member_id = id.str();
@@ -194,6 +195,7 @@ void share_machine::step(const turn& core) {
   for (auto& [id, session] : sessions_) {
     if (close_by_) session.ledger().release_all();
     session.look(core);
+    if (std::exchange(context_.needs_limit, false)) limit_.ask(core, id);
   }
   if (close_by_) context_.out.records.clear();
   end_flushes();
@@ -223,6 +225,7 @@ void share_machine::step(const turn& core) {
 std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, steady_time now) {
   context_.now = now;
   if (member_.awaits(answer.id)) return member_.on_reply(answer);
+  if (limit_.awaits(answer.id)) limit_.on_reply(answer);
   for (auto& [id, session] : sessions_) {
     if (!session.awaits(answer.id)) continue;
     if (id == asked_node_ && answer.id == session.last_fetch()) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "client/share/limit_lookup.hpp"
 #include "client/share/share_member.hpp"
 #include "client/share/share_session.hpp"
 
@@ -25,6 +26,8 @@ class share_machine final : public attached_machine {
 
   /// For users who rely on locks to expire.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
+  /// See share_link::letter_attempts. Any thread.
+  void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
   /// Any thread. Stays until its time or the next call, so whoever takes records from the results ends it. Returns
   /// whether a step must follow.
@@ -73,6 +76,7 @@ class share_machine final : public attached_machine {
   share_context context_;
   buffer_pool pool_;
   share_member member_{context_};
+  limit_lookup limit_{context_};
   std::map<std::int32_t, share_session> sessions_;
   std::mutex demand_mutex_;
   share_demand demand_;
