@@ -49,8 +49,8 @@ std::future<error> block_sender(fake_cluster& cluster, producer& sender) {
 struct open_transaction {
   open_transaction() {
     cluster.create_topic("t");
-    REQUIRE_FALSE(wait([&](error& why, const auto& done) { sender.async_init_transactions(why, done); }));
-    REQUIRE_FALSE(wait([&](error& why, const auto& done) { sender.async_begin(why, done); }));
+    REQUIRE_FALSE(wait([&](error& why, auto&& done) { sender.async_init_transactions(why, done); }));
+    REQUIRE_FALSE(wait([&](error& why, auto&& done) { sender.async_begin(why, done); }));
     sender.async_send({.topic = "t", .value = "v"}, asio::detached);
   }
   error wait(const std::function<void(error&, const std::function<void(error_code)>&)>& start) {
@@ -64,16 +64,16 @@ struct open_transaction {
   template <class Start>
   error cancel(const Start& start) {
     asio::cancellation_signal signal;
-    return wait([&](error& why, const auto& done) {
+    return wait([&](error& why, auto&& done) {
       start(why, asio::bind_cancellation_slot(signal.slot(), done));
       signal.emit(asio::cancellation_type::terminal);
     });
   }
   error commit() {
-    return wait([&](error& why, const auto& done) { sender.async_commit(why, done); });
+    return wait([&](error& why, auto&& done) { sender.async_commit(why, done); });
   }
   error abort() {
-    return wait([&](error& why, const auto& done) { sender.async_abort(why, done); });
+    return wait([&](error& why, auto&& done) { sender.async_abort(why, done); });
   }
 
   fake_cluster cluster{{.auto_create_topics = false}};
@@ -131,7 +131,7 @@ TEST_CASE("a commit is abortable after a waiting async_send timed out, was cance
 TEST_CASE("a commit that waits for a record fails when an abort discards that record") {
   open_transaction self;
   self.sender.async_send({.topic = "missing"}, asio::detached);
-  const error why = self.wait([&](error& failure, const auto& done) {
+  const error why = self.wait([&](error& failure, auto&& done) {
     self.sender.async_commit(failure, done);
     self.sender.async_abort(asio::detached);
   });
@@ -142,7 +142,7 @@ TEST_CASE("a commit that waits for a record fails when an abort discards that re
 TEST_CASE("a commit fails if a record was sent before async_begin had completed") {
   open_transaction self;
   REQUIRE_FALSE(self.commit());
-  REQUIRE_FALSE(self.wait([&](error& why, const auto& done) {
+  REQUIRE_FALSE(self.wait([&](error& why, auto&& done) {
     self.sender.async_begin(why, done);
     self.sender.async_send({.topic = "t"}, asio::detached);
   }));
@@ -152,7 +152,7 @@ TEST_CASE("a commit fails if a record was sent before async_begin had completed"
 TEST_CASE("a record that is sent after async_commit was called is rejected, and the commit succeeds") {
   open_transaction self;
   error late;
-  REQUIRE_FALSE(self.wait([&](error& why, const auto& done) {
+  REQUIRE_FALSE(self.wait([&](error& why, auto&& done) {
     self.sender.async_commit(why, done);
     self.sender.async_send({.topic = "t"}, late, asio::detached);
   }));
@@ -170,15 +170,14 @@ TEST_CASE("a commit that follows async_begin at once fails if a record between t
 
 TEST_CASE("an abort that is cancelled at once continues") {
   open_transaction self;
-  REQUIRE(self.cancel([&](error& why, const auto& done) { self.sender.async_abort(why, done); }) ==
-          client_errc::cancelled);
+  REQUIRE(self.cancel([&](error& why, auto&& done) { self.sender.async_abort(why, done); }) == client_errc::cancelled);
   REQUIRE(self.commit() == client_errc::invalid_state);
   REQUIRE_FALSE(self.abort());
 }
 
 TEST_CASE("a transaction accepts records again after its commit was cancelled unsent") {
   open_transaction self;
-  const error why = self.cancel([&](error& failure, const auto& done) { self.sender.async_commit(failure, done); });
+  const error why = self.cancel([&](error& failure, auto&& done) { self.sender.async_commit(failure, done); });
   REQUIRE(why.outcome() == write_outcome::not_written);
   self.sender.async_send({.topic = "t", .value = "second"}, asio::detached);
   REQUIRE_FALSE(self.commit());
@@ -187,18 +186,18 @@ TEST_CASE("a transaction accepts records again after its commit was cancelled un
 
 TEST_CASE("a commit that timed out unsent can be aborted after its repetition was cancelled") {
   open_transaction self;
-  REQUIRE_FALSE(self.wait([&](error& why, const auto& done) { self.sender.async_flush(why, done); }));
+  REQUIRE_FALSE(self.wait([&](error& why, auto&& done) { self.sender.async_flush(why, done); }));
   self.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(300ms); }, 1);
   self.sender.async_send({.topic = "t"}, asio::detached);
-  REQUIRE(self.wait([&](error& why, const auto& done) { self.sender.async_commit(1ms, why, done); }).retriable());
-  const error why = self.cancel([&](error& failure, const auto& done) { self.sender.async_commit(failure, done); });
+  REQUIRE(self.wait([&](error& why, auto&& done) { self.sender.async_commit(1ms, why, done); }).retriable());
+  const error why = self.cancel([&](error& failure, auto&& done) { self.sender.async_commit(failure, done); });
   REQUIRE(why.outcome() == write_outcome::not_written);
   REQUIRE_FALSE(self.abort());
 }
 
 TEST_CASE("a commit needs the offsets again after async_send_offsets was cancelled at once") {
   open_transaction self;
-  const auto send = [&](error& why, const auto& done) {
+  const auto send = [&](error& why, auto&& done) {
     self.sender.async_send_offsets({{{"t", 0}, 1}}, {.group_id = "g"}, why, done);
   };
   REQUIRE(self.cancel(send) == client_errc::cancelled);
@@ -217,7 +216,7 @@ TEST_CASE("the response to a cancelled async_send_offsets does not confirm other
                                  asio::bind_cancellation_slot(signal.slot(), [](error_code) {}));
   while (asked.wait_for(0s) != std::future_status::ready) self.context.run_one_for(1ms);
   signal.emit(asio::cancellation_type::terminal);
-  const error why = self.wait([&](error& failure, const auto& done) {
+  const error why = self.wait([&](error& failure, auto&& done) {
     self.sender.async_send_offsets({{{"t", 0}, 2}}, {.group_id = "g"}, failure, done);
   });
   REQUIRE(why.severity() == error_class::abortable);
@@ -228,7 +227,7 @@ TEST_CASE("a commit whose request was sent has an unknown outcome if it is cance
   const std::future<void> asked = arrival_of(self.cluster, api_key::end_txn);
   self.cluster.control(api_key::end_txn, [](fake_request& request) { return request.apply_then_swallow(); });
   asio::cancellation_signal signal;
-  const error why = self.wait([&](error& failure, const auto& done) {
+  const error why = self.wait([&](error& failure, auto&& done) {
     self.sender.async_commit(failure, asio::bind_cancellation_slot(signal.slot(), done));
     while (asked.wait_for(0s) != std::future_status::ready) self.context.run_one_for(1ms);
     {
