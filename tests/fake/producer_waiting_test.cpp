@@ -123,7 +123,11 @@ TEST_CASE("a commit is abortable after a waiting async_send timed out, was cance
   if (how == 1) signal.emit(asio::cancellation_type::terminal);
   if (how == 2) self.sender.purge(purge::queued);
   const error why = self.commit();
-  REQUIRE(why == (how == 0 ? client_errc::timed_out : client_errc::cancelled));
+  if (how == 1) {
+    REQUIRE(why == broker_errc::transaction_abortable);
+  } else {
+    REQUIRE(why == (how == 0 ? client_errc::timed_out : client_errc::cancelled));
+  }
   REQUIRE(why.severity() == error_class::abortable);
   REQUIRE_FALSE(self.abort());
 }

@@ -171,7 +171,8 @@ bool producer_engine::withdraw(std::uint64_t turn) {
   record = waiting_.remove(turn);
   if (!record) return false;
   runtime_->wake();  // for the records and calls after it
-  fail_transaction(cancelled_by_user());
+  // Not `cancelled`: the transaction's other operations would end with operation_aborted, as if they were meant.
+  fail_transaction({broker_errc::transaction_abortable, "a record of the transaction was cancelled"});
   if (record != in_hand_) return true;
   record->removed_for = cancelled_by_user();
   return false;
