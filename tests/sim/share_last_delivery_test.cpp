@@ -64,7 +64,7 @@ TEST_CASE("closing during a handler at the last delivery is reported, and a reje
 TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
   const auto [limit, setting, attempts, withdrawals] =
       GENERATE(std::tuple(5, 5, 0, 3), std::tuple(5, 5, 1, 3), std::tuple(3, 3, 0, 1), std::tuple(2, 2, 0, 0),
-               std::tuple(2, 5, 2, 0), std::tuple(3, 5, 3, 1), std::tuple(4, 4, 2, 2), std::tuple(2, 5, 0, 1),
+               std::tuple(2, 5, 2, 0), std::tuple(3, 5, 3, 1), std::tuple(4, 4, 2, 2), std::tuple(2, 5, 0, 0),
                std::tuple(4, 5, 0, 2));
   share_world world;
   world.set("share.delivery.count.limit", std::to_string(limit));

@@ -261,7 +261,7 @@ void consumer_engine::cancel(operation_id id) {
   if (id == 0) return;  // the call had ended at once
   runtime_->post(event::operation_cancelled{id});
   if (const auto done = calls_.take(id)) done({id, nullptr, cancelled_by_user()});
-  if (const auto done = commits_.take(id)) done(cancelled_by_user());
+  if (const auto done = commits_.take(id)) done(cancelled_by_user().with_outcome(write_outcome::unknown));
   if (const auto done = look_ups_.take(id)) done(cancelled_by_user(), {});
 }
 

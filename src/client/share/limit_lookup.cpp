@@ -45,7 +45,7 @@ void limit_lookup::ask(const attached_machine::turn& core, std::int32_t node) {
 void limit_lookup::on_reply(reply& answer) {
   request_ = 0;
   const auto* const response = response_to<protocol::describe_configs_request>(answer.response);
-  context_.confirmed_limit = response && !answer.failure ? limit_in(*response) : 0;
+  context_.link->confirmed_limit = response && !answer.failure ? limit_in(*response) : 0;
   context_.confirmed_until = context_.now + limit_lifetime;
 }
 

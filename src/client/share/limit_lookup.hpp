@@ -6,7 +6,7 @@
 
 namespace kafka::client {
 
-/// Asks a broker how often the group delivers a record, for share_context::confirmed_limit. Pure.
+/// Asks a broker how often the group delivers a record, for share_link::confirmed_limit. Pure.
 class limit_lookup {
  public:
   explicit limit_lookup(share_context& context) : context_(context) {}

@@ -52,10 +52,9 @@ struct share_context {
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
   bool renews_locks = true;
-  /// The group's delivery limit as a broker has described it; 0 if it would not.
-  int confirmed_limit = 0;
+  /// Until when share_link::confirmed_limit need not be read again.
   steady_time confirmed_until = {};
-  /// A ledger waits for confirmed_limit.
+  /// A ledger waits for that.
   bool needs_limit = false;
   /// Of the last demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;

@@ -70,6 +70,8 @@ struct share_link {
   const int delivery_limit;
   /// dead_letter_options::attempts; 0 without dead letters.
   std::atomic<int> letter_attempts{0};
+  /// The group's delivery limit as a broker has described it; 0 if none was asked, or it would not.
+  std::atomic<int> confirmed_limit{0};
   std::mutex pause_mutex;  // guards pause
   letter_pause pause;
 };
@@ -176,7 +178,8 @@ struct share_lease {
   /// Whether a release may skip the records for good. Brokers make the last of three or more deliveries alone.
   [[nodiscard]] bool may_be_last() const noexcept {
     const share_link& link = *from->link;
-    return (deliveries >= link.delivery_limit || deliveries == link.possible_limit()) &&
+    return (deliveries >= link.delivery_limit || deliveries == link.possible_limit() ||
+            deliveries == link.confirmed_limit) &&
            (states.size() == 1 || deliveries == delivery_limit_min);
   }
   /// Whether nobody should start on the records. If no delivery follows, they are handled without a lock, too.

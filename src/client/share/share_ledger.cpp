@@ -148,11 +148,14 @@ bool share_ledger::is_overdue(const share_lease& lease) {
   const int needed = lease.deliveries + 2;
   if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
   if (!context_.has_reached(lease.withdraw_at)) return false;
-  if (lease.deliveries == 1 || link.delivery_limit != default_delivery_limit || possible != 0) return true;
-  // The default says nothing about the group, whose last delivery this might be.
-  if (context_.now < context_.confirmed_until) return needed <= context_.confirmed_limit;
-  context_.needs_limit = true;
-  return false;
+  if (link.delivery_limit != default_delivery_limit || possible != 0) return true;
+  // The default says nothing about the group.
+  if (context_.has_reached(context_.confirmed_until)) {
+    context_.needs_limit = true;
+    return false;
+  }
+  const int confirmed = link.confirmed_limit;
+  return confirmed == 0 ? lease.deliveries == 1 : needed <= confirmed;
 }
 
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
