@@ -127,8 +127,11 @@ class Failures(ClusterTest):
                 self.complaint(*arguments, "--timeout", "1", parts=(address,), brokers=address)
                 self.assertLess(time.monotonic() - began, 20)
             # One that is not there does no harm beside one that is.
-            self.assertEqual(self.out("topics", "list", brokers=f"{address},{self.brokers}"),
-                             self.out("topics", "list", brokers=f"{self.brokers},{address}"))
+            # Other tests create topics meanwhile, so two lists may differ.
+            topic = self.create("listed-either-way")
+            self.run_cli("produce", topic, "-v", "x")
+            for brokers in (f"{address},{self.brokers}", f"{self.brokers},{address}"):
+                self.assertIn(topic.encode(), self.out("topics", "list", brokers=brokers).splitlines())
 
 
 if __name__ == "__main__":

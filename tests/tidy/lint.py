@@ -94,7 +94,7 @@ class Build:
     def included(self) -> dict[str, set[str]]:
         """The files of ours that each source and header names."""
         found: dict[str, set[str]] = {}
-        waiting = list(self.commands)
+        waiting = [*self.commands, *(f"tests/fuzz/{each.name}" for each in self.root.glob("tests/fuzz/*.cpp"))]
         while waiting:
             name = waiting.pop()
             if name in found or not (self.root / name).is_file():
