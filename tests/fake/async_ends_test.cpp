@@ -28,7 +28,7 @@ using std::chrono::milliseconds;
 /// One client of each kind. The admin client has no timeouts per call.
 struct clients {
   clients(asio::io_context& context, const std::string& brokers, milliseconds limit)
-      : producer(context, {.bootstrap_servers = brokers, .max_block = limit}),
+      : producer(context, {.bootstrap_servers = brokers, .max_block = limit, .idempotence = idempotence::off}),
         transactional(context, {.bootstrap_servers = brokers, .transactional_id = "id"}),
         consumer(context, {.bootstrap_servers = brokers, .group_id = "g"}),
         share(context, {.bootstrap_servers = brokers, .group_id = "s"}),

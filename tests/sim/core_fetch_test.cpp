@@ -386,6 +386,7 @@ TEST_CASE("many partitions of one leader share a fetch") {
   consumer_fixture self;
   self.create_topic("t", 10);
   std::vector<fetch_machine::assigned> all;
+  all.reserve(10);
   ++self.version;
   for (std::int32_t index = 0; index < 10; ++index) all.push_back({{"t", index}, position::at(0), self.version});
   self.client.post(event::partitions_assigned{all});

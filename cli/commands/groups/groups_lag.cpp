@@ -174,6 +174,7 @@ std::map<topic_partition, std::optional<std::int64_t>> offsets_at(admin_session&
                                                                   const std::set<topic_partition>& partitions,
                                                                   const position& wanted, failures& wrong) {
   std::vector<assignment> queries;
+  queries.reserve(partitions.size());
   for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, wanted});
   std::map<topic_partition, std::optional<std::int64_t>> out;
   if (queries.empty()) return out;

@@ -346,11 +346,11 @@ class fetch_machine {
                   steady_time now);
   /// The response had batches, but all of them lie before the position.
   void on_standstill(entry& partition, steady_time now);
-  void on_error(entry& partition, error why, metadata& cluster, steady_time now);
+  void on_error(entry& partition, const error& why, metadata& cluster, steady_time now);
   void leave_follower(partition_state& state, steady_time now);
   void out_of_range(entry& partition, const error& why, steady_time now);
-  void reset(entry& partition, error otherwise, steady_time now);
-  void report(const entry& partition, error failure);
+  void reset(entry& partition, const error& otherwise, steady_time now);
+  void report(const entry& partition, const error& failure);
   /// What is reported of a partition besides batches.
   [[nodiscard]] fetched news_of(const entry& partition) const;
 

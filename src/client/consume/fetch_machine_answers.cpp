@@ -52,7 +52,7 @@ fetched fetch_machine::news_of(const entry& partition) const {
   return result;
 }
 
-void fetch_machine::report(const entry& partition, error failure) {
+void fetch_machine::report(const entry& partition, const error& failure) {
   fetched result = news_of(partition);
   result.failure = failure.with_context("fetch of " + to_string(partition.first))
                        .with_partition(partition.first, failure.next_offset());
@@ -408,7 +408,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   result.next_epoch = state.offset_epoch;
   if (!result.batches.empty()) result.charge = from.charge;
   fetched_.push_back(std::move(result));
-  if (failure) report(partition, std::move(failure));
+  if (failure) report(partition, failure);
 }
 
 void fetch_machine::on_standstill(entry& partition, steady_time now) {
@@ -437,13 +437,13 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
   reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
 
-void fetch_machine::reset(entry& partition, error otherwise, steady_time now) {
+void fetch_machine::reset(entry& partition, const error& otherwise, steady_time now) {
   partition_state& state = partition.second;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
   const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
   if (!to) {
-    report(partition, std::move(otherwise));
+    report(partition, otherwise);
     state.now = phase::stopped;
     return;
   }
@@ -453,7 +453,7 @@ void fetch_machine::reset(entry& partition, error otherwise, steady_time now) {
   state.end_before = -1;
 }
 
-void fetch_machine::on_error(entry& partition, error why, metadata& cluster, steady_time now) {
+void fetch_machine::on_error(entry& partition, const error& why, metadata& cluster, steady_time now) {
   partition_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.failures++, random_);
   state.waits_for_metadata_after = cluster.view().version;
@@ -469,7 +469,7 @@ void fetch_machine::on_error(entry& partition, error why, metadata& cluster, ste
     if (is_new) log_.push_back({log_level::warning, line});
     return;
   }
-  if (std::exchange(state.reported_failure, why.code()) != why.code()) report(partition, std::move(why));
+  if (std::exchange(state.reported_failure, why.code()) != why.code()) report(partition, why);
 }
 
 }  // namespace kafka::client

@@ -152,7 +152,7 @@ class group_session {
   [[nodiscard]] bool turns_classic(const reply& answer) const;
   bool on_member(reply& answer, steady_time now);
   /// Treats the member's last request as lost.
-  void forget_member_request(error why, steady_time now);
+  void forget_member_request(const error& why, steady_time now);
 
   consumer_config config_;
   group::member_settings settings_;

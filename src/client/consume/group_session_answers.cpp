@@ -58,9 +58,9 @@ std::vector<node> group_session::on_coordinator(const reply& answer, steady_time
   return {std::move(*found)};
 }
 
-void group_session::forget_member_request(error why, steady_time now) {
+void group_session::forget_member_request(const error& why, steady_time now) {
   if (in_flight_.erase(member_asks_.id) == 0) return;
-  (void)member_->on_reply({}, std::move(why), "node " + std::to_string(member_asks_.node), now);
+  (void)member_->on_reply({}, why, "node " + std::to_string(member_asks_.node), now);
 }
 
 bool group_session::turns_classic(const reply& answer) const {

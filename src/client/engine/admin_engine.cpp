@@ -74,7 +74,7 @@ void admin_engine::continue_closing() {
   shut_down(closed_by_user(), nullptr);
 }
 
-void admin_engine::shut_down(error why, std::function<void()> done) {
+void admin_engine::shut_down(const error& why, std::function<void()> done) {
   std::unique_lock lock(mutex_);
   closed_ = is_ending_ = true;
   if (!close_result_ && !calls_.empty()) close_result_ = why;

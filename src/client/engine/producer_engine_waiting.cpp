@@ -137,7 +137,7 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
   }
   waiting_records::record_ptr copy;
   if (!failure) {
-    copy = std::make_shared<waiting_record>(record, std::move(done));
+    copy = std::make_shared<waiting_record>(record, std::exchange(done, nullptr));
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);

@@ -192,6 +192,7 @@ void transactional_loop::make_ready() {
 
 bool transactional_loop::ask_where_to_go_on() {
   std::vector<topic_partition> which;
+  which.reserve(restart_.size());
   for (const auto& [where, from] : restart_) which.push_back(where);
   try {
     for (const group_offset& one : consumer_->committed(which, attempt)) {

@@ -38,6 +38,12 @@ std::size_t capacity_for(const message& record) noexcept {
          protocol::record_batch_writer::record_bytes_max(record.key, value_bytes(record), record.headers);
 }
 
+/// For an open batch, with the lock of its queue.
+void note_records(producer_batch& batch, steady_time now) noexcept {
+  const std::int32_t count = batch.writer.record_count();
+  if (std::exchange(batch.records_seen, count) != count) batch.filled_at = now;
+}
+
 }  // namespace
 
 bool accumulator::exceeds_limit(const message& record) const noexcept {
@@ -137,7 +143,7 @@ bool accumulator::append_to_open(producer_batch& batch, const message& record, t
 
 void accumulator::close_open(queue& in, steady_time now) {
   if (!in.open_) return;
-  in.open_->closed_at = now;
+  note_records(*in.open_, now);
   in.backlog_.fetch_add(1, std::memory_order_relaxed);
   in.closed_.push_back(std::exchange(in.open_, nullptr));
   open_batches_.fetch_sub(1, std::memory_order_relaxed);
@@ -299,6 +305,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
       return out;
     }
     if (!from.open_) return out;
+    note_records(*from.open_, now);
     const steady_time due = from.open_->opened_at + config_.linger;
     const steady_time until = is_busy ? due + std::min(7 * config_.linger, busy_linger_max) : due;
     flush_before = std::max(flush_before, hurried_before_.load(std::memory_order_relaxed));
@@ -309,7 +316,6 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     }
     from.last_size_ = from.open_->writer.size();
     out.ready = std::exchange(from.open_, nullptr);
-    out.ready->closed_at = now;
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
   seal(*out.ready, config_.compression, config_);
@@ -321,6 +327,7 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
   {
     const std::lock_guard lock(of.mutex_);
     if (!of.open_) return never;
+    note_records(*of.open_, now);
     const steady_time due =
         of.open_->opened_at + config_.linger + std::clamp(config_.delivery_timeout / open_fraction, open_min, open_max);
     if (now < due) return due;

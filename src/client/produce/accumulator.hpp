@@ -52,9 +52,10 @@ struct producer_batch {
   /// A record was sent without a callback.
   bool has_detached = false;
   steady_time opened_at{};
-  /// When a batch of several records stopped accepting more. Their delivery timeout counts from then, so that none
+  /// When the batch was first seen with its last record. The delivery timeout counts from then, so that no record
   /// fails early although no clock is read per record.
-  steady_time closed_at{};
+  steady_time filled_at{};
+  std::int32_t records_seen = 1;
   /// The accumulator whose memory limit its buffer counts against, and how many bytes of it.
   accumulator* charged_to = nullptr;
   std::size_t charged_bytes = 0;
@@ -87,9 +88,7 @@ struct producer_batch {
     return sealed_bytes ? sealed_bytes.header().record_count : writer.record_count();
   }
   /// No record was appended later than this.
-  [[nodiscard]] steady_time last_record_at() const noexcept {
-    return record_count() > 1 ? std::max(opened_at, closed_at) : opened_at;
-  }
+  [[nodiscard]] steady_time last_record_at() const noexcept { return std::max(opened_at, filled_at); }
   [[nodiscard]] bool stamped() const noexcept { return stamp.producer_id >= 0; }
 };
 

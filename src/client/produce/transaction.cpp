@@ -172,7 +172,7 @@ void transaction::start_end(const transaction_call::end& call) {
   }
 }
 
-void transaction::fail_fatally(error why, write_outcome committed) {
+void transaction::fail_fatally(const error& why, write_outcome committed) {
   fatal_ = why.with_severity(error_class::fatal).with_outcome(committed);
   new_failure_ = fatal_;
   init_failed_ = state_ == state::initializing;

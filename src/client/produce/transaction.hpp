@@ -139,7 +139,7 @@ class transaction {
   /// Whether no request of this kind is in flight, if necessary because it could be taken back.
   bool withdraw(asked what);
   void finish_end();
-  void fail_fatally(error why, write_outcome committed = write_outcome::not_written);
+  void fail_fatally(const error& why, write_outcome committed = write_outcome::not_written);
   void must_abort(error why);
   [[nodiscard]] bool in_transaction() const noexcept { return state_ == state::open || state_ == state::committing; }
 

@@ -98,7 +98,7 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
   if (state_ == state::committing && (may_be_ended_ || (what == asked::end && !means_not_committed(code)))) {
     // The cause of this error may have arisen after an earlier request was applied.
     why = why.with_context("whether the transaction was committed is not known");
-    return fail_fatally(std::move(why), write_outcome::unknown);
+    return fail_fatally(why, write_outcome::unknown);
   }
   const bool fenced = is_fenced(code);
   const bool overdue = now - opened_at_ >= config_.transaction_timeout;
@@ -118,7 +118,7 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
     ending_ = false;
     return must_abort(std::move(why));
   }
-  fail_fatally(std::move(why));
+  fail_fatally(why);
 }
 
 std::vector<node> transaction::on_coordinator(asked what, const protocol::find_coordinator_response& response,

@@ -54,6 +54,8 @@ class member {
     if (thread_.request_stop()) note({"member ", number_, " is stopped"});
   }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  /// The other loops commit when they have handled the records of a poll, however long that takes.
+  [[nodiscard]] bool commits_by_time() const { return loop_ == loop::run_parallel; }
   [[nodiscard]] bool is_ending() const { return has_failed_ || thread_.get_stop_token().stop_requested(); }
 
  private:
@@ -182,7 +184,9 @@ class group_program {
         add_member(false);
       pass(up_to(2s));
       // A loop that ends or gives up partitions commits when its handlers have returned.
-      if (trouble.is_calm() && members_.size() == 1 && !members_.front().is_ending()) judge_.judge_commit_lag();
+      if (trouble.is_calm() && members_.size() == 1 && members_.front().commits_by_time() &&
+          !members_.front().is_ending())
+        judge_.judge_commit_lag();
       if (chance(50)) history_.change();
       if (chance(20)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
     }
@@ -218,7 +222,7 @@ class group_program {
     add_member(true);
     for (int left = 10; left > 0; --left) {
       pass(500ms);
-      judge_.judge_commit_lag();
+      if (members_.back().commits_by_time()) judge_.judge_commit_lag();
     }
   }
 

@@ -8,7 +8,7 @@
 namespace kafka::test {
 namespace {
 
-/// Loops commit every 100 ms.
+/// run_parallel commits every 100 ms.
 constexpr millis commit_lag_max = 3s;
 
 /// The number after the next `name`, which `json` is advanced to.
