@@ -341,9 +341,9 @@ struct waiting_operation {
   std::shared_ptr<outcome> seen = std::make_shared<outcome>();
 };
 
-/// A share consumer that is destroyed still tries to send its decisions, so these end with the result of that.
+/// A share consumer that is destroyed still tries to send its decisions, and its close reports the result of that.
 bool outlives_its_client(const operation& what) {
-  return what.before == needs::acquired;
+  return what.name == "share_consumer async_close";
 }
 
 TEST_CASE("the table of asynchronous operations has a row for each that the headers declare") {

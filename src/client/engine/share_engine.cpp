@@ -208,6 +208,10 @@ void share_engine::cancel_flush(operation_id id) {
   done(cancelled_by_user());
 }
 
+void share_engine::fail_flushes(const error& why) {
+  for (const auto& [id, done] : flushes_.take_all()) done(why);
+}
+
 error share_engine::flush_and_wait(steady_time until, const std::stop_token& stop) {
   if (runtime_->inside()) return {client_errc::would_deadlock, "flush inside a callback of the consumer"};
   const auto over = std::make_shared<promised<error>>();

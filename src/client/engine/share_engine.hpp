@@ -74,6 +74,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   operation_id flush(steady_time until, std::function<void(error)> done);
   /// Calls its `done` now, with `cancelled`. The decisions are sent all the same.
   void cancel_flush(operation_id id);
+  /// The same for all flushes, with `why`.
+  void fail_flushes(const error& why);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<decided_range> take_failed() { return report_all(failed_); }
   [[nodiscard]] std::deque<error> take_problems() { return report_all(problems_); }

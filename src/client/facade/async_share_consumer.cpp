@@ -120,6 +120,7 @@ share_consumer::~share_consumer() {
   if (!engine_) return;
   engine_->abandon();
   close_soon(*engine_);
+  engine_->fail_flushes({client_errc::closed, "the consumer was destroyed"});
 }
 
 void share_consumer::subscribe(const std::vector<std::string>& topics) {

@@ -111,10 +111,15 @@ void job_board::judge_waiting() {
   });
   // With several partitions, the idle member may not be assigned to the job's.
   if (!is_calm_ || idle == workers_.end() || partitions_ > 1) return;
-  // With two deliveries, a member has none to spare for passing a job on.
-  if (rules_.attempts_max == 2) return;
-  const auto waiting =
-      std::ranges::find_if(jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago; });
+  const fake_share_state state = cluster_.share_state(group, topic, 0);
+  // A member passes a job on only if two deliveries remain.
+  const auto may_be_kept = [&](const job& one) {
+    const auto index = static_cast<std::size_t>(one.offset - state.start_offset);
+    return index < state.records.size() && state.records[index].now == fake_share_state::status::acquired &&
+           state.records[index].attempts + 2 > rules_.attempts_max;
+  };
+  const auto waiting = std::ranges::find_if(
+      jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago && !may_be_kept(one); });
   if (waiting == jobs_.end()) return;
   broken("hoarded-job", {"job ", waiting - jobs_.begin(), " has waited for ", now() - waiting->added, ", and member ",
                          idle->first, " has had a free thread for ", now() - idle->second.free_since});
