@@ -88,7 +88,9 @@ class consumer_client final : public async_client {
     if (!has_open(role::poll) && chance(60)) {
       const millis timeout = chance(40) ? never : any_timeout();
       start("async_poll", role::poll, timeout, [&](handler done) {
-        done.on_records = [next = next_offset_](const records& found) { judge_order(found, *next); };
+        done.on_records = [&cluster = site_.cluster, next = next_offset_](const records& found) {
+          judge_order(cluster, found, *next);
+        };
         client_.async_poll(timeout, std::move(done));
       });
       return;
@@ -117,9 +119,14 @@ class consumer_client final : public async_client {
 
  private:
   /// A poll that is cancelled loses no records. After a rebalance, some may come again.
-  static void judge_order(const records& found, std::int64_t& next) {
+  static void judge_order(const fake_cluster& cluster, const records& found, std::int64_t& next) {
     for (const record_view& record : found) {
-      if (record.offset() > next) broken("skipped-record", {"offset ", record.offset(), " comes at position ", next});
+      // Markers of transactions leave gaps.
+      const auto is_skipped = [&](const fake_record& one) {
+        return one.offset >= next && one.offset < record.offset();
+      };
+      if (record.offset() > next && std::ranges::any_of(cluster.records("t", 0), is_skipped))
+        broken("skipped-record", {"offset ", record.offset(), " comes at position ", next});
       next = std::max(next, record.offset() + 1);
     }
   }

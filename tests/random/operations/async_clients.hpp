@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <kafka/fake_cluster.hpp>
 #include <memory>
 #include <string>
 #include <utility>
@@ -13,7 +14,8 @@ namespace kafka::test {
 
 /// What the clients of one program share. For one strand.
 struct operation_site {
-  std::string bootstrap_servers;
+  const fake_cluster& cluster;
+  std::string bootstrap_servers = cluster.bootstrap_servers();
   boost::asio::any_io_executor executor = {};
   /// Where handlers run.
   boost::asio::any_io_executor strand = {};

@@ -149,7 +149,7 @@ class operations_program {
   fake_cluster_options options_ = any_cluster();
   fake_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = create_partitions(cluster_, "t", between(1, 2));
-  operation_site site_{cluster_.bootstrap_servers()};
+  operation_site site_{cluster_};
   std::unique_ptr<asio::io_context> context_ = std::make_unique<asio::io_context>();
   std::optional<asio::executor_work_guard<asio::io_context::executor_type>> work_;
   std::vector<std::jthread> runners_;
