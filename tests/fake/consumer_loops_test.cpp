@@ -604,6 +604,20 @@ TEST_CASE_METHOD(loop_fixture, "a handler that throws ends run_parallel, and its
   REQUIRE(stored() == 300);
 }
 
+TEST_CASE_METHOD(loop_fixture, "a batch whose handler throws is not committed, and the position goes back to it") {
+  write(0, 10);
+  consumer reader = member();
+  record first;
+  const auto fail = [&](const records& batch) {
+    first = batch.begin()->retain();
+    throw std::runtime_error("broken");
+  };
+  REQUIRE_THROWS_AS(reader.run_batches(fail), std::runtime_error);
+  REQUIRE(reader.position_of({first.topic, first.partition}) == first.offset);
+  REQUIRE_FALSE(reader.close());
+  REQUIRE(stored() == 0);
+}
+
 TEST_CASE_METHOD(loop_fixture, "run_parallel that is stopped leaves what was not begun to the next member") {
   write(0, 500);
   seen_records seen;

@@ -12,6 +12,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <thread>
 
 #include "support/catch.hpp"
 
@@ -318,6 +319,25 @@ TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits
   REQUIRE(third == client_errc::buffer_full);
   REQUIRE_FALSE(fourth);
   REQUIRE(sender.metrics().records_pending == 2);
+}
+
+TEST_CASE("enqueued records that wait for room fail at max_block, although nothing else happens") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 65'536, .max_block = 10ms});
+  const std::string value(40'000, 'x');
+  const message record{.topic = "t", .value = value};
+  cluster.control(api_key::produce, [](fake_request& request) { return request.swallow(); });
+  while (!sender.try_send(record)) std::this_thread::yield();
+  // The client's regular checks, one a second, would take 20 s for all.
+  const auto until = std::chrono::steady_clock::now() + 10s;
+  for (int count = 0; count < 20; ++count) {
+    const auto failed = std::make_shared<std::promise<error>>();
+    std::future<error> result = failed->get_future();
+    sender.enqueue(record, [failed](const delivery_result& outcome) { failed->set_value(outcome.error()); });
+    REQUIRE(result.wait_until(until) == std::future_status::ready);
+    REQUIRE(result.get() == client_errc::buffer_full);
+  }
 }
 
 TEST_CASE("an enqueued record fails through its callback when the partitioner throws") {

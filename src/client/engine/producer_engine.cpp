@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include <kafka/partitioner.hpp>
 
@@ -339,7 +340,11 @@ void producer_engine::want(std::string_view topic, steady_time until) {
 
 error producer_engine::topic_timed_out(const message& record) const {
   const topic_route* route = route_to(record.topic);
-  if (route && !route->queues.empty()) return no_partition(*route, record, record.partition.value_or(-1));
+  // The topic may have become known since the wait ended.
+  if (route && !route->queues.empty() && record.partition &&
+      std::cmp_greater_equal(*record.partition, route->queues.size())) {
+    return no_partition(*route, record, *record.partition);
+  }
   std::string cause = "topic " + std::string(record.topic) + " is not known after max.block.ms";
   if (route && route->failure) {
     cause += ": " + route->failure.message();

@@ -63,6 +63,9 @@ class producer_client final : public async_client {
     const millis timeout = any_timeout();
     constexpr const char* names[] = {"async_init_transactions", "async_begin", "async_send_offsets", "async_commit",
                                      "async_abort"};
+    if (next_call_ == 4) {
+      for (operation* const one : site_.book.open(number())) one->is_aborted = one->name.starts_with("async_send #");
+    }
     last_call_ = &start(names[next_call_], role::exclusive, next_call_ == 1 ? 1min : timeout, [&](handler done) {
       if (next_call_ == 0) return client_.async_init_transactions(timeout, std::move(done));
       if (next_call_ == 1) return client_.async_begin(std::move(done));

@@ -30,7 +30,7 @@ void operation_handler::complete(boost::system::error_code code) const {
   note({of_->name, " completes: ", code.message()});
   if (of_->is_complete) broken("second-outcome", {of_->name});
   if (of_->is_starting) broken("completes-inside-call", {of_->name});
-  if (code == boost::asio::error::operation_aborted && !of_->is_cancelled)
+  if (code == boost::asio::error::operation_aborted && !of_->is_cancelled && !of_->is_aborted)
     broken("false-outcome", {of_->name, " was not cancelled"});
   judge_time(*of_);
   of_->is_complete = true;

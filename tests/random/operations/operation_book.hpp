@@ -30,6 +30,8 @@ struct operation {
   boost::asio::cancellation_signal signal = {};
   bool is_starting = true;
   bool is_cancelled = false;
+  /// An abort of its transaction cancels a record, too.
+  bool is_aborted = false;
   bool is_complete = false;
   boost::system::error_code result = {};
   /// Expires when the handler is destroyed.
