@@ -229,7 +229,8 @@ class share_run : share_world {
       const auto earliest = std::min_element(first, end);
       demand(earliest->second <= now() || result.failure || one.is_closing || one.has_stopped,
              "is released before its delay has passed", at);
-      one.not_before.erase(earliest);
+      // A report does not say which of several releases it is about, and one that fails has not waited.
+      one.not_before.erase(result.failure ? std::max_element(first, end) : earliest);
       return;
     }
     history& known = records_[at];
