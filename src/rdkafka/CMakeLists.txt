@@ -9,15 +9,21 @@ add_library(asio_kafka_rdkafka SHARED
   admin/metadata.cpp
   admin/options.cpp
   admin/topics.cpp
-  brokers.cpp
+  base/errors.cpp
+  base/partitions.cpp
+  base/queue.cpp
   client.cpp
+  client_functions.cpp
+  cluster/brokers.cpp
+  cluster/cluster_client.cpp
+  cluster/connecting.cpp
+  cluster/logins.cpp
+  cluster/settings.cpp
   config/certificates.cpp
   config/conf.cpp
-  config/interceptors.cpp
   config/property_rows.cpp
-  config/settings.cpp
-  connecting.cpp
   consume/consumer_functions.cpp
+  consume/consumer_statistics.cpp
   consume/fetched.cpp
   consume/group_metadata.cpp
   consume/offset_file.cpp
@@ -26,25 +32,25 @@ add_library(asio_kafka_rdkafka SHARED
   consume/reading_offsets.cpp
   consume/reading_simple.cpp
   consume/reading_subscription.cpp
-  errors.cpp
   events.cpp
-  logging.cpp
-  logins.cpp
-  messages.cpp
+  handle/handle.cpp
+  handle/interceptor_functions.cpp
+  handle/logging.cpp
+  handle/messages.cpp
+  handle/topics.cpp
   mock/mock.cpp
   mock/mock_functions.cpp
-  partitions.cpp
   produce/partitioners.cpp
   produce/producer_functions.cpp
+  produce/producer_statistics.cpp
   produce/producing.cpp
   produce/sent_messages.cpp
   produce/slab.cpp
   produce/transactions.cpp
-  queue.cpp
   share/share_functions.cpp
   share/sharing.cpp
   statistics.cpp
-  topics.cpp)
+  topic_functions.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1
@@ -58,7 +64,7 @@ endif()
 kafka_link_inside(asio_kafka_rdkafka)
 target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
-kafka_compile_together(asio_kafka_rdkafka admin admin mock "mock|share" client .)
+kafka_compile_together(asio_kafka_rdkafka admin admin mock "mock|share" messages "base|handle|produce|consume" client .)
 # These are used rarely.
 set(units "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/asio_kafka_rdkafka.dir/Unity")
 set_source_files_properties("${units}/unity_admin_cxx.cxx" "${units}/unity_mock_cxx.cxx" PROPERTIES COMPILE_OPTIONS $<${KAFKA_OPTIMIZED}:-Os>)

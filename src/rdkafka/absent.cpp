@@ -8,8 +8,8 @@
 #include <string>
 #include <type_traits>
 
-#include "rdkafka/client.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 namespace kafka::rdkafka {
 

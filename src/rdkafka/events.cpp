@@ -5,9 +5,9 @@
 #include <system_error>
 #include <utility>
 
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -93,18 +93,19 @@ rd_kafka_queue_t* rd_kafka_queue_get_main(rd_kafka_t* client) {
 }
 rd_kafka_queue_t* rd_kafka_queue_get_background(rd_kafka_t* client) {
   try {
-    client->start_background();
+    client_instance::of(*client).start_background();
   } catch (const std::system_error&) {
     return nullptr;
   }
   return reference_to(client, client->background);
 }
 rd_kafka_queue_t* rd_kafka_queue_get_consumer(rd_kafka_t* client) {
-  return client->consumer && client->consumer->has_group() ? reference_to(client, client->consumer->messages())
-                                                           : nullptr;
+  return consumer_of(*client) && consumer_of(*client)->has_group()
+             ? reference_to(client, consumer_of(*client)->messages())
+             : nullptr;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_partition(rd_kafka_t* client, const char* topic, int32_t partition) {
-  return client->consumer ? reference_to(client, client->consumer->queue_of({topic, partition})) : nullptr;
+  return consumer_of(*client) ? reference_to(client, consumer_of(*client)->queue_of({topic, partition})) : nullptr;
 }
 void rd_kafka_queue_forward(rd_kafka_queue_t* from, rd_kafka_queue_t* to) {
   from->to->forward(to ? to->to : nullptr);
@@ -130,7 +131,7 @@ rd_kafka_event_t* rd_kafka_queue_poll(rd_kafka_queue_t* queue, int timeout_ms) {
     rd_kafka_message_t* message = nullptr;
     op_ptr other;
     if (queue->to->take(&message, 1, wait, other) == 1) {
-      reading* const from = queue->client->consumer.get();
+      reading* const from = consumer_of(*queue->client);
       if (!from || from->hand_over(&message, 1) == 1) return new message_op(*queue->client, message);
     } else if (other && other->type() == RD_KAFKA_EVENT_NONE) {
       yields = false;

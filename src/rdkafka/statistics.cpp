@@ -12,9 +12,7 @@
 #include <kafka/metrics.hpp>
 
 #include "protocol/printer.hpp"
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/consume/reading.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 namespace kafka::rdkafka {
 
@@ -82,12 +80,7 @@ void write_window(object&& out, window from) {
   out.zeros({"outofrange", "hdrsize"}).number("cnt", from.all.count);
 }
 
-/// Partitions of producers take the form of those of consumers.
-struct described_topic {
-  sent_totals sent;
-  std::vector<read_partition> partitions;
-};
-using described_topics = std::map<std::string, described_topic>;
+using described_topics = std::map<std::string, topic_statistics>;
 
 void write_broker(object&& out, const broker_state& from, const described_topics& topics) {
   const auto idle = [](steady_time since) { return since == steady_time{} ? -1 : microseconds_since(since); };
@@ -120,44 +113,39 @@ void write_broker(object&& out, const broker_state& from, const described_topics
   }
   object led = out.nested("toppars");
   for (const auto& [name, topic] : topics) {
-    for (const read_partition& one : topic.partitions) {
+    for (const partition_statistics& one : topic.partitions) {
       if (one.broker < 0 || one.broker != from.address.id) continue;
-      led.nested(name + "-" + std::to_string(one.where.partition))
-          .text("topic", name)
-          .number("partition", one.where.partition);
+      led.nested(name + "-" + std::to_string(one.partition)).text("topic", name).number("partition", one.partition);
     }
   }
 }
 
-void write_partition(object&& out, const read_partition& from, bool is_sent, bool reads_committed) {
-  const auto [stored, stored_epoch] = from.progress->stored();
-  const std::int64_t end = reads_committed ? from.stable : from.high;
+void write_partition(object&& out, const partition_statistics& from, bool is_sent, bool reads_committed) {
+  const std::int64_t end = reads_committed ? from.stable_offset : from.high_offset;
   const auto lag = [end](std::int64_t offset) { return offset >= 0 && offset <= end ? end - offset : -1; };
-  out.number("partition", from.where.partition)
+  out.number("partition", from.partition)
       .number("broker", from.broker)
-      .number("leader", from.leader.leader)
+      .number("leader", from.leader)
       .number("desired", from.is_assigned)
-      .number("unknown", from.is_assigned && from.leader.leader < 0)
-      .number("fetchq_cnt", from.progress->queued.load())
-      .number("fetchq_size", from.progress->queued_bytes.load())
-      .text("fetch_state", !from.is_assigned ? "none"
-                           : from.high < 0   ? "offset-wait"
-                                             : "active")
-      .number("query_offset", from.begin)
-      .number("next_offset", from.fetched_to)
-      .number("app_offset", from.progress->position().offset)
-      .number("stored_offset", stored)
-      .number("stored_leader_epoch", stored_epoch)
-      .number("commited_offset", from.committed)
-      .number("committed_offset", from.committed)
+      .number("unknown", from.is_assigned && from.leader < 0)
+      .number("fetchq_cnt", from.queued_messages)
+      .number("fetchq_size", from.queued_bytes)
+      .text("fetch_state", from.fetch_state)
+      .number("query_offset", from.query_offset)
+      .number("next_offset", from.next_offset)
+      .number("app_offset", from.app_offset)
+      .number("stored_offset", from.stored_offset)
+      .number("stored_leader_epoch", from.stored_epoch)
+      .number("commited_offset", from.committed_offset)
+      .number("committed_offset", from.committed_offset)
       .number("committed_leader_epoch", from.committed_epoch)
-      .number("eof_offset", from.end)
-      .number("lo_offset", from.low)
-      .number("hi_offset", from.high)
-      .number("ls_offset", from.stable)
-      .number("consumer_lag", from.is_assigned ? lag(from.committed) : -1)
-      .number("consumer_lag_stored", lag(stored))
-      .number("leader_epoch", from.leader.leader_epoch)
+      .number("eof_offset", from.eof_offset)
+      .number("lo_offset", from.low_offset)
+      .number("hi_offset", from.high_offset)
+      .number("ls_offset", from.stable_offset)
+      .number("consumer_lag", from.is_assigned ? lag(from.committed_offset) : -1)
+      .number("consumer_lag_stored", lag(from.stored_offset))
+      .number("leader_epoch", from.leader_epoch)
       .number("txmsgs", is_sent ? from.messages : 0)
       .number("txbytes", is_sent ? from.bytes : 0)
       .number("rxmsgs", is_sent ? 0 : from.messages)
@@ -171,7 +159,7 @@ void write_brokers(object& out, rd_kafka_t& client, const described_topics& topi
   broker_state sum;
   {
     object all = out.nested("brokers");
-    for (const broker_state& one : client.brokers->all(true)) {
+    for (const broker_state& one : brokers_of(client).all(true)) {
       write_broker(all.nested(one.name()), one, topics);
       sum.sent += one.sent;
       sum.sent_bytes += one.sent_bytes;
@@ -186,7 +174,7 @@ void write_brokers(object& out, rd_kafka_t& client, const described_topics& topi
 }
 
 void write_topics(object& out, rd_kafka_t& client, const described_topics& topics) {
-  const bool is_sent = client.producer != nullptr;
+  const bool is_sent = client.type == RD_KAFKA_PRODUCER;
   const bool reads_committed = client.conf->texts.get("isolation.level") == "read_committed";
   std::uint64_t messages = 0;
   std::uint64_t bytes = 0;
@@ -196,16 +184,16 @@ void write_topics(object& out, rd_kafka_t& client, const described_topics& topic
       object topic = all.nested(name);
       topic.text("topic", name)
           .number("age", microseconds_since(client.topics->named(name).made_at) / 1000)
-          .number("metadata_age", microseconds_since(from.sent.refreshed_at) / 1000);
-      write_window(topic.nested("batchsize"), from.sent.batch_bytes);
-      write_window(topic.nested("batchcnt"), from.sent.batch_messages);
+          .number("metadata_age", microseconds_since(from.refreshed_at) / 1000);
+      write_window(topic.nested("batchsize"), from.batch_bytes);
+      write_window(topic.nested("batchcnt"), from.batch_messages);
       object partitions = topic.nested("partitions");
-      for (const read_partition& one : from.partitions) {
-        write_partition(partitions.nested(std::to_string(one.where.partition)), one, is_sent, reads_committed);
+      for (const partition_statistics& one : from.partitions) {
+        write_partition(partitions.nested(std::to_string(one.partition)), one, is_sent, reads_committed);
         messages += one.messages;
         bytes += one.bytes;
       }
-      write_partition(partitions.nested("-1"), {{name, RD_KAFKA_PARTITION_UA}}, is_sent, false);  // readers expect it
+      write_partition(partitions.nested("-1"), {}, is_sent, false);  // readers expect it
     }
   }
   out.number("txmsgs", is_sent ? messages : 0)
@@ -214,53 +202,23 @@ void write_topics(object& out, rd_kafka_t& client, const described_topics& topic
       .number("rxmsg_bytes", is_sent ? 0 : bytes);
 }
 
-described_topics write_producer(object& out, producing& from) {
-  out.number("msg_cnt", from.waiting()).number("msg_size", from.waiting_bytes()).number("simple_cnt", 0);
-  if (const producer_config& config = from.main_engine().config(); config.idempotence == idempotence::on) {
-    const protocol::producer_stamp stamp = from.stamp();
-    out.nested("eos")
-        .text("idemp_state", stamp.producer_id >= 0 ? "Assigned" : "Init")
-        .text("txn_state", from.transaction().state_name())
-        .number("txn_may_enq", !config.transactional_id.empty() && from.transaction().may_send())
-        .number("producer_id", stamp.producer_id)
-        .number("producer_epoch", stamp.producer_epoch)
-        .zeros({"idemp_stateage", "txn_stateage", "epoch_cnt"});
-  }
-  described_topics topics;
-  for (auto& [name, sent] : from.take_totals()) {
-    described_topic& topic = topics[name];
-    for (const sent_totals::partition& one : sent.partitions) {
-      topic.partitions.push_back({.where = {name, static_cast<std::int32_t>(topic.partitions.size())},
-                                  .leader = one.leader,
-                                  .broker = one.leader.leader,
-                                  .messages = one.messages,
-                                  .bytes = one.bytes});
-    }
-    topic.sent = std::move(sent);
-  }
-  return topics;
+void write_idempotence(object&& out, const idempotence_statistics& from) {
+  out.text("idemp_state", from.state)
+      .text("txn_state", from.transaction_state)
+      .number("txn_may_enq", from.may_send)
+      .number("producer_id", from.producer_id)
+      .number("producer_epoch", from.producer_epoch)
+      .zeros({"idemp_stateage", "txn_stateage", "epoch_cnt"});
 }
 
-described_topics write_consumer(object& out, reading& from, bool is_connected) {
-  reading::snapshot now = from.state();
-  const auto count = [&](bool is_simple) {
-    return std::ranges::count_if(now.partitions,
-                                 [&](const auto& one) { return one.is_assigned && one.is_simple == is_simple; });
-  };
-  out.zeros({"msg_cnt", "msg_size"}).number("simple_cnt", count(true));
-  if (from.has_group()) {
-    out.nested("cgrp")
-        .text("state", is_connected ? "up" : "query-coord")
-        .number("stateage", 0)
-        .text("join_state", now.join_state)
-        .number("rebalance_age", now.rebalances == 0 ? 0 : microseconds_since(now.rebalanced_at) / 1000)
-        .number("rebalance_cnt", now.rebalances)
-        .text("rebalance_reason", now.rebalance_reason)
-        .number("assignment_size", count(false));
-  }
-  described_topics topics;
-  for (const read_partition& one : now.partitions) topics[one.where.topic].partitions.push_back(one);
-  return topics;
+void write_group(object&& out, const group_statistics& from) {
+  out.text("state", from.state)
+      .number("stateage", 0)
+      .text("join_state", from.join_state)
+      .number("rebalance_age", from.rebalances == 0 ? 0 : microseconds_since(from.rebalanced_at) / 1000)
+      .number("rebalance_cnt", from.rebalances)
+      .text("rebalance_reason", from.rebalance_reason)
+      .number("assignment_size", from.assignment_size);
 }
 
 }  // namespace
@@ -273,20 +231,20 @@ std::string statistics_of(rd_kafka_t& client) {
     object out(json);
     out.text("name", client.name)
         .text("client_id", texts.get("client.id"))
-        .text("type", client.producer ? "producer" : "consumer")
+        .text("type", client.type == RD_KAFKA_PRODUCER ? "producer" : "consumer")
         .number("ts", duration_cast<microseconds>(steady_clock::now().time_since_epoch()).count())
         .number("time", duration_cast<seconds>(system_clock::now().time_since_epoch()).count())
         .number("age", duration_cast<microseconds>(steady_clock::now() - client.made_at).count())
         .number("replyq", client.main->size())
         .number("msg_max", texts.number("queue.buffering.max.messages"))
         .number("msg_size_max", texts.number("queue.buffering.max.kbytes") * 1024);
-    const described_topics topics = client.producer ? write_producer(out, *client.producer)
-                                    : client.consumer
-                                        ? write_consumer(out, *client.consumer, client.brokers->has_connection())
-                                        : described_topics();
-    out.number("metadata_cache_cnt", topics.size());
-    write_brokers(out, client, topics);
-    write_topics(out, client, topics);
+    const role_statistics role = client.role->describe();
+    out.number("msg_cnt", role.messages).number("msg_size", role.bytes).number("simple_cnt", role.simple_partitions);
+    if (role.idempotence) write_idempotence(out.nested("eos"), *role.idempotence);
+    if (role.group) write_group(out.nested("cgrp"), *role.group);
+    out.number("metadata_cache_cnt", role.topics.size());
+    write_brokers(out, client, role.topics);
+    write_topics(out, client, role.topics);
   }
   return json;
 }

@@ -78,7 +78,7 @@ _LAW = (
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
-    (r"src/rdkafka/(config/|connecting)", dict(ours=("base", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
+    (r"src/rdkafka/(config/|cluster/(connecting|settings))", dict(ours=("base", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
@@ -97,6 +97,13 @@ _ROOMS = {
     },
     "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
                  "": ("log", "groups", "share")},
+    "src/rdkafka": {
+        "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
+        **dict.fromkeys(("produce", "consume", "mock"), ("base", "config", "handle", "cluster")),
+        "admin": ("base", "config", "handle", "cluster", "produce", "consume"),
+        "": ("base", "config", "handle", "cluster", "produce", "consume", "mock"),
+        "share": ("base", "config", "handle", "cluster", ""),
+    },
     "cli": {"text": (), "session": ("text",), "commands": ("text", "session"), "": ("text", "session", "commands")},
 }
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")
@@ -181,7 +188,7 @@ _CODE_WORDS = (
     (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
     (r"src/|include/", None, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.
-    (r"src/|include/", r"src/base/log_to_stderr\.|src/rdkafka/(logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
+    (r"src/|include/", r"src/base/log_to_stderr\.|src/rdkafka/(handle/logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
 )
 
 

@@ -17,8 +17,8 @@
 
 #include "client/admin/item_operation.hpp"
 #include "client/engine/admin_engine.hpp"
-#include "rdkafka/client.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 struct rd_kafka_AdminOptions_s {
   rd_kafka_admin_op_t call = RD_KAFKA_ADMIN_OP_ANY;

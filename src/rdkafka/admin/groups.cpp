@@ -13,7 +13,7 @@
 
 #include "rdkafka/admin/administration.hpp"
 #include "rdkafka/admin/node.hpp"
-#include "rdkafka/partitions.hpp"
+#include "rdkafka/base/partitions.hpp"
 
 using shared_list = std::shared_ptr<const rd_kafka_topic_partition_list_t>;
 

@@ -13,10 +13,10 @@
 
 #include "client/admin/item_operation.hpp"
 #include "rdkafka/admin/administration.hpp"
-#include "rdkafka/brokers.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/base/partitions.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
-#include "rdkafka/partitions.hpp"
 #include "rdkafka/produce/producing.hpp"
 
 using namespace kafka::rdkafka;
@@ -190,22 +190,22 @@ rd_kafka_resp_err_t ask_for_metadata(rd_kafka_t& client, kafka::protocol::metada
                                      std::vector<kafka::topic_description>& topics) {
   kafka::protocol::metadata_response response;
   if (const kafka::error why = ask(client, metadata_call(std::move(request)), timeout_ms, response)) {
-    return client.brokers->has_connection() || why == kafka::client_errc::closed ? code_of(why)
-                                                                                 : RD_KAFKA_RESP_ERR__TRANSPORT;
+    return brokers_of(client).has_connection() || why == kafka::client_errc::closed ? code_of(why)
+                                                                                    : RD_KAFKA_RESP_ERR__TRANSPORT;
   }
   for (const auto& one : response.brokers) cluster.brokers.push_back({one.node_id, one.host, one.port, one.rack});
-  client.brokers->learn({response.cluster_id.value_or(""), response.controller_id, cluster.brokers});
+  brokers_of(client).learn({response.cluster_id.value_or(""), response.controller_id, cluster.brokers});
   for (auto& [name, topic] : kafka::client::topics_in(response, "the cluster")) topics.push_back(std::move(topic));
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
 broker_table::cluster_facts facts_of(rd_kafka_t& client, int timeout_ms) {
-  const std::shared_lock waiting(client.waiting_calls);
+  const auto waiting = cluster_client::of(client).keep_alive();
   kafka::cluster_description cluster;
   std::vector<kafka::topic_description> none;
-  if (timeout_ms != 0 && client.brokers->cluster().id.empty())
+  if (timeout_ms != 0 && brokers_of(client).cluster().id.empty())
     (void)ask_for_metadata(client, kafka::client::metadata_of({}), timeout_ms, cluster, none);
-  return client.brokers->cluster();
+  return brokers_of(client).cluster();
 }
 
 /// The offsets of these positions. An error if none was found.
@@ -236,8 +236,8 @@ rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t* client, int all, rd_kafka_topi
   kafka::protocol::metadata_request request = kafka::client::metadata_of(std::move(names));
   if (all != 0) request.topics.reset();
   request.allow_auto_topic_creation =
-      topic && (client->producer ? client->producer->main_engine().config().allow_auto_create_topics
-                                 : client->conf->texts.flag("allow.auto.create.topics"));
+      topic && (producer_of(*client) ? producer_of(*client)->main_engine().config().allow_auto_create_topics
+                                     : client->conf->texts.flag("allow.auto.create.topics"));
   kafka::cluster_description cluster;
   std::vector<kafka::topic_description> topics;
   if (const rd_kafka_resp_err_t why = ask_for_metadata(*client, std::move(request), timeout_ms, cluster, topics))
@@ -246,9 +246,9 @@ rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t* client, int all, rd_kafka_topi
   for (rd_kafka_topic_t* const one : client->topics->all()) {
     const auto found = std::ranges::lower_bound(topics, one->name, {}, &kafka::topic_description::name);
     if (one->sender && found != topics.end() && found->name == one->name)
-      client->producer->look_up(*one, found->partitions.size(), std::min(end, until(5000)));
+      producer_of(*client)->look_up(*one, found->partitions.size(), std::min(end, until(5000)));
   }
-  if (client->consumer) client->consumer->on_topics_seen(topics);
+  if (consumer_of(*client)) consumer_of(*client)->on_topics_seen(topics);
   *metadata = metadata_of(cluster, topics);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
@@ -264,7 +264,7 @@ int32_t rd_kafka_controllerid(rd_kafka_t* client, int timeout_ms) {
   return facts_of(*client, timeout_ms).controller;
 }
 int32_t* rd_kafka_brokers_learned_ids(rd_kafka_t* client, size_t* count) {
-  const std::vector<kafka::node> all = client->brokers->cluster().brokers;
+  const std::vector<kafka::node> all = brokers_of(*client).cluster().brokers;
   auto* const out = static_cast<int32_t*>(std::calloc(all.size() + 1, sizeof(int32_t)));
   *count = 0;
   for (const kafka::node& one : all) {
@@ -288,7 +288,7 @@ rd_kafka_resp_err_t rd_kafka_query_watermark_offsets(rd_kafka_t* client, const c
 rd_kafka_resp_err_t rd_kafka_get_watermark_offsets(rd_kafka_t* client, const char* topic, int32_t partition,
                                                    int64_t* low, int64_t* high) {
   *low = *high = RD_KAFKA_OFFSET_INVALID;
-  if (client->consumer) std::tie(*low, *high) = client->consumer->watermarks({topic, partition});
+  if (consumer_of(*client)) std::tie(*low, *high) = consumer_of(*client)->watermarks({topic, partition});
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_offsets_for_times(rd_kafka_t* client, rd_kafka_topic_partition_list_t* offsets,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Options of administration, and the events of its results.
 #include "rdkafka/admin/administration.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 #include <kafka/group_admin.hpp>
 
@@ -13,7 +14,7 @@ void begin_call(rd_kafka_t& client, std::shared_ptr<client::admin_operation> ope
     done(std::move(result), std::chrono::steady_clock::now() >= end);
   };
   try {
-    client.administration().call(std::move(operation), over, limit);
+    cluster_client::of(client).administration().call(std::move(operation), over, limit);
   } catch (const error& why) {
     done({0, nullptr, why}, false);
   }

@@ -7,7 +7,7 @@
 #include <kafka/admin.hpp>
 
 #include "rdkafka/admin/administration.hpp"
-#include "rdkafka/partitions.hpp"
+#include "rdkafka/base/partitions.hpp"
 
 struct rd_kafka_NewTopic_s : kafka::new_topic {};
 struct rd_kafka_DeleteTopic_s {

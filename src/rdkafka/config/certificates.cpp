@@ -8,8 +8,8 @@
 #endif
 
 #include "net/tls/key_files.hpp"
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/config/conf.hpp"
-#include "rdkafka/errors.hpp"
 
 namespace kafka::rdkafka {
 

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
 
 namespace kafka::rdkafka {
 
@@ -169,16 +169,6 @@ rd_kafka_conf_res_t load_plugins(rd_kafka_conf_t& conf, std::string_view paths, 
 }
 
 }  // namespace
-
-std::vector<std::string> words_of(std::string_view text, std::string_view separators) {
-  std::vector<std::string> out;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of(separators), text.size());
-    if (end > 0) out.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out;
-}
 
 rd_kafka_conf_res_t property_texts::set(std::string_view name, const char* value, char* text, std::size_t text_size) {
   const property_row* const row = find_property(scope_, name);

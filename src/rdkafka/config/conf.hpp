@@ -11,13 +11,11 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include "rdkafka/base/words.hpp"
 #include "rdkafka/config/interceptors.hpp"
 #include "rdkafka/config/property_rows.hpp"
 
 namespace kafka::rdkafka {
-
-/// The parts of `text` between any of these separators; none is empty.
-[[nodiscard]] std::vector<std::string> words_of(std::string_view text, std::string_view separators);
 
 /// The properties of a client or a topic that were set, by their own names.
 class property_texts {

@@ -4,9 +4,9 @@
 #include <string>
 #include <utility>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -16,7 +16,7 @@ constexpr rd_kafka_resp_err_t no_consumer = RD_KAFKA_RESP_ERR__UNKNOWN_GROUP;
 
 /// Null unless it is a consumer with a group.
 reading* member_of(const rd_kafka_t* client) {
-  return client->consumer && client->consumer->has_group() ? client->consumer.get() : nullptr;
+  return consumer_of(*client) && consumer_of(*client)->has_group() ? consumer_of(*client) : nullptr;
 }
 
 /// Takes messages until there are `max` of them or the time is over, and serves what comes between them. As in
@@ -80,32 +80,32 @@ int call_for_each(reading& from, queue& queue, int timeout_ms, void (*call)(rd_k
 rd_kafka_resp_err_t rd_kafka_subscribe(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* topics) {
   if (!member_of(client) || !topics || topics->cnt == 0)
     return member_of(client) ? RD_KAFKA_RESP_ERR__INVALID_ARG : no_consumer;
-  return client->consumer->subscribe(topics);
+  return consumer_of(*client)->subscribe(topics);
 }
 rd_kafka_resp_err_t rd_kafka_unsubscribe(rd_kafka_t* client) {
-  return member_of(client) ? client->consumer->subscribe(nullptr) : no_consumer;
+  return member_of(client) ? consumer_of(*client)->subscribe(nullptr) : no_consumer;
 }
 rd_kafka_resp_err_t rd_kafka_subscription(rd_kafka_t* client, rd_kafka_topic_partition_list_t** topics) {
   if (!member_of(client)) return no_consumer;
-  *topics = client->consumer->subscription().release();
+  *topics = consumer_of(*client)->subscription().release();
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_message_t* rd_kafka_consumer_poll(rd_kafka_t* client, int timeout_ms) {
   if (!member_of(client)) return &make_notice(no_consumer, rd_kafka_err2str(no_consumer), nullptr, -1, -1)->message;
   rd_kafka_message_t* out = nullptr;
-  return take(*member_of(client), *client->consumer->messages(), &out, 1, timeout_ms) == 1 ? out : nullptr;
+  return take(*member_of(client), *consumer_of(*client)->messages(), &out, 1, timeout_ms) == 1 ? out : nullptr;
 }
 rd_kafka_resp_err_t rd_kafka_poll_set_consumer(rd_kafka_t* client) {
   if (!member_of(client)) return no_consumer;
-  client->main->forward(client->consumer->messages());
+  client->main->forward(consumer_of(*client)->messages());
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_consumer_close(rd_kafka_t* client) {
-  return member_of(client) ? client->consumer->close() : no_consumer;
+  return member_of(client) ? consumer_of(*client)->close() : no_consumer;
 }
 rd_kafka_error_t* rd_kafka_consumer_close_queue(rd_kafka_t* client, rd_kafka_queue_t* queue) {
   rd_kafka_error_t* const out = error_of(!queue              ? RD_KAFKA_RESP_ERR__INVALID_ARG
-                                         : member_of(client) ? client->consumer->begin_close(queue->to)
+                                         : member_of(client) ? consumer_of(*client)->begin_close(queue->to)
                                                              : no_consumer);
   if (out && out->code == RD_KAFKA_RESP_ERR__FATAL) {
     out->is_fatal = true;
@@ -114,42 +114,42 @@ rd_kafka_error_t* rd_kafka_consumer_close_queue(rd_kafka_t* client, rd_kafka_que
   return out;
 }
 int rd_kafka_consumer_closed(rd_kafka_t* client) {
-  return member_of(client) && client->consumer->is_closed() ? 1 : 0;
+  return member_of(client) && consumer_of(*client)->is_closed() ? 1 : 0;
 }
 
 rd_kafka_resp_err_t rd_kafka_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!member_of(client)) return no_consumer;
-  const std::unique_ptr<rd_kafka_error_t> why(client->consumer->assign(partitions, reading::change::replace));
+  const std::unique_ptr<rd_kafka_error_t> why(consumer_of(*client)->assign(partitions, reading::change::replace));
   return rd_kafka_error_code(why.get());
 }
 rd_kafka_error_t* rd_kafka_incremental_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
-  return member_of(client) ? client->consumer->assign(partitions, reading::change::add) : error_of(no_consumer);
+  return member_of(client) ? consumer_of(*client)->assign(partitions, reading::change::add) : error_of(no_consumer);
 }
 rd_kafka_error_t* rd_kafka_incremental_unassign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
-  return member_of(client) ? client->consumer->assign(partitions, reading::change::remove) : error_of(no_consumer);
+  return member_of(client) ? consumer_of(*client)->assign(partitions, reading::change::remove) : error_of(no_consumer);
 }
 rd_kafka_resp_err_t rd_kafka_assignment(rd_kafka_t* client, rd_kafka_topic_partition_list_t** partitions) {
   if (!member_of(client)) return no_consumer;
-  *partitions = client->consumer->assignment().release();
+  *partitions = consumer_of(*client)->assignment().release();
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 int rd_kafka_assignment_lost(rd_kafka_t* client) {
-  return member_of(client) && client->consumer->is_assignment_lost() ? 1 : 0;
+  return member_of(client) && consumer_of(*client)->is_assignment_lost() ? 1 : 0;
 }
 const char* rd_kafka_rebalance_protocol(rd_kafka_t* client) {
-  return member_of(client) ? client->consumer->protocol() : "NONE";
+  return member_of(client) ? consumer_of(*client)->protocol() : "NONE";
 }
 char* rd_kafka_memberid(const rd_kafka_t* client) {
-  return member_of(client) ? copy_text(client->consumer->group().member_id) : nullptr;
+  return member_of(client) ? copy_text(consumer_of(*client)->group().member_id) : nullptr;
 }
 
 // --- offsets and positions
 
 rd_kafka_resp_err_t rd_kafka_commit(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, int is_async) {
   if (is_async == 0 || !member_of(client)) return rd_kafka_commit_queue(client, offsets, nullptr, nullptr, nullptr);
-  client->consumer->commit(offsets, {});
+  consumer_of(*client)->commit(offsets, {});
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_commit_message(rd_kafka_t* client, const rd_kafka_message_t* message, int is_async) {
@@ -161,7 +161,7 @@ rd_kafka_resp_err_t rd_kafka_commit_queue(
     void (*call)(rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*), void* opaque) {
   if (!member_of(client)) return no_consumer;
   const queue_ptr to = queue ? queue->to : std::make_shared<kafka::rdkafka::queue>(client);
-  client->consumer->commit(offsets, {to, call, opaque});
+  consumer_of(*client)->commit(offsets, {to, call, opaque});
   if (queue) return RD_KAFKA_RESP_ERR_NO_ERROR;
   const op_ptr result = to->pop_event(patience(-1));
   result->serve();
@@ -170,54 +170,55 @@ rd_kafka_resp_err_t rd_kafka_commit_queue(
 rd_kafka_resp_err_t rd_kafka_committed(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions,
                                        int timeout_ms) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  return member_of(client) ? client->consumer->committed(*partitions, timeout_ms) : no_consumer;
+  return member_of(client) ? consumer_of(*client)->committed(*partitions, timeout_ms) : no_consumer;
 }
 rd_kafka_resp_err_t rd_kafka_position(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  if (!client->consumer) return no_consumer;
-  client->consumer->positions(*partitions);
+  if (!consumer_of(*client)) return no_consumer;
+  consumer_of(*client)->positions(*partitions);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_offsets_store(rd_kafka_t* client, rd_kafka_topic_partition_list_t* offsets) {
-  if (!client->consumer || !offsets || client->consumer->stores_by_itself()) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (!consumer_of(*client) || !offsets || consumer_of(*client)->stores_by_itself())
+    return RD_KAFKA_RESP_ERR__INVALID_ARG;
   bool has_any = offsets->cnt == 0;
   for (rd_kafka_topic_partition_t& one : entries_of(offsets)) {
-    one.err = client->consumer->store(offset_of(one));
+    one.err = consumer_of(*client)->store(offset_of(one));
     has_any = has_any || one.err == RD_KAFKA_RESP_ERR_NO_ERROR;
   }
   return has_any ? RD_KAFKA_RESP_ERR_NO_ERROR : entries_of(offsets).back().err;
 }
 rd_kafka_error_t* rd_kafka_offset_store_message(rd_kafka_message_t* message) {
   reading* const by =
-      message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? message->rkt->client->consumer.get() : nullptr;
+      message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? consumer_of(*message->rkt->client) : nullptr;
   return error_of(by ? by->store(offset_behind(*message)) : RD_KAFKA_RESP_ERR__INVALID_ARG);
 }
 rd_kafka_resp_err_t rd_kafka_offset_store(rd_kafka_topic_t* topic, int32_t partition, int64_t offset) {
-  reading* const by = topic->client->consumer.get();
+  reading* const by = consumer_of(*topic->client);
   return by ? by->store({{topic->name, partition}, offset + 1, -1, {}, {}}) : RD_KAFKA_RESP_ERR__INVALID_ARG;
 }
 rd_kafka_resp_err_t rd_kafka_pause_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  if (!client->consumer) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
-  client->consumer->set_paused(*partitions, true);
+  if (!consumer_of(*client)) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  consumer_of(*client)->set_paused(*partitions, true);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_resume_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  if (!client->consumer) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
-  client->consumer->set_paused(*partitions, false);
+  if (!consumer_of(*client)) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  consumer_of(*client)->set_paused(*partitions, false);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_error_t* rd_kafka_seek_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions, int) {
-  if (!client->consumer || entries_of(partitions).empty()) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
-  client->consumer->seek(*partitions);
+  if (!consumer_of(*client) || entries_of(partitions).empty()) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
+  consumer_of(*client)->seek(*partitions);
   return nullptr;
 }
 rd_kafka_resp_err_t rd_kafka_seek(rd_kafka_topic_t* topic, int32_t partition, int64_t offset, int) {
-  if (!topic->client->consumer) return no_consumer;
+  if (!consumer_of(*topic->client)) return no_consumer;
   const list_ptr one(rd_kafka_topic_partition_list_new(1));
   add(*one, {topic->name, partition}).offset = offset;
-  topic->client->consumer->seek(*one);
+  consumer_of(*topic->client)->seek(*one);
   return partition < 0 ? RD_KAFKA_RESP_ERR__INVALID_ARG : one->elems->err;
 }
 
@@ -227,16 +228,17 @@ int rd_kafka_consume_start(rd_kafka_topic_t* topic, int32_t partition, int64_t o
   return rd_kafka_consume_start_queue(topic, partition, offset, nullptr);
 }
 int rd_kafka_consume_start_queue(rd_kafka_topic_t* topic, int32_t partition, int64_t offset, rd_kafka_queue_t* queue) {
-  reading* const by = topic->client->consumer.get();
+  reading* const by = consumer_of(*topic->client);
   return result_of(by ? by->start(*topic, partition, offset, queue ? queue->to : nullptr)
                       : RD_KAFKA_RESP_ERR__INVALID_ARG);
 }
 int rd_kafka_consume_stop(rd_kafka_topic_t* topic, int32_t partition) {
-  return result_of(topic->client->consumer ? topic->client->consumer->stop({topic->name, partition}) : no_consumer);
+  return result_of(consumer_of(*topic->client) ? consumer_of(*topic->client)->stop({topic->name, partition})
+                                               : no_consumer);
 }
 ssize_t rd_kafka_consume_batch(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
                                rd_kafka_message_t** messages, size_t messages_max) {
-  reading* const in = topic->client->consumer.get();
+  reading* const in = consumer_of(*topic->client);
   if (!in) return result_of(no_consumer);
   const queue_ptr from = in->started_queue(*topic, partition);
   if (!from) return result_of(RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
@@ -249,24 +251,24 @@ rd_kafka_message_t* rd_kafka_consume(rd_kafka_topic_t* topic, int32_t partition,
 }
 int rd_kafka_consume_callback(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
                               void (*call)(rd_kafka_message_t*, void*), void* opaque) {
-  reading* const in = topic->client->consumer.get();
+  reading* const in = consumer_of(*topic->client);
   if (!in) return result_of(no_consumer);
   return call_for_each(*in, *in->queue_of({topic->name, partition}), timeout_ms, call, opaque,
                        topic->conf.texts.number("consume.callback.max.messages"));
 }
 ssize_t rd_kafka_consume_batch_queue(rd_kafka_queue_t* queue, int timeout_ms, rd_kafka_message_t** messages,
                                      size_t messages_max) {
-  if (!queue->client->consumer) return result_of(no_consumer);
-  return static_cast<ssize_t>(take(*queue->client->consumer, *queue->to, messages, messages_max, timeout_ms, true));
+  if (!consumer_of(*queue->client)) return result_of(no_consumer);
+  return static_cast<ssize_t>(take(*consumer_of(*queue->client), *queue->to, messages, messages_max, timeout_ms, true));
 }
 rd_kafka_message_t* rd_kafka_consume_queue(rd_kafka_queue_t* queue, int timeout_ms) {
   rd_kafka_message_t* out = nullptr;
-  reading* const in = queue->client->consumer.get();
+  reading* const in = consumer_of(*queue->client);
   if (!in) report(no_consumer);
   return in && take(*in, *queue->to, &out, 1, timeout_ms) == 1 ? out : nullptr;
 }
 int rd_kafka_consume_callback_queue(rd_kafka_queue_t* queue, int timeout_ms, void (*call)(rd_kafka_message_t*, void*),
                                     void* opaque) {
-  if (!queue->client->consumer) return result_of(no_consumer);
-  return call_for_each(*queue->client->consumer, *queue->to, timeout_ms, call, opaque);
+  if (!consumer_of(*queue->client)) return result_of(no_consumer);
+  return call_for_each(*consumer_of(*queue->client), *queue->to, timeout_ms, call, opaque);
 }

@@ -12,8 +12,8 @@
 #include <utility>
 
 #include "protocol/records/record_chunk.hpp"
-#include "rdkafka/client.hpp"
-#include "rdkafka/messages.hpp"
+#include "rdkafka/handle/handle.hpp"
+#include "rdkafka/handle/messages.hpp"
 
 namespace kafka::rdkafka {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -32,8 +32,8 @@ bool take(std::string_view& rest, std::string& to) {
 }  // namespace
 
 rd_kafka_consumer_group_metadata_t* rd_kafka_consumer_group_metadata(rd_kafka_t* client) {
-  if (!client->consumer || !client->conf->texts.is_set("group.id")) return nullptr;
-  return new rd_kafka_consumer_group_metadata_t{client->consumer->group()};
+  if (!consumer_of(*client) || !client->conf->texts.is_set("group.id")) return nullptr;
+  return new rd_kafka_consumer_group_metadata_t{consumer_of(*client)->group()};
 }
 rd_kafka_consumer_group_metadata_t* rd_kafka_consumer_group_metadata_new(const char* group_id) {
   return rd_kafka_consumer_group_metadata_new_with_genid(group_id, -1, "", nullptr);

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "rdkafka/topics.hpp"
+#include "rdkafka/handle/topics.hpp"
 
 namespace kafka::rdkafka {
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/config/settings.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/settings.hpp"
 
 namespace kafka::rdkafka {
 
@@ -33,7 +33,8 @@ std::vector<topic_partition> names_of(const std::vector<read_partition*>& all) {
 }  // namespace
 
 reading::reading(rd_kafka_t& client)
-    : client_(client),
+    : client_role(kind::consumer),
+      client_(client),
       has_group_(client.conf->texts.is_set("group.id")),
       stores_by_itself_(client.conf->texts.flag("enable.auto.offset.store")),
       is_cooperative_(client.conf->texts.get("group.protocol") == "consumer" ||
@@ -48,7 +49,7 @@ void reading::start() {
   const std::lock_guard lock(mutex_);
   consumer_config config = consumer_settings(client_);
   config.on_partition_end = [this](const topic_partition& where, std::int64_t end) { on_end(where, end); };
-  const auto running = client_.brokers->make_runtime(
+  const auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config),
       [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
   wake_ = [this, weak = std::weak_ptr(running)] {
@@ -344,7 +345,7 @@ void reading::remove(const some_partitions& which) {
 }
 
 void reading::seek(rd_kafka_topic_partition_list_t& partitions) {
-  const bool has_connection = client_.brokers->has_connection();
+  const bool has_connection = brokers_of(client_).has_connection();
   const std::lock_guard lock(mutex_);
   std::vector<rd_kafka_topic_partition_t> valid;
   for (rd_kafka_topic_partition_t& one : entries_of(&partitions)) {

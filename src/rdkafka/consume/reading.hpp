@@ -19,9 +19,9 @@
 #include <kafka/admin.hpp>
 
 #include "client/engine/consumer_engine.hpp"
+#include "rdkafka/base/partitions.hpp"
 #include "rdkafka/consume/fetched.hpp"
 #include "rdkafka/consume/offset_file.hpp"
-#include "rdkafka/partitions.hpp"
 
 namespace kafka::rdkafka {
 
@@ -64,14 +64,18 @@ struct read_partition {
 };
 
 /// Calls take turns under one lock, and none waits while it has that. Taking a message from a queue does not need it.
-class reading {
+class reading final : public client_role {
  public:
   explicit reading(rd_kafka_t& client);
-  /// Throws kafka::error if the configuration does not work.
-  void start();
-  void end();
+  void start() override;
+  void end() override;
   /// Commits, and sees whether the application polls. Returns when to call it again.
-  steady_time tick(steady_time now);
+  steady_time tick(steady_time now) override;
+  [[nodiscard]] role_statistics describe() override;
+  bool report_fatal_error(const std::string& text) override {
+    if (has_group_) report(RD_KAFKA_RESP_ERR__FATAL, text);
+    return has_group_;
+  }
 
   [[nodiscard]] const rd_kafka_t& owner() const noexcept { return client_; }
   [[nodiscard]] bool has_group() const noexcept { return has_group_; }
@@ -81,9 +85,7 @@ class reading {
   [[nodiscard]] queue_ptr queue_of(const topic_partition& where);
   /// The same without the lock of all calls, for a partition that has one; otherwise null.
   [[nodiscard]] queue_ptr started_queue(const rd_kafka_topic_t& topic, std::int32_t index);
-  /// For messages that were taken from a queue, before the application gets them. Destroys outdated ones, and returns
-  /// how many are left.
-  std::size_t hand_over(rd_kafka_message_t** messages, std::size_t count) noexcept;
+  std::size_t hand_over(rd_kafka_message_t** messages, std::size_t count) noexcept override;
   /// An error among the messages.
   void report(rd_kafka_resp_err_t code, const std::string& text, rd_kafka_topic_t* topic = nullptr);
 
@@ -249,5 +251,10 @@ class reading {
 
   std::shared_ptr<client::consumer_engine> engine_;  // last: its thread ends first
 };
+
+/// Null: the client is no consumer, or that of a share consumer.
+[[nodiscard]] inline reading* consumer_of(const rd_kafka_t& client) noexcept {
+  return client.role->what() == client_role::kind::consumer ? static_cast<reading*>(client.role.get()) : nullptr;
+}
 
 }  // namespace kafka::rdkafka

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "rdkafka/brokers.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
 
 namespace kafka::rdkafka {
 
@@ -34,7 +34,7 @@ class rebalance_op final : public rd_kafka_op_s {
   void serve() override {
     const auto call = client_.conf->on_rebalance;
     if (call) call(&client_, what_, partitions_.get(), client_.conf->opaque);
-    if (!is_outdated()) client_.consumer->answer_by_default(question_, call != nullptr);
+    if (!is_outdated()) consumer_of(client_)->answer_by_default(question_, call != nullptr);
   }
   [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return what_; }
   [[nodiscard]] rd_kafka_topic_partition_list_t* partitions() const noexcept override { return partitions_.get(); }
@@ -245,7 +245,7 @@ void reading::leave() {
   subscribed_.clear();
   // Offsets are worth waiting for as long as the group does. A mere farewell is not.
   const bool is_member = !group().member_id.empty();
-  const bool is_connected = client_.brokers->has_connection();
+  const bool is_connected = brokers_of(client_).has_connection();
   closed_by_ = client::after(open_commits_ > 0           ? engine_->config().session_timeout + 1s
                              : is_member && is_connected ? 5s
                              : is_member || is_connected ? 500ms

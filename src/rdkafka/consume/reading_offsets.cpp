@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
 
 namespace kafka::rdkafka {
 

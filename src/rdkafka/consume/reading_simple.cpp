@@ -3,7 +3,7 @@
 #include <system_error>
 #include <utility>
 
-#include "rdkafka/config/settings.hpp"
+#include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/consume/reading.hpp"
 
 namespace kafka::rdkafka {

@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "client/consume/topic_pattern.hpp"
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/errors.hpp"
 
 namespace kafka::rdkafka {
 

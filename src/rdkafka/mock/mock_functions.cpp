@@ -6,7 +6,7 @@
 #include <exception>
 #include <vector>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 #include "rdkafka/mock/mock.hpp"
 
 struct rd_kafka_mock_request_s {
@@ -86,9 +86,6 @@ void rd_kafka_mock_cluster_destroy(rd_kafka_mock_cluster_t* in) {
 }
 rd_kafka_t* rd_kafka_mock_cluster_handle(const rd_kafka_mock_cluster_t* in) {
   return in->client;
-}
-rd_kafka_mock_cluster_t* rd_kafka_handle_mock_cluster(const rd_kafka_t* client) {
-  return client->mock.get();
 }
 const char* rd_kafka_mock_cluster_bootstraps(const rd_kafka_mock_cluster_t* in) {
   return in->bootstrap_servers.c_str();

@@ -9,7 +9,7 @@
 
 #include <kafka/partitioner.hpp>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/producing.hpp"
 
 namespace kafka::rdkafka {

@@ -3,8 +3,8 @@
 #include <cstdarg>
 #include <memory>
 
-#include "rdkafka/client.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/producing.hpp"
 
 namespace kafka::rdkafka {
@@ -33,9 +33,9 @@ class field_reader {
     return RD_KAFKA_RESP_ERR_NO_ERROR;
   }
   [[nodiscard]] rd_kafka_resp_err_t send() {
-    if (!client_->producer) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+    if (!producer_of(*client_)) return RD_KAFKA_RESP_ERR__INVALID_ARG;
     if (!what_.topic || what_.topic->client != client_) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-    const rd_kafka_resp_err_t why = client_->producer->send(what_);
+    const rd_kafka_resp_err_t why = producer_of(*client_)->send(what_);
     if (why == RD_KAFKA_RESP_ERR_NO_ERROR) owns_headers_ = false;
     return why;
   }
@@ -155,7 +155,7 @@ rd_kafka_error_t* rd_kafka_produceva(rd_kafka_t* client, const rd_kafka_vu_t* fi
 int rd_kafka_produce(rd_kafka_topic_t* topic, int32_t partition, int flags, void* payload, size_t size, const void* key,
                      size_t key_size, void* message_opaque) {
   outgoing what{topic, partition, flags, payload, size, key, key_size, message_opaque};
-  producing* const by = topic ? topic->client->producer.get() : nullptr;
+  producing* const by = topic ? producer_of(*topic->client) : nullptr;
   return report(by ? by->send(what) : RD_KAFKA_RESP_ERR__INVALID_ARG) == RD_KAFKA_RESP_ERR_NO_ERROR ? 0 : -1;
 }
 int rd_kafka_produce_batch(rd_kafka_topic_t* topic, int32_t partition, int flags, rd_kafka_message_t* messages,
@@ -177,12 +177,12 @@ int rd_kafka_produce_batch(rd_kafka_topic_t* topic, int32_t partition, int flags
   return accepted;
 }
 rd_kafka_resp_err_t rd_kafka_flush(rd_kafka_t* client, int timeout_ms) {
-  return client->producer ? client->producer->flush(until(timeout_ms)) : RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  return producer_of(*client) ? producer_of(*client)->flush(until(timeout_ms)) : RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
 }
 rd_kafka_resp_err_t rd_kafka_purge(rd_kafka_t* client, int flags) {
-  if (!client->producer) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
+  if (!producer_of(*client)) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
   constexpr int known = RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT | RD_KAFKA_PURGE_F_NON_BLOCKING;
   if ((flags & ~known) != 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  client->producer->purge(flags);
+  producer_of(*client)->purge(flags);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "base/thread_kept.hpp"
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/config/settings.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/settings.hpp"
 
 namespace kafka::rdkafka {
 
@@ -64,7 +64,8 @@ void end_linger(client::producer_engine& engine) {
 }  // namespace
 
 producing::producing(rd_kafka_t& client)
-    : client_(client),
+    : client_role(kind::producer),
+      client_(client),
       bytes_max_(static_cast<std::size_t>(client.conf->texts.number("message.max.bytes"))),
       propagation_(client.conf->texts.number("topic.metadata.propagation.max.ms")),
       reports_successes_(!client.conf->texts.flag("delivery.report.only.error")),
@@ -102,7 +103,7 @@ client::producer_engine& producing::engine_for(const rd_kafka_topic_conf_t& sett
   if (const auto found = engines_.find(key); found != engines_.end()) return *found->second;
   producer_config config = producer_settings(client_, settings);
   config.on_delivery = [](const delivery_batch&) {};  // so that batches keep the opaque values, for on_step()
-  auto running = client_.brokers->make_runtime(
+  auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config), [this](const client::actions& step, const client::core&) { on_step(step); });
   const auto made = client::producer_engine::make(std::move(config), std::move(running));
   made->records().limit_records(static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages")));

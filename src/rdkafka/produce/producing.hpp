@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "client/engine/producer_engine.hpp"
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
+#include "rdkafka/handle/statistics.hpp"
 #include "rdkafka/produce/partitioners.hpp"
 #include "rdkafka/produce/sent_messages.hpp"
 #include "rdkafka/produce/transactions.hpp"
-#include "rdkafka/statistics.hpp"
 
 namespace kafka::rdkafka {
 
@@ -54,14 +54,15 @@ struct sent_totals {
 };
 
 /// Thread-safe. Topics with the same settings share an engine.
-class producing {
+class producing final : public client_role {
  public:
   explicit producing(rd_kafka_t& client);
-  /// Throws kafka::error if the configuration does not work.
-  void start();
-  void end();
+  void start() override;
+  void end() override;
   /// Fails messages that have waited too long for their topic. Returns when to call it again.
-  steady_time tick(steady_time now);
+  steady_time tick(steady_time now) override;
+  [[nodiscard]] role_statistics describe() override;
+  void on_fatal_error() override { purge(RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING); }
 
   /// Never waits, but with RD_KAFKA_MSG_F_BLOCK for room. Returns why the message was not accepted; it is the caller's
   /// then.
@@ -70,7 +71,7 @@ class producing {
   void look_up(rd_kafka_topic_t& topic, std::size_t partitions = 0, steady_time end = {});
   [[nodiscard]] static bool has_leader(const rd_kafka_topic_t& topic, std::int32_t partition);
   /// Messages whose reports were not served yet.
-  [[nodiscard]] std::size_t waiting() const noexcept { return budget_->count(); }
+  [[nodiscard]] std::size_t waiting() const noexcept override { return budget_->count(); }
   [[nodiscard]] std::size_t waiting_bytes() const noexcept { return budget_->bytes(); }
   rd_kafka_resp_err_t flush(steady_time end);
   void purge(int flags);
@@ -123,5 +124,10 @@ class producing {
   protocol::producer_stamp stamp_;
   std::map<std::string, std::shared_ptr<client::producer_engine>> engines_;  // by the settings that make them differ
 };
+
+/// Null: the client is no producer.
+[[nodiscard]] inline producing* producer_of(const rd_kafka_t& client) noexcept {
+  return client.role->what() == client_role::kind::producer ? static_cast<producing*>(client.role.get()) : nullptr;
+}
 
 }  // namespace kafka::rdkafka

@@ -14,8 +14,8 @@
 
 #include "base/shared_bytes.hpp"
 #include "protocol/records/record_cursor.hpp"
-#include "rdkafka/client.hpp"
-#include "rdkafka/messages.hpp"
+#include "rdkafka/handle/handle.hpp"
+#include "rdkafka/handle/messages.hpp"
 #include "rdkafka/produce/slab.hpp"
 
 namespace kafka::rdkafka {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-#include "rdkafka/partitions.hpp"
+#include "rdkafka/base/partitions.hpp"
 #include "rdkafka/produce/producing.hpp"
 
 namespace kafka::rdkafka {
@@ -39,7 +39,7 @@ void transactions::on_failure(rd_kafka_resp_err_t code, const std::string& text,
     abort_reason_ = {.code = code, .text = text, .requires_abort = true};
   }
   client_.log(LOG_ERR, "TXNERR", text);
-  client_.producer->purge(RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
+  producer_of(client_)->purge(RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
 }
 
 rd_kafka_error_t* transactions::failure() const {
@@ -75,7 +75,7 @@ rd_kafka_error_t* transactions::enter(const char* name, const calls::any& what) 
 }
 
 error transactions::run(calls::any what, steady_time end) {
-  producing& producer = *client_.producer;
+  producing& producer = *producer_of(client_);
   if (const auto* const ending = std::get_if<calls::end>(&what)) {
     // The application gets all reports first.
     if (!ending->commit) producer.purge(RD_KAFKA_PURGE_F_QUEUE);
@@ -117,8 +117,8 @@ using namespace kafka::rdkafka;
 namespace {
 
 rd_kafka_error_t* transact(rd_kafka_t* client, const char* name, calls::any what, int timeout_ms) {
-  if (!client->producer) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer has transactions");
-  return client->producer->transaction().call(name, std::move(what), timeout_ms);
+  if (!producer_of(*client)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer has transactions");
+  return producer_of(*client)->transaction().call(name, std::move(what), timeout_ms);
 }
 
 }  // namespace

@@ -8,8 +8,8 @@
 #include <string>
 
 #include "client/produce/transaction.hpp"
-#include "rdkafka/client.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 namespace kafka::rdkafka {
 

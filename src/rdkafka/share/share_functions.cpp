@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of share consumers: they check their arguments, and who may call.
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
 #include "rdkafka/share/sharing.hpp"
 
 using namespace kafka::rdkafka;

@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/config/settings.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/settings.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -39,14 +39,14 @@ bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
 }  // namespace
 
 rd_kafka_share_s::rd_kafka_share_s(const rd_kafka_conf_t& settings)
-    : client(std::make_unique<rd_kafka_t>(RD_KAFKA_CONSUMER, settings)),
+    : client(std::make_unique<client_instance>(RD_KAFKA_CONSUMER, settings)),
       is_explicit_(acknowledges_explicitly(settings)) {
   client->start(settings.interceptors, true);
   kafka::consumer_config config = consumer_settings(*client);
   config.read_committed = false;
   config.fetch_bytes_max = std::max(1, config.fetch_bytes_max);
   config.poll_records_max = static_cast<std::size_t>(settings.texts.number("max.poll.records"));
-  auto running = client->brokers->make_runtime(kafka::client::runtime_options_of(config), nullptr);
+  auto running = brokers_of(*client).make_runtime(kafka::client::runtime_options_of(config), nullptr);
   engine_ = kafka::client::share_engine::make(
       std::move(config), [this](const kafka::decided_range& result) { on_decided(result); }, std::move(running));
   engine_->let_locks_expire();

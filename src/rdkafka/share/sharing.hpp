@@ -13,9 +13,9 @@
 #include <vector>
 
 #include "client/engine/share_engine.hpp"
+#include "rdkafka/base/partitions.hpp"
 #include "rdkafka/client.hpp"
-#include "rdkafka/messages.hpp"
-#include "rdkafka/partitions.hpp"
+#include "rdkafka/handle/messages.hpp"
 
 /// The result of a poll, which may end before its records are decided, or after their consumer.
 struct rd_kafka_messages_s {
@@ -55,7 +55,7 @@ struct rd_kafka_share_s {
   [[nodiscard]] bool is_closing() const noexcept { return engine_->is_closed(); }
   [[nodiscard]] bool is_closed() const noexcept { return *is_closed_; }
 
-  std::unique_ptr<rd_kafka_t> client;
+  std::unique_ptr<kafka::rdkafka::client_instance> client;
   std::vector<std::string> topics;
   commit_callback on_commit = nullptr;
   void* commit_opaque = nullptr;

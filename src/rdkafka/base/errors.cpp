@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
 
 #include <algorithm>
 #include <array>
@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "rdkafka/config/conf.hpp"
+#include "rdkafka/base/words.hpp"
 
 namespace kafka::rdkafka {
 

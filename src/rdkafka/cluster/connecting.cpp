@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/connecting.hpp"
+#include "rdkafka/cluster/connecting.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 #include <netdb.h>
 
@@ -9,8 +10,6 @@
 
 #include "client/runtime/runtime_login.hpp"
 #include "net/connection_pool.hpp"
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/logins.hpp"
 
 namespace kafka::rdkafka {
 
@@ -44,7 +43,7 @@ net::resolution resolve_with(const rd_kafka_conf_t& conf, const std::string& pee
 
 net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
   std::int32_t id = -1;
-  for (const broker_state& one : client.brokers->all(false)) {
+  for (const broker_state& one : brokers_of(client).all(false)) {
     if (one.endpoint() == peer) id = one.address.id;
   }
   return [&client, peer, id](std::string_view der, int depth, int& finding) -> error {
@@ -88,7 +87,7 @@ void use_callbacks(rd_kafka_t& client, const std::shared_ptr<lookup_gate>& looku
   if (!options.login || conf.texts.get("sasl.mechanisms") == "OAUTHBEARER") return;
   options.login = [&client, source = options.login, used = std::shared_ptr<const logins::account>()](
                       const net::login_request& broker, auto done) mutable {
-    if (const auto now = client.login->changed_account(); now != used) {
+    if (const auto now = logins_of(client).changed_account(); now != used) {
       used = now;
       source = client::password_login(client.conf->texts.get("sasl.mechanisms"), now->user, now->password);
     }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/messages.hpp"
+#include "rdkafka/handle/messages.hpp"
 
 #include <algorithm>
 #include <cstring>
 #include <memory>
 #include <utility>
 
-#include "rdkafka/client.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/handle/topics.hpp"
 
 namespace kafka::rdkafka {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/partitions.hpp"
+#include "rdkafka/base/partitions.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
 
 namespace kafka::rdkafka {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/logins.hpp"
+#include "rdkafka/cluster/logins.hpp"
 
 #include <syslog.h>
 
@@ -11,8 +11,8 @@
 
 #include "base/base64.hpp"
 #include "protocol/printer.hpp"
-#include "rdkafka/brokers.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 namespace kafka::rdkafka {
 
@@ -171,7 +171,7 @@ rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token(rd_kafka_t* client, const cha
     write_text(why, text, text_size);
     return code;
   };
-  if (!client->login->has_own_tokens())
+  if (!logins_of(*client).has_own_tokens())
     return refuse("this client does not log in with OAUTHBEARER tokens of the application", RD_KAFKA_RESP_ERR__STATE);
   constexpr std::int64_t latest_ms = 7'000'000'000'000;  // the clock holds no time far beyond the year 2191
   const std::chrono::system_clock::time_point expires{
@@ -186,18 +186,18 @@ rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token(rd_kafka_t* client, const cha
     if (!is_extension_value(extensions[index + 1])) return refuse("the value of an extension must be printable text");
     made.extensions.insert_or_assign(extensions[index], extensions[index + 1]);
   }
-  client->login->set_token(std::move(made));
+  logins_of(*client).set_token(std::move(made));
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token_failure(rd_kafka_t* client, const char* text) {
-  if (!client->login->has_own_tokens()) return RD_KAFKA_RESP_ERR__STATE;
+  if (!logins_of(*client).has_own_tokens()) return RD_KAFKA_RESP_ERR__STATE;
   if (!text || !*text) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  client->login->set_failure(text);
+  logins_of(*client).set_failure(text);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_sasl(rd_kafka_t* client) {
-  const bool has_queue = client->conf->has_sasl_queue && client->login->has_own_tokens();
-  return has_queue ? new rd_kafka_queue_t{client->login->questions(), client} : nullptr;
+  const bool has_queue = client->conf->has_sasl_queue && logins_of(*client).has_own_tokens();
+  return has_queue ? new rd_kafka_queue_t{logins_of(*client).questions(), client} : nullptr;
 }
 rd_kafka_error_t* rd_kafka_sasl_background_callbacks_enable(rd_kafka_t* client) {
   const std::unique_ptr<rd_kafka_queue_t> from(rd_kafka_queue_get_sasl(client));
@@ -211,7 +211,7 @@ rd_kafka_error_t* rd_kafka_sasl_background_callbacks_enable(rd_kafka_t* client) 
 }
 rd_kafka_error_t* rd_kafka_sasl_set_credentials(rd_kafka_t* client, const char* user, const char* password) {
   if (!user || !password) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Username and password are required");
-  client->login->change_account({user, std::string_view(password)});
-  client->brokers->add({});  // connections that were refused try again
+  logins_of(*client).change_account({user, std::string_view(password)});
+  brokers_of(*client).add({});  // connections that were refused try again
   return nullptr;
 }

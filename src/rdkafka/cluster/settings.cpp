@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/config/settings.hpp"
+#include "rdkafka/cluster/settings.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 #include <syslog.h>
 
@@ -11,7 +12,6 @@
 #include <kafka/properties.hpp>
 
 #include "net/tls/tls_context.hpp"
-#include "rdkafka/logins.hpp"
 
 namespace kafka::rdkafka {
 
@@ -43,7 +43,7 @@ void set_security(rd_kafka_t& client, Config& config) {
   const auto has_effect = [&](const std::string& name) {
     if (name.starts_with("ssl.") || name.starts_with("enable.ssl.")) return protocol.ends_with("ssl");
     if (name.starts_with("sasl.oauthbearer.") || name.starts_with("https."))
-      return logs_in && has_tokens && !client.login->has_own_tokens();
+      return logs_in && has_tokens && !logins_of(client).has_own_tokens();
     return name == "security.protocol" ||
            (logs_in && !has_tokens && (name == "sasl.username" || name == "sasl.password"));
   };
@@ -65,9 +65,9 @@ void set_security(rd_kafka_t& client, Config& config) {
                "the client's certificate has no key, so it is not presented: set ssl.key.location");
   }
   if (logs_in) security.mechanism = texts.get("sasl.mechanisms");
-  if (client.login->has_own_tokens()) {
+  if (logins_of(client).has_own_tokens()) {
     security.token_provider = [&client](const token_request&, token_answer answer) {
-      client.login->want_token(std::move(answer));
+      logins_of(client).want_token(std::move(answer));
     };
   }
 }
@@ -94,7 +94,7 @@ void set_common(rd_kafka_t& client, Config& config) {
         "metadata.recovery.strategy", "metadata.recovery.rebootstrap.trigger.ms"}) {
     if (error why = texts.is_set(name) ? set_property(config, name, texts.get(name)) : error()) throw why;
   }
-  if (!client.mock) set_security(client, config);
+  if (client.conf->texts.number("test.mock.num.brokers") == 0) set_security(client, config);
 }
 
 void check_assignors(const property_texts& texts) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
+// The functions that add interceptors to a configuration or a client.
 #include "rdkafka/config/interceptors.hpp"
-
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 rd_kafka_resp_err_t rd_kafka_conf_interceptor_add_on_conf_set(rd_kafka_conf_t* conf, const char* name,
                                                               rd_kafka_interceptor_f_on_conf_set_t* call,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/queue.hpp"
+#include "rdkafka/base/queue.hpp"
 
 #include <unistd.h>
 

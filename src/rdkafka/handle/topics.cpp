@@ -1,14 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/topics.hpp"
-
-#include <syslog.h>
+#include "rdkafka/handle/topics.hpp"
 
 #include <algorithm>
-
-#include "rdkafka/client.hpp"
-#include "rdkafka/config/settings.hpp"
-#include "rdkafka/errors.hpp"
-#include "rdkafka/produce/producing.hpp"
 
 namespace kafka::rdkafka {
 
@@ -54,35 +47,3 @@ std::vector<rd_kafka_topic_t*> topic_table::all() const {
 }
 
 }  // namespace kafka::rdkafka
-
-using namespace kafka::rdkafka;
-
-rd_kafka_topic_t* rd_kafka_topic_new(rd_kafka_t* client, const char* topic, rd_kafka_topic_conf_t* conf) {
-  const std::unique_ptr<rd_kafka_topic_conf_t> owned(conf);
-  constexpr std::size_t name_max = 512;
-  if (!topic || std::string_view(topic).size() > name_max) return report(RD_KAFKA_RESP_ERR__INVALID_ARG), nullptr;
-  rd_kafka_topic_t* out = nullptr;
-  try {
-    if (conf && client->producer) check_topic(*client->conf, *conf);
-    out = &client->topics->open(topic, conf);
-    // Brokers may create the topic when a producer asks for it, and programs rely on that.
-    if (client->producer && !out->sender) client->producer->look_up(*out);
-    return out;
-  } catch (const std::exception& wrong) {
-    rd_kafka_topic_destroy(out);
-    client->log(LOG_ERR, "TOPICCONF", std::string(topic) + ": " + wrong.what());
-    return report(RD_KAFKA_RESP_ERR__INVALID_ARG), nullptr;
-  }
-}
-void rd_kafka_topic_destroy(rd_kafka_topic_t* topic) {
-  if (topic) topic->table.close(*topic);
-}
-const char* rd_kafka_topic_name(const rd_kafka_topic_t* topic) {
-  return topic ? topic->name.c_str() : "";
-}
-void* rd_kafka_topic_opaque(const rd_kafka_topic_t* topic) {
-  return topic->conf.opaque;
-}
-rd_kafka_topic_conf_t* rd_kafka_default_topic_conf_dup(rd_kafka_t* client) {
-  return new rd_kafka_topic_conf_t(client->topics->defaults());
-}

@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <utility>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 namespace {
 

@@ -4,7 +4,7 @@
 
 #include <kafka/config.hpp>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 namespace kafka::rdkafka {
 

@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "client/runtime/runtime.hpp"
-#include "rdkafka/client.hpp"
-#include "rdkafka/statistics.hpp"
+#include "rdkafka/handle/handle.hpp"
+#include "rdkafka/handle/statistics.hpp"
 
 namespace kafka::rdkafka {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/brokers.hpp"
+#include "rdkafka/cluster/brokers.hpp"
 
 #include <strings.h>
 #include <syslog.h>
@@ -9,8 +9,8 @@
 #include <utility>
 
 #include "client/config/bootstrap_servers.hpp"
-#include "rdkafka/connecting.hpp"
-#include "rdkafka/errors.hpp"
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/cluster/connecting.hpp"
 
 namespace kafka::rdkafka {
 

@@ -9,7 +9,7 @@
 
 #include <kafka/security.hpp>
 
-#include "rdkafka/client.hpp"
+#include "rdkafka/handle/handle.hpp"
 
 namespace kafka::rdkafka {
 
