@@ -17,6 +17,7 @@ target_sources(asio_kafka_client PRIVATE
   engine/consumer_engine.cpp
   engine/fetched_queue.cpp
   engine/producer_engine.cpp
+  engine/producer_engine_topics.cpp
   engine/producer_engine_waiting.cpp
   engine/waiting_records.cpp
   engine/unpacking.cpp
@@ -28,8 +29,10 @@ target_sources(asio_kafka_client PRIVATE
   produce/produce_machine.cpp
   produce/produce_machine_answers.cpp
   produce/produce_machine_stalls.cpp
+  produce/produce_machine_status.cpp
   produce/produce_metrics.cpp
   produce/produce_verdict.cpp
+  produce/record_budget.cpp
   runtime/runtime.cpp
   runtime/runtime_loop.cpp
   consume/key_schedule.cpp

@@ -34,7 +34,7 @@ void core::add_producer(const producer_config& config, accumulator& records, buf
 }
 
 void core::make_producer(const producer_config& config, accumulator& records, buffer_pool& pool, bool transactional) {
-  if (transactional) transaction_.emplace(config, config_.seed + 5);
+  if (transactional) transaction_.emplace(config, config_.seed + 5, records.rules());
   producer_.emplace(config, records, pool, transaction_ ? &*transaction_ : nullptr, config_.seed + 3);
   producer_->explain_with(router_.directory().last_failure());
   const auto take_back = [this](request_id id) { return router_.take_back(id); };

@@ -303,6 +303,9 @@ class core {
   [[nodiscard]] const broker_directory& brokers() const noexcept { return router_.directory(); }
   /// The last failure to reach a broker, or of a metadata request, as the cause for other errors; none if all is well.
   [[nodiscard]] const error& last_failure() const noexcept;
+  /// Only with a producer.
+  [[nodiscard]] const producer_identity& identity() const noexcept { return producer_->identity(); }
+  [[nodiscard]] produce_status describe_producer() const { return producer_->status(metadata_, router_); }
   /// See fetch_machine::looks; 0 without a consumer.
   [[nodiscard]] std::uint64_t fetch_looks() const noexcept { return fetcher_ ? fetcher_->looks() : 0; }
 

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +42,14 @@ struct topic_view {
   error failure;
   /// When the request was sent whose response reported the failure.
   steady_time failure_as_of{};
+  /// The same for the first of the responses in a row that denied that the topic exists.
+  steady_time missing_since = never;
+
+  /// Whether the topic is refused, or has been missing for at least `missing_max`.
+  [[nodiscard]] bool is_hopeless(std::optional<std::chrono::milliseconds> missing_max) const noexcept {
+    return is_refusal(failure) ||
+           (missing_max && missing_since != never && failure_as_of - missing_since >= *missing_max);
+  }
 
   friend bool operator==(const topic_view&, const topic_view&) = default;
 };

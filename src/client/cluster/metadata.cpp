@@ -273,6 +273,8 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   known.name = *topic.name;
   add_change(known.name);
   on_response(asked->second, now);
+  const bool is_missing = static_cast<broker_errc>(topic.error_code) == broker_errc::unknown_topic_or_partition;
+  known.missing_since = is_missing ? std::min(known.missing_since, asked_at_) : never;
   if (topic.error_code != 0) {
     known.failure = {static_cast<broker_errc>(topic.error_code),
                      "Metadata to " + answered_by_ + " for topic " + known.name};

@@ -80,6 +80,11 @@ class metadata {
   [[nodiscard]] std::vector<std::vector<std::string>> racks_of(std::string_view topic) const;
   /// When the request was sent whose response the view holds; steady_time::min() before the first response.
   [[nodiscard]] steady_time as_of() const noexcept { return as_of_; }
+  /// When the last response about this topic came; steady_time{} if none has.
+  [[nodiscard]] steady_time refreshed_at(std::string_view topic) const {
+    const auto found = interests_.find(topic);
+    return found == interests_.end() ? steady_time{} : found->second.answered_at;
+  }
   /// How many requests about topics were sent, and the number of the latest one that the view answers. Whatever
   /// happened before request asked() + 1 is in the view once answered() has reached that number.
   [[nodiscard]] std::uint64_t asked() const noexcept { return questions_; }

@@ -36,6 +36,8 @@ class router {
   /// false.
   [[nodiscard]] bool take_back(request_id id);
   void take_back_with(take_back_function take_back) { take_back_ = std::move(take_back); }
+  /// Whether a connection has taken the request, and it has no reply yet.
+  [[nodiscard]] bool is_sent(request_id id) const { return sent_.contains(id); }
 
   /// Handles what a connection reports.
   void take(connection_id connection, net::connection_event& what, steady_time now);

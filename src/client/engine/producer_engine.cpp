@@ -25,21 +25,24 @@ std::atomic<std::uint64_t> next_identity{1};
 
 }  // namespace
 
-producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime> running)
+producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime> running, note_options notes)
     : config_(std::move(config)),
       identity_(next_identity.fetch_add(1, std::memory_order_relaxed)),
       runtime_(std::move(running)),
       pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
       records_(
           config_, pool_,
-          {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { report_change(); }}),
+          {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { report_change(); }},
+          notes.rules),
+      on_result_(std::move(notes.on_result)),
       table_(std::make_shared<const route_table>()),
       uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
       may_append_(!uses_transactions_) {}
 
-std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running) {
+std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running,
+                                                       note_options notes) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
-  auto made = std::make_shared<producer_engine>(std::move(config), std::move(running));
+  auto made = std::make_shared<producer_engine>(std::move(config), std::move(running), std::move(notes));
   made->start(settings);
   return made;
 }
@@ -47,6 +50,7 @@ std::shared_ptr<producer_engine> producer_engine::make(producer_config config, s
 void producer_engine::start(const core_config& settings) {
   auto machine = std::make_unique<core>(settings);
   machine->add_producer(config_, records_, pool_);
+  machine_ = machine.get();
   runtime_->start(std::move(machine), sink_of(weak_from_this()));
 }
 
@@ -80,6 +84,7 @@ std::shared_ptr<const producer_engine::topic_route> producer_engine::make_route(
   for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
     all.push_back(static_cast<std::int32_t>(index));
     route->queues.push_back(&records_.queue_of(topic.name, all.back()));
+    route->queues.back()->set_has_leader(topic.partitions[index].leader >= 0);
     if (topic.partitions[index].leader >= 0) available.push_back(all.back());
   }
   if (!all.empty()) {
@@ -137,6 +142,13 @@ void producer_engine::publish(const action::publish_view& reported) {
       return !known || index < known->second->queues.size();
     });
     table_ = std::move(table);
+    if (reported.changed) {
+      for (const std::string& name : *reported.changed) {
+        if (const auto found = declared_.find(name); found != declared_.end()) follow_route(found->second);
+      }
+    } else {
+      for (auto& [name, topic] : declared_) follow_route(topic);
+    }
     waiting_.retry_missing();
     version_.store(view.version, std::memory_order_release);
   }
@@ -374,7 +386,9 @@ void producer_engine::complete(completed_batch& done) {
   metrics_.count(done);
   if (config_.observer) guarded(config_.log, "the observer", [&] { config_.observer(observation_of(done)); });
   call_waiters(done);
-  if (done.batch->has_detached) {
+  if (on_result_) {
+    on_result_(done);
+  } else if (done.batch->has_detached) {
     if (config_.on_delivery) {
       guarded(config_.log, "on_delivery", [&] { config_.on_delivery(delivery_batch(done)); });
     } else if (done.failure) {

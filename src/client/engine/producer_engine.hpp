@@ -21,6 +21,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/engine/client_base.hpp"
+#include "client/engine/declared_topic.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
@@ -36,6 +37,14 @@ enum class engine_status : std::uint8_t {
   failed,       ///< `failure` says why.
 };
 
+/// For an interface whose records have notes and go to declared topics. It admits them with a record_budget.
+struct note_options {
+  produce_rules rules;
+  /// Gets the result of each record, a batch at a time, on the strand. Records that never got into a partition come in
+  /// batches of partition -1.
+  std::function<void(completed_batch&)> on_result;
+};
+
 /// The common part of the blocking and the asynchronous producer: puts records into batches, and calls the callbacks of
 /// completed batches. Thread-safe.
 ///
@@ -44,7 +53,8 @@ enum class engine_status : std::uint8_t {
 class producer_engine : public std::enable_shared_from_this<producer_engine> {
  public:
   /// Throws kafka::error (invalid_config).
-  static std::shared_ptr<producer_engine> make(producer_config config, std::shared_ptr<runtime> running);
+  static std::shared_ptr<producer_engine> make(producer_config config, std::shared_ptr<runtime> running,
+                                               note_options notes = {});
 
   struct taken {
     engine_status status = engine_status::accepted;
@@ -92,14 +102,22 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// What the client knows of the topic; null: nothing. Valid until this thread uses a producer again.
   [[nodiscard]] const topic_view* view_of(std::string_view topic) const;
   [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
-  /// The short way, with on_delivery: see accumulator::append_if_open. False: the record needs try_append().
-  [[nodiscard, gnu::always_inline]] bool append_to(accumulator::queue& to, const message& record) {
-    return may_append_.load(std::memory_order_relaxed) && records_.append_if_open(to, record);
-  }
   /// Why brokers refuse this client, if that was found out at `since` or later.
   [[nodiscard]] error refusal_since(steady_time since) const;
   /// Increases with each published version of the cluster view.
   [[nodiscard]] std::uint64_t view_version() const noexcept { return version_.load(std::memory_order_acquire); }
+
+  // --- with note_options (producer_engine_topics.cpp)
+
+  /// The first call for a name decides its settings and its partitioner.
+  [[nodiscard]] declared_topic& declare(const std::string& name, const topic_settings& settings,
+                                        declared_topic::partitioner choose);
+  /// Appends the record, or keeps it until its topic is known, for at most the topic's delivery_timeout. It must have
+  /// its timestamp, and no value in pieces. False: `failure`, which must be no error before, says why the record was
+  /// not accepted; invalid_argument: the topic has no such partition.
+  [[nodiscard]] bool submit(declared_topic& topic, const message& record, const record_note& note, error& failure);
+  /// Calls `done` on the strand.
+  void describe(std::function<void(produce_status)> done);
 
   // --- calls with a result (producer_engine_calls.cpp). `done` is called once: on the strand, or inside a call of the
   // engine if the producer is closed or the call is cancelled.
@@ -137,7 +155,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Handles the results of a step of the core; on the strand.
   void take(actions& step);
 
-  producer_engine(producer_config config, std::shared_ptr<runtime> running);
+  producer_engine(producer_config config, std::shared_ptr<runtime> running, note_options notes);
 
  private:
   /// The routes of all topics. Never changed once the sending threads can see it: the next table shares what stayed the
@@ -232,6 +250,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void append_waiting(lock_type& lock);
   void expire_waiting(lock_type& lock, steady_time now);
   // The following functions need the lock.
+  /// Gives it its turn.
+  void add_waiting(const waiting_records::record_ptr& record);
   /// A record that was admitted will not be written: neither will its transaction.
   void fail_transaction(const error& why);
   /// The same, and reports that on the strand for records whose calls have returned.
@@ -242,6 +262,24 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void discard_waiting(const error& why);
   /// The lowest turn that still waits.
   [[nodiscard]] std::uint64_t oldest_turn() const;
+
+  // Records with notes (producer_engine_topics.cpp)
+  /// Returns the topic's queues if the record need not wait after all. Otherwise it waits, or `failure` is set.
+  [[nodiscard]] const declared_topic::queue_list* add_to_waiting_run(declared_topic& topic, const message& record,
+                                                                     const record_note& note, error& failure);
+  /// On the strand: appends the records of the run, fails them, or lets them wait on.
+  void advance_run(lock_type& lock, const waiting_records::record_ptr& run);
+  /// Returns those that were not appended.
+  [[nodiscard]] std::vector<completed_batch> append_run(waiting_record& run, const declared_topic::queue_list& queues);
+  // The following functions need the lock.
+  /// Takes over what the table of routes says about the topic.
+  void follow_route(declared_topic& topic);
+  static void reopen(declared_topic& topic);
+  /// For a run that was removed from the waiting records.
+  void fail_run(waiting_record& run, const error& why);
+  [[nodiscard]] error run_timed_out(const waiting_record& run) const;
+  void report_run(const completed_batch& failed);
+  void end_run(waiting_record& run);
 
   // Calls with a result (producer_engine_calls.cpp)
   /// Runs the call now if it is due, otherwise on the strand. Releases the lock.
@@ -284,10 +322,13 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   accumulator records_;
   pending_calls<error> calls_;
   produce_metrics metrics_;
+  const std::function<void(completed_batch&)> on_result_;
+  const core* machine_ = nullptr;  // for the strand, until over_
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   std::shared_ptr<const route_table> table_;
+  std::map<std::string, declared_topic, std::less<>> declared_;
   std::vector<std::function<void()>> listeners_;
   std::map<topic_partition, missing_partition> missing_;
   topic_partition last_missing_;  // what try_send was asked for last, of all that is not known

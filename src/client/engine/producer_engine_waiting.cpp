@@ -143,11 +143,8 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
   const std::lock_guard lock(mutex_);
   if (copy && may_append_ && !transaction_failed_ && waiting_.bytes() <= waiting_bytes_max) {
     copy->since = std::chrono::steady_clock::now();
-    copy->turn = next_turn_++;
-    const bool is_first_of_topic = !waiting_.has_topic(record.topic);
-    waiting_.add(copy);
-    has_waiting_ = true;
-    if (is_first_of_topic) runtime_->wake();
+    copy->until = deadline_after(copy->since, config_.max_block);
+    add_waiting(copy);
     return copy->turn;
   }
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
@@ -163,6 +160,14 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
   }
   fail_records(std::move(callback), failure);
   return 0;
+}
+
+void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
+  record->turn = next_turn_++;
+  const bool is_first_of_topic = !waiting_.has_topic(record->kept.record.topic);
+  waiting_.add(record);
+  has_waiting_ = true;
+  if (is_first_of_topic) runtime_->wake();
 }
 
 bool producer_engine::withdraw(std::uint64_t turn) {
@@ -207,6 +212,8 @@ void producer_engine::discard_waiting(const error& why) {
   for (const waiting_records::record_ptr& record : waiting_.remove_all()) {
     if (record == in_hand_) {
       record->removed_for = why;
+    } else if (record->run) {
+      fail_run(*record, why);
     } else {
       callbacks.push_back(std::move(record->done));
     }
@@ -230,6 +237,10 @@ void producer_engine::append_waiting(lock_type& lock) {
   const std::uint64_t end = next_turn_;
   while (const waiting_records::record_ptr record = waiting_.next()) {
     if (record->turn >= end) return runtime_->wake();
+    if (record->run) {
+      advance_run(lock, record);
+      continue;
+    }
     in_hand_ = record;
     lock.unlock();  // the partitioner is the user's
     error failure;
@@ -242,7 +253,7 @@ void producer_engine::append_waiting(lock_type& lock) {
       if (failure) fail_records(only(std::move(record->done)), failure);
     } else if (status == engine_status::needs_topic) {
       waiting_.set_missing(*record);
-      want(record->kept.record.topic, deadline_after(record->since, config_.max_block));
+      want(record->kept.record.topic, record->until);
     } else {
       lacks_room_ = true;
       return;
@@ -253,12 +264,18 @@ void producer_engine::append_waiting(lock_type& lock) {
 void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
   bool has_expired = false;
   std::map<std::string, bool, std::less<>> missing;  // as it was before the first record of the topic expired
-  while (const waiting_records::record_ptr record = waiting_.oldest()) {
-    if (const steady_time until = deadline_after(record->since, config_.max_block); until > now) {
-      runtime_->wake_at(until);
+  while (const waiting_records::record_ptr record = waiting_.first_due()) {
+    if (record->until > now) {
+      runtime_->wake_at(record->until);
       break;
     }
     const std::string_view topic = record->kept.record.topic;
+    has_expired = true;
+    if (record->run) {
+      waiting_.remove(record->turn);
+      fail_run(*record, run_timed_out(*record));
+      continue;
+    }
     const bool is_missing = missing.try_emplace(std::string(topic), waiting_.is_missing(topic)).first->second;
     in_hand_ = waiting_.remove(record->turn);
     lock.unlock();
@@ -266,7 +283,6 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     lock.lock();
     in_hand_.reset();
     fail_records(only(std::move(record->done)), why);
-    has_expired = true;
   }
   if (has_expired && !waiting_.empty()) runtime_->wake();
 }

@@ -52,6 +52,7 @@ void waiting_records::add(record_ptr record) {
   if (topic == topics_.end()) {
     topic = topics_.try_emplace(std::string(record->kept.record.topic)).first;
     ready_.insert(turn);
+    due_.emplace(record->until, turn);
   }
   topic->second.insert(topic->second.end(), turn);
   bytes_ += memory_of(*record);
@@ -67,10 +68,13 @@ waiting_records::record_ptr waiting_records::remove(std::uint64_t turn) {
   const bool was_first = *topic->second.begin() == turn;
   topic->second.erase(turn);
   ready_.erase(turn);
+  if (was_first) due_.erase({record->until, turn});
   if (topic->second.empty()) {
     topics_.erase(topic);
   } else if (was_first) {
-    ready_.insert(*topic->second.begin());
+    const std::uint64_t first = *topic->second.begin();
+    ready_.insert(first);
+    due_.emplace(by_turn_.at(first)->until, first);
   }
   return record;
 }

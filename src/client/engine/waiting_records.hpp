@@ -6,9 +6,11 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/error.hpp>
@@ -18,6 +20,9 @@
 #include "base/time.hpp"
 
 namespace kafka::client {
+
+class declared_topic;
+struct producer_batch;
 
 /// A copy of a record, with everything that it refers to.
 class owned_message {
@@ -38,7 +43,7 @@ class owned_message {
   std::vector<header> headers_;
 };
 
-/// A record whose call has returned, and that is in no batch yet.
+/// A record whose call has returned, and that is in no batch yet; or a run of such records with notes.
 struct waiting_record {
   waiting_record(const message& from, delivery_callback to) : kept(from), done(std::move(to)) {}
 
@@ -46,10 +51,18 @@ struct waiting_record {
   /// May be null.
   delivery_callback done;
   steady_time since{};
+  /// When it fails. Never earlier than for the one before it in its topic.
+  steady_time until = never;
   /// Increases with each record that waits.
   std::uint64_t turn = 0;
   /// Set if the record was removed while somebody tried to append it: why it must not wait any longer.
   error removed_for;
+
+  // Only of a run, whose `kept` has nothing but the topic.
+  declared_topic* topic = nullptr;
+  std::shared_ptr<producer_batch> run;
+  /// The one that each record names.
+  std::vector<std::optional<std::int32_t>> partitions;
 };
 
 /// The records of a producer that wait for their topic or for room. Those of one topic keep their order, and a missing
@@ -64,6 +77,8 @@ class waiting_records {
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
   /// Null if there is none.
   [[nodiscard]] record_ptr oldest() const { return empty() ? nullptr : by_turn_.begin()->second; }
+  /// The one whose time is over first; null if there is none.
+  [[nodiscard]] record_ptr first_due() const { return empty() ? nullptr : by_turn_.at(due_.begin()->second); }
   /// The oldest record that is worth trying; null if there is none.
   [[nodiscard]] record_ptr next() const { return ready_.empty() ? nullptr : by_turn_.at(*ready_.begin()); }
   [[nodiscard]] bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
@@ -84,7 +99,8 @@ class waiting_records {
  private:
   std::map<std::uint64_t, record_ptr> by_turn_;
   std::map<std::string, std::set<std::uint64_t>, std::less<>> topics_;  // the turns of each; never none
-  std::set<std::uint64_t> ready_;  // the first turns of topics that are not missing
+  std::set<std::uint64_t> ready_;                        // the first turns of topics that are not missing
+  std::set<std::pair<steady_time, std::uint64_t>> due_;  // `until` and turn of the first of each topic
   std::size_t bytes_ = 0;
 };
 

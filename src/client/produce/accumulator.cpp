@@ -18,8 +18,8 @@ constexpr auto busy_linger_max = std::chrono::milliseconds(35);
 constexpr int open_fraction = 50;
 constexpr std::chrono::milliseconds open_min = busy_linger_max + std::chrono::milliseconds(5);
 constexpr std::chrono::milliseconds open_max = std::chrono::seconds(2);
-/// For a partition whose batches are not known to be larger, once a quarter of the memory is used: with many
-/// partitions, the unused ends of their buffers would fill it.
+/// For a partition whose batches are not known to be larger, once a quarter of the memory is used or its own batches
+/// pile up before they are full: the unused ends of many buffers would fill the memory.
 constexpr std::size_t crowded_capacity = 1U << 10U;
 // When memory is short, a new batch may start this small even if the partition usually fills larger ones.
 constexpr std::size_t short_capacity = 64U << 10U;
@@ -52,14 +52,35 @@ bool accumulator::exceeds_limit(const message& record) const noexcept {
   return least > limits_.record;
 }
 
-accumulator::accumulator(const producer_config& config, buffer_pool& pool, hooks with)
-    : config_(config), limits_(limits_of(config)), pool_(pool), hooks_(std::move(with)) {}
+accumulator::accumulator(const producer_config& config, buffer_pool& pool, hooks with, const produce_rules& rules)
+    : config_(config),
+      limits_(limits_of(config)),
+      rules_(rules),
+      buffers_max_(rules.has_notes ? SIZE_MAX : config.buffer_memory),
+      defaults_{config.acks,  config.linger,      config.delivery_timeout,
+                std::nullopt, config.compression, compression_level_for(config.compression, config)},
+      pool_(pool),
+      hooks_(std::move(with)) {}
+
+void accumulator::configure(const std::string& topic, const topic_settings& settings) {
+  const std::lock_guard lock(mutex_);
+  const topic_settings& kept = topics_.try_emplace(topic, settings).first->second;
+  for (auto at = queues_.lower_bound({topic, 0}); at != queues_.end() && at->first.topic == topic; ++at)
+    at->second->settings_ = &kept;
+}
+
+std::chrono::milliseconds accumulator::open_time(const topic_settings& settings) noexcept {
+  return std::clamp(settings.delivery_timeout / open_fraction, open_min, open_max);
+}
 
 accumulator::queue& accumulator::queue_of(std::string_view topic, std::int32_t partition) {
   topic_partition key{std::string(topic), partition};
   const std::lock_guard lock(mutex_);
   auto& slot = queues_[key];
-  if (!slot) slot = std::make_unique<queue>(std::move(key));
+  if (!slot) {
+    const auto own = topics_.find(topic);
+    slot = std::make_unique<queue>(std::move(key), own == topics_.end() ? defaults_ : own->second);
+  }
   return *slot;
 }
 
@@ -70,13 +91,18 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
     return nullptr;
   }
   const std::size_t needed = buffer_pool::capacity_of(std::min(capacity_for(first), bytes_max));
-  if (needed > config_.buffer_memory) {
+  if (needed > buffers_max_) {
     result.status = append_status::too_large;
     result.wanted_bytes = needed;
     return nullptr;
   }
-  if (in.open_) in.last_size_ = in.open_->writer.size();
+  if (in.open_) {
+    in.last_size_ = in.open_->writer.size();
+    in.last_count_ = in.open_->writer.record_count();
+  }
   auto batch = std::make_shared<producer_batch>();
+  if (rules_.has_notes) batch->notes.reserve(static_cast<std::size_t>(alone ? 1 : in.last_count_));
+  batch->keeps_uncompressed = rules_.keeps_uncompressed;
   batch->partition = in.partition_;
   batch->opened_at = hooks_.clock();
   protocol::record_batch_settings settings;
@@ -89,10 +115,10 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   batch->charged_to = this;
   // A partition that filled its last batch will probably fill the next. Growing to that size again would copy
   // everything twice.
-  const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4;
+  const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4 || (!in.open_ && !in.closed_.empty());
   const std::size_t expected = std::max(is_crowded ? crowded_capacity : first_capacity, in.last_size_);
   settings.capacity = buffer_pool::capacity_of(std::min(expected, limits_.batch));
-  while (settings.capacity > config_.buffer_memory) settings.capacity /= 2;
+  while (settings.capacity > buffers_max_) settings.capacity /= 2;
   settings.capacity = std::max(settings.capacity, needed);
   const std::size_t least = std::max(needed, std::min(settings.capacity, short_capacity));
   while (!reserve(*batch, settings.capacity)) {
@@ -149,6 +175,14 @@ void accumulator::close_open(queue& in, steady_time now) {
   open_batches_.fetch_sub(1, std::memory_order_relaxed);
 }
 
+batch_ptr accumulator::close_early(queue& in, steady_time now) {
+  batch_ptr out = in.open_;
+  in.last_size_ = out->writer.size();
+  in.last_count_ = out->writer.record_count();
+  close_open(in, now);
+  return out;
+}
+
 accumulator::append_status accumulator::append_one(queue& to, const message& record, timestamp_ms now,
                                                    delivery_callback* done, std::vector<batch_ptr>& full,
                                                    append_result& result) {
@@ -157,7 +191,7 @@ accumulator::append_status accumulator::append_one(queue& to, const message& rec
   if (to.open_ && to.open_->writer.size() < to.bytes_limit_) {
     if (append_to_open(*to.open_, record, now, done)) return append_status::appended;
     const std::size_t refused = std::exchange(to.open_->refused_capacity, 0);
-    if (refused > 0 && refused <= config_.buffer_memory) {
+    if (refused > 0 && refused <= buffers_max_) {
       result.wanted_bytes = refused - to.open_->charged_bytes;
       return append_status::no_room;
     }
@@ -196,17 +230,13 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       if (result.status != append_status::appended) break;
       ++result.count;
     }
-    if (to.open_ && to.open_->writer.record_count() >= records_max_) [[unlikely]] {
-      full.push_back(to.open_);
-      close_open(to, hooks_.clock());
-    }
     to.appended_ += result.count;
     changed = to.open_.get() != before || !full.empty();
     if (urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true)) changed = true;
   }
   // Compression and CRC run here, on the appending thread and outside the lock. The batches keep their places
   // meanwhile.
-  for (const batch_ptr& batch : full) seal(*batch, config_.compression, config_);
+  for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
   if (changed) announce(to);
   if (result.status == append_status::no_room) {
     refused_bytes_.store(result.wanted_bytes, std::memory_order_relaxed);
@@ -220,10 +250,45 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
   return result;
 }
 
-void seal(producer_batch& batch, compression codec, const producer_config& config) {
+accumulator::append_result accumulator::append(queue& to, const message& record, const record_note& note,
+                                               steady_time since) {
+  std::vector<batch_ptr> full;
+  append_result result;
+  bool changed = false;
+  {
+    const std::lock_guard lock(to.mutex_);
+    if (is_closed()) return {append_status::closed, 0};
+    if (is_paused()) return {append_status::paused, 0};
+    const bool has_waited = since != never;
+    if (has_waited && to.open_ && since >= to.open_->opened_at + to.settings_->linger + open_time(*to.settings_))
+      full.push_back(close_early(to, since));
+    if (to.open_) to.open_->reserve_note();
+    result.status = append_one(to, record, record.timestamp, nullptr, full, result);
+    if (result.status == append_status::appended) {
+      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      batch.add_note(record, note);
+      result.count = 1;
+      ++to.appended_;
+      changed = batch.writer.record_count() == 1;
+      if (has_waited) {
+        if (changed) batch.opened_at = since;
+        note_records(batch, since);
+      }
+      if (to.open_ && batch.writer.record_count() >= rules_.batch_records_max)
+        full.push_back(close_early(to, hooks_.clock()));
+    }
+  }
+  for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
+  if (changed || !full.empty()) announce(to);
+  return result;
+}
+
+void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> level) {
   protocol::record_batch_seal how;
   how.codec = codec;
-  if (const auto level = compression_level_for(codec, config)) how.level = *level;
+  if (level) how.level = *level;
+  if (batch.keeps_uncompressed) how.uncompressed = &batch.uncompressed;
+  batch.compression_level = level;
   batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
   batch.sealed.store(true, std::memory_order_release);
 }
@@ -236,6 +301,28 @@ void accumulator::announce(queue& changed) {
     changed_.push_back(&changed);
   }
   hooks_.wake();
+}
+
+void accumulator::hurry() {
+  {
+    const std::lock_guard lock(mutex_);
+    if (hurried_before_.exchange(next_batch_, std::memory_order_relaxed) == next_batch_) return;
+  }
+  hooks_.wake();
+}
+
+void accumulator::suspend(queue& which, bool is_suspended) {
+  which.is_suspended_.store(is_suspended, std::memory_order_relaxed);
+  announce(which);
+}
+
+void accumulator::describe(queue& of, produce_status::partition& out) {
+  const std::lock_guard lock(of.mutex_);
+  out.appended = of.appended_;
+  if (of.open_) out.queued += of.open_->amount();
+  // Not amount(): another thread may be sealing them.
+  for (const batch_ptr& batch : of.closed_)
+    out.queued += {static_cast<std::uint64_t>(batch->records_seen), batch->content_bytes};
 }
 
 bool accumulator::hurry_if_stuck() {
@@ -306,8 +393,8 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     }
     if (!from.open_) return out;
     note_records(*from.open_, now);
-    const steady_time due = from.open_->opened_at + config_.linger;
-    const steady_time until = is_busy ? due + std::min(7 * config_.linger, busy_linger_max) : due;
+    const steady_time due = from.open_->opened_at + from.settings_->linger;
+    const steady_time until = is_busy ? due + std::min(7 * from.settings_->linger, busy_linger_max) : due;
     flush_before = std::max(flush_before, hurried_before_.load(std::memory_order_relaxed));
     if (from.open_->id >= flush_before && !from.open_->urgent && until > now) {
       out.linger_until = until;
@@ -315,10 +402,11 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
       return out;
     }
     from.last_size_ = from.open_->writer.size();
+    from.last_count_ = from.open_->writer.record_count();
     out.ready = std::exchange(from.open_, nullptr);
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
-  seal(*out.ready, config_.compression, config_);
+  seal(*out.ready, from.settings_->compression, from.settings_->compression_level);
   return out;
 }
 
@@ -328,14 +416,11 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
     const std::lock_guard lock(of.mutex_);
     if (!of.open_) return never;
     note_records(*of.open_, now);
-    const steady_time due =
-        of.open_->opened_at + config_.linger + std::clamp(config_.delivery_timeout / open_fraction, open_min, open_max);
+    const steady_time due = of.open_->opened_at + of.settings_->linger + open_time(*of.settings_);
     if (now < due) return due;
-    old = of.open_;
-    of.last_size_ = old->writer.size();
-    close_open(of, now);
+    old = close_early(of, now);
   }
-  seal(*old, config_.compression, config_);
+  seal(*old, of.settings_->compression, of.settings_->compression_level);
   return never;
 }
 
@@ -353,7 +438,7 @@ std::vector<batch_ptr> accumulator::take_all(queue& from) {
     open = std::exchange(from.open_, nullptr);
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
-  seal(*open, compression::none, config_);
+  seal(*open, compression::none, {});
   out.push_back(std::move(open));
   return out;
 }

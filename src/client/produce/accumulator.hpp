@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
@@ -10,6 +11,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -24,6 +26,8 @@
 #include "base/buffer_pool.hpp"
 #include "base/time.hpp"
 #include "client/produce/produce_limits.hpp"
+#include "client/produce/produce_rules.hpp"
+#include "client/produce/produce_status.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 
 namespace kafka::client {
@@ -49,6 +53,14 @@ struct producer_batch {
   std::vector<waiter> waiters;
   /// message::opaque of each record; empty without producer_config::on_delivery.
   std::vector<std::uint64_t> opaques;
+  /// With produce_rules::has_notes: the note of each record, and the bytes of all keys and values.
+  std::vector<record_note> notes;
+  std::size_t content_bytes = 0;
+  /// See produce_rules::keeps_uncompressed. Sealing sets the records, unless it does not compress them.
+  bool keeps_uncompressed = false;
+  shared_bytes uncompressed;
+  /// The one that it was sealed with.
+  std::optional<std::int32_t> compression_level;
   /// A record was sent without a callback.
   bool has_detached = false;
   steady_time opened_at{};
@@ -71,6 +83,8 @@ struct producer_batch {
   /// What the bytes carry; without a producer id, nothing yet.
   protocol::producer_stamp stamp;
   unsigned attempts = 0;
+  /// Those of the attempts that do not count against `retries`.
+  unsigned free_attempts = 0;
   bool under_way = false;
   /// The result was reported to the user. The batch stays in line until its sequence numbers are accounted for, and its
   /// memory counts against buffer_memory until then.
@@ -87,13 +101,24 @@ struct producer_batch {
   [[nodiscard]] std::int32_t record_count() const noexcept {
     return sealed_bytes ? sealed_bytes.header().record_count : writer.record_count();
   }
+  [[nodiscard]] record_amount amount() const noexcept {
+    return {static_cast<std::uint64_t>(record_count()), content_bytes};
+  }
+  /// Call it before the record is encoded: add_note() then allocates nothing, and so no record lacks its note.
+  void reserve_note() {
+    if (notes.size() == notes.capacity()) notes.reserve(std::max<std::size_t>(2 * notes.size(), 1));
+  }
+  [[gnu::always_inline]] void add_note(const message& record, const record_note& note) {
+    notes.push_back(note);
+    content_bytes += record.key.size() + record.value.size();
+  }
   /// No record was appended later than this.
   [[nodiscard]] steady_time last_record_at() const noexcept { return std::max(opened_at, filled_at); }
   [[nodiscard]] bool stamped() const noexcept { return stamp.producer_id >= 0; }
 };
 
 /// Compresses the batch and computes its checksum. If that fails, producer_batch::seal_failure says why.
-void seal(producer_batch& batch, compression codec, const producer_config& config);
+void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> level);
 
 using batch_ptr = std::shared_ptr<producer_batch>;
 
@@ -120,12 +145,19 @@ class accumulator {
     std::function<void()> room = nullptr;
   };
 
-  accumulator(const producer_config& config, buffer_pool& pool, hooks with);
+  accumulator(const producer_config& config, buffer_pool& pool, hooks with, const produce_rules& rules = {});
 
   /// The batches of one partition. Lives as long as the accumulator.
   class queue {
    public:
-    explicit queue(topic_partition partition) : partition_(std::move(partition)) {}
+    queue(topic_partition partition, const topic_settings& settings)
+        : partition_(std::move(partition)), settings_(&settings) {}
+    [[nodiscard]] const topic_settings& settings() const noexcept { return *settings_; }
+    /// As of the latest metadata that the engine has seen.
+    [[nodiscard]] bool has_leader() const noexcept { return has_leader_.load(std::memory_order_relaxed); }
+    void set_has_leader(bool has) noexcept { has_leader_.store(has, std::memory_order_relaxed); }
+    /// See accumulator::suspend.
+    [[nodiscard]] bool is_suspended() const noexcept { return is_suspended_.load(std::memory_order_relaxed); }
     [[nodiscard]] const topic_partition& partition() const noexcept { return partition_; }
     /// How many full batches wait to be sent: the measure of load for KIP-794.
     [[nodiscard]] std::uint32_t backlog() const noexcept { return backlog_.load(std::memory_order_relaxed); }
@@ -133,16 +165,22 @@ class accumulator {
    private:
     friend class accumulator;
     const topic_partition partition_;
+    const topic_settings* settings_;
+    std::atomic<bool> has_leader_{false};
+    std::atomic<bool> is_suspended_{false};
     std::mutex mutex_;
     batch_ptr open_;
     std::deque<batch_ptr> closed_;  // sealed or being sealed
     bool announced_ = false;
     std::size_t bytes_limit_ = SIZE_MAX;
     std::size_t last_size_ = 0;  // of the batch closed last: the expected size of the next
+    std::int32_t last_count_ = 1;
     std::atomic<std::uint32_t> backlog_{0};
     std::uint64_t appended_ = 0;
   };
 
+  /// Gives a topic other settings than those of the producer. Call it once, before the topic's first record.
+  void configure(const std::string& topic, const topic_settings& settings);
   /// The queue of a partition, created on first use.
   [[nodiscard]] queue& queue_of(std::string_view topic, std::int32_t partition);
 
@@ -151,17 +189,20 @@ class accumulator {
   /// waits for the records, so the batch does not linger.
   append_result append(queue& to, std::span<const message> run, timestamp_ms now, delivery_callback* done, bool urgent);
 
-  /// The same for one record with a timestamp and an opaque value, if the open batch takes it and stays open.
-  [[gnu::always_inline]] bool append_if_open(queue& to, const message& record) {
+  /// The same for a record with a note. Its timestamp is written as it is, also -1. `since`: if the record had to wait,
+  /// when it was sent; its linger time and its timeout count from then.
+  append_result append(queue& to, const message& record, const record_note& note, steady_time since = never);
+  /// The short way for that, if the open batch takes the record and stays open.
+  [[gnu::always_inline]] bool append_if_open(queue& to, const message& record, const record_note& note) {
     const std::lock_guard lock(to.mutex_);
     producer_batch* const batch = to.open_.get();
     if (!batch || is_closed() || is_paused() || batch->writer.size() >= to.bytes_limit_ ||
-        batch->writer.record_count() + 1 >= records_max_ ||
+        batch->writer.record_count() + 1 >= rules_.batch_records_max ||
+        batch->notes.size() == batch->notes.capacity() ||
         !batch->writer.append(record.timestamp, record.key, record.value, record.headers))
       return false;
     batch->writer.prefetch();
-    batch->has_detached = true;
-    batch->opaques.push_back(record.opaque);
+    batch->add_note(record, note);
     ++to.appended_;
     return true;
   }
@@ -169,12 +210,20 @@ class accumulator {
   /// Whether a record is larger than any batch may be, regardless of free memory.
   [[nodiscard]] bool exceeds_limit(const message& record) const noexcept;
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }
-  /// Batches are full with so many records, if these are appended one by one. Call it before the first.
-  void limit_records(std::int32_t count) noexcept { records_max_ = count; }
-  /// A batch that only went to the wrong broker is sent again, whatever `retries` says. Call it before the first
-  /// record.
-  void forgive_stale_metadata() noexcept { forgives_stale_metadata_ = true; }
-  [[nodiscard]] bool forgives_stale_metadata() const noexcept { return forgives_stale_metadata_; }
+  [[nodiscard]] const produce_rules& rules() const noexcept { return rules_; }
+  /// How long beyond its linger time a batch that is held up accepts records. Its first record may fail so much later
+  /// than its timeout says.
+  [[nodiscard]] static std::chrono::milliseconds open_time(const topic_settings& settings) noexcept;
+  /// The batches that are open now do not linger.
+  void hurry();
+  /// Open batches with lower ids do not linger.
+  [[nodiscard]] std::uint64_t hurried_before() const noexcept {
+    return hurried_before_.load(std::memory_order_relaxed);
+  }
+  /// While a queue is suspended, it accepts records, and they expire, but none is sent.
+  void suspend(queue& which, bool is_suspended);
+  /// Fills in what is in the queue, and what has been.
+  static void describe(queue& of, produce_status::partition& out);
 
   /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed,
   /// and after wake_waiters() if `interrupted` is set.
@@ -246,9 +295,11 @@ class accumulator {
   append_status append_one(queue& to, const message& record, timestamp_ms now, delivery_callback* done,
                            std::vector<batch_ptr>& full, append_result& result);
   void close_open(queue& in, steady_time now);
+  /// With the lock of the queue: closes the open batch, which the caller has to seal, before it is full of bytes.
+  [[nodiscard]] batch_ptr close_early(queue& in, steady_time now);
   void uncharge(producer_batch& batch);
   [[nodiscard]] bool fits(std::size_t more, std::size_t charged) const noexcept {
-    return charged <= config_.buffer_memory && more <= config_.buffer_memory - charged;
+    return charged <= buffers_max_ && more <= buffers_max_ - charged;
   }
   /// Counts `held` bytes in all for the batch. False if the total would exceed buffer_memory. Called before the buffer
   /// is allocated.
@@ -260,13 +311,15 @@ class accumulator {
 
   producer_config config_;
   const produce_limits limits_;
-  std::int32_t records_max_ = INT32_MAX;
-  bool forgives_stale_metadata_ = false;
+  const produce_rules rules_;
+  const std::size_t buffers_max_;
+  const topic_settings defaults_;
   buffer_pool& pool_;
   hooks hooks_;
 
   mutable std::mutex mutex_;  // guards the members below; lock it after a queue's mutex, never before
   std::map<topic_partition, std::unique_ptr<queue>> queues_;
+  std::map<std::string, topic_settings, std::less<>> topics_;
   std::vector<queue*> changed_;
   std::multiset<std::uint64_t> live_batches_;  // the parts of a batch share its id
   std::uint64_t next_batch_ = 1;

@@ -5,7 +5,6 @@
 #include <utility>
 #include <vector>
 
-#include "client/config/config_table.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "protocol/records/record_chunk.hpp"
 
@@ -31,6 +30,8 @@ batch_ptr part_of(const producer_batch& whole, const producer_config& config, bu
   part->partition = whole.partition;
   part->opened_at = whole.last_record_at();
   part->attempts = whole.attempts;
+  part->free_attempts = whole.free_attempts;
+  part->keeps_uncompressed = whole.keeps_uncompressed;
   part->last_error = whole.last_error;
   part->first_sent_at = whole.first_sent_at;
   part->node_id = whole.node_id;
@@ -61,11 +62,13 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
       return {client_errc::limit_exceeded, "a part of a batch is larger than the whole"};
     }
     if (!batch.opaques.empty()) parts[part]->opaques.push_back(batch.opaques[places.size() - 1]);
+    if (!batch.notes.empty())
+      parts[part]->add_note({.key = record.key, .value = record.value}, batch.notes[places.size() - 1]);
   }
   if (cursor.failed()) return cursor.failure();
   for (const batch_ptr& part : parts) {
     if (part->writer.empty()) continue;
-    seal(*part, read.header().codec(), config);
+    seal(*part, read.header().codec(), batch.compression_level);
     if (part->seal_failure) return part->seal_failure;
   }
   for (producer_batch::waiter& waiter : batch.waiters) {

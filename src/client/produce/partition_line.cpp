@@ -44,10 +44,16 @@ void partition_line::ended(producer_batch& batch) noexcept {
   --under_way_;
 }
 
+void partition_line::remove(const batch_ptr& batch) {
+  // It is at the front, or near it. std::erase would pass all others.
+  const auto found = std::find(line_.begin(), line_.end(), batch);
+  if (found != line_.end()) line_.erase(found);
+}
+
 void partition_line::acknowledged(const batch_ptr& batch) {
   ended(*batch);
   if (batch->stamped() && uses(batch->stamp.producer_id, batch->stamp.producer_epoch)) sequences_.established = true;
-  std::erase(line_, batch);
+  remove(batch);
 }
 
 void partition_line::not_written(producer_batch& batch) {
@@ -68,7 +74,7 @@ bool partition_line::reported(const batch_ptr& batch) {
     renumbering_is_due_ = true;
     return false;
   }
-  std::erase(line_, batch);
+  remove(batch);
   return true;
 }
 

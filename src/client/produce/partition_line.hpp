@@ -98,6 +98,7 @@ class partition_line {
   };
 
   void ended(producer_batch& batch) noexcept;
+  void remove(const batch_ptr& batch);
   void renumber_from(std::size_t index, std::int32_t sequence);
 
   bool sequenced_;

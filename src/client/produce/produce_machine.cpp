@@ -97,7 +97,7 @@ void produce_machine::release(const std::vector<batch_ptr>& batches) {
 }
 
 void produce_machine::expire(partition_state& state, steady_time now) {
-  for (producer_batch* oldest = state.line.oldest_unreported(); oldest && now >= expiry(*oldest);
+  for (producer_batch* oldest = state.line.oldest_unreported(); oldest && now >= expiry(state, *oldest);
        oldest = state.line.oldest_unreported()) {
     recall(*oldest, now);
     std::string cause = "not acknowledged within delivery.timeout.ms; attempts: " + std::to_string(oldest->attempts);
@@ -151,7 +151,7 @@ batch_ptr produce_machine::next_batch(partition_state& state, steady_time now) {
     }
     if (batch->seal_failure) {
       give_up(state, batch, batch->seal_failure, now);
-    } else if (now >= expiry(*batch)) {
+    } else if (now >= expiry(state, *batch)) {
       expire(state, now);
     } else {
       return batch;
@@ -164,7 +164,7 @@ const partition_view* produce_machine::leader_for(partition_state& state, const 
   const topic_partition& where = state.queue.partition();
   const topic_view* topic = cluster.view().find(where.topic);
   // If the topic was refused before this batch was opened, it may be allowed now.
-  if (topic && is_refusal(topic->failure) && topic->failure_as_of >= batch->opened_at) {
+  if (topic && topic->is_hopeless(records_.rules().missing_topic_max) && topic->failure_as_of >= batch->opened_at) {
     give_up(state, batch, topic->failure, now);
     return nullptr;
   }
@@ -180,7 +180,7 @@ const partition_view* produce_machine::leader_for(partition_state& state, const 
   }
   if (state.waits_for_metadata_after == 0 || state.waits_for_metadata_after < version) {
     state.waits_for_metadata_after = version;
-    cluster.want(where.topic, expiry(*batch), now);
+    cluster.want(where.topic, expiry(state, *batch), now);
     if (!batch->last_error) batch->last_error = {broker_errc::leader_not_available, "no leader is known"};
   }
   const error& reason = topic && topic->failure ? topic->failure : cluster.last_failure();
@@ -202,7 +202,7 @@ bool produce_machine::may_send(partition_state& state, const producer_batch& bat
     state.wake_at = std::min(state.wake_at, state.retry_at);
     return false;
   }
-  if (!state.line.may_send(config_.in_flight_max)) return false;
+  if (state.queue.is_suspended() || !state.line.may_send(config_.in_flight_max)) return false;
   state.rests = !(transaction_ && !transaction_->admits(batch.partition)) && !(sequenced_ && !identity_.ready());
   return state.rests;
 }
@@ -247,7 +247,7 @@ bool produce_machine::advance(partition_state& state, metadata& cluster, steady_
   }
   end_failed_batches(state, now);
   const producer_batch* oldest = state.line.oldest_unreported();
-  if (oldest) state.wake_at = std::min(state.wake_at, expiry(*oldest));
+  if (oldest) state.wake_at = std::min(state.wake_at, expiry(state, *oldest));
   if (!state.line.empty()) state.wake_at = std::min(state.wake_at, records_.close_if_old(state.queue, now));
   return !state.line.empty() || state.wake_at != never;
 }
@@ -265,7 +265,13 @@ void produce_machine::add_to_plan(partition_state& state, batch_ptr batch, std::
   const std::size_t bytes = batch->sealed_bytes.size();
   const std::size_t whole = bytes + batch->partition.topic.size() + batch_framing;
   std::size_t at = state.next_request;
-  while (at < out.size() && out[at].bytes > 0 && out[at].whole_bytes + whole > request_bytes_max_) ++at;
+  const auto takes_it = [&, &own = state.queue.settings()](const request_plan& plan) {
+    if (plan.batches.empty()) return true;
+    const topic_settings& others = plan.batches.front().state->queue.settings();
+    return plan.whole_bytes + whole <= request_bytes_max_ && others.acks == own.acks &&
+           others.acks_timeout == own.acks_timeout;
+  };
+  while (at < out.size() && !takes_it(out[at])) ++at;
   if (at >= out.size()) out.resize(at + 1);
   if (out[at].bytes == 0) out[at].whole_bytes = request_framing;
   out[at].bytes += bytes;
@@ -276,6 +282,7 @@ void produce_machine::add_to_plan(partition_state& state, batch_ptr batch, std::
 
 void produce_machine::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   if (given_up_) return fail_all(given_up_, now);  // for batches that an appending thread was still sealing
+  if (const std::uint64_t hurried = records_.hurried_before(); hurried > flush_before_) flush_before(hurried);
   adopt_changes();
   plans requests;
   const bool is_hopeless =
@@ -294,12 +301,16 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
 }
 
 outgoing produce_machine::make_request(const request_plan& plan, const metadata& cluster, steady_time now) {
-  const std::chrono::milliseconds patience =
-      std::min(config_.connection.request_timeout, std::max(2 * config_.delivery_timeout, patience_min));
+  std::chrono::milliseconds patience = patience_min;
+  for (const sent_batch& one : plan.batches)
+    patience = std::max(patience, 2 * one.state->queue.settings().delivery_timeout);
+  patience = std::min(patience, config_.connection.request_timeout);
+  const topic_settings& settings = plan.batches.front().state->queue.settings();
   protocol::produce_request request;
-  request.acks = static_cast<std::int16_t>(config_.acks);
-  request.timeout_ms = static_cast<std::int32_t>(patience.count());
+  request.acks = static_cast<std::int16_t>(settings.acks);
+  request.timeout_ms = static_cast<std::int32_t>(settings.acks_timeout.value_or(patience).count());
   outgoing sent;
+  sent.expects_response = settings.acks != acks::none;
   sent.deadline = now + patience;
   if (transaction_) {
     request.transactional_id = config_.transactional_id;
@@ -334,7 +345,6 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
   sent.id = id;
   sent.node = node_id;
   sent.lane = lane::produce;
-  sent.expects_response = config_.acks != acks::none;
   for (const sent_batch& one : plan.batches) one.batch->request = id;
   in_flight_[id] = {std::move(plan.batches), node_id, plan.bytes, now};
   ++node_requests_[node_id];

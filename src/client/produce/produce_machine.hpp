@@ -31,6 +31,7 @@ namespace kafka::client {
 /// From this version on, Produce identifies topics only by their ids.
 constexpr std::int16_t produce_by_id_version = 13;
 
+class router;
 class transaction;
 
 /// A batch with its final result: delivered or failed.
@@ -85,6 +86,8 @@ class produce_machine {
   [[nodiscard]] bool idle() const noexcept { return in_flight_.empty(); }
   [[nodiscard]] steady_time deadline() const;
   [[nodiscard]] producer_identity& identity() noexcept { return identity_; }
+  [[nodiscard]] const producer_identity& identity() const noexcept { return identity_; }
+  [[nodiscard]] produce_status status(const metadata& cluster, const router& requests) const;
 
  private:
   struct partition_state {
@@ -109,12 +112,17 @@ class produce_machine {
     /// During a step: the first request that may take the partition's next batch.
     std::size_t next_request = 0;
     stall_clock stalled;
+    // For produce_status.
+    record_amount sent;
+    std::uint64_t acknowledged = 0;
+    std::int32_t next_sequence = 0;
   };
   struct sent_batch {
     partition_state* state = nullptr;
     batch_ptr batch;
     bool is_answered = false;
   };
+  /// All its batches have the same acks and acks_timeout.
   struct request_plan {
     std::vector<sent_batch> batches;
     std::size_t bytes = 0;
@@ -169,9 +177,10 @@ class produce_machine {
   void give_up(partition_state& state, const batch_ptr& batch, error why, steady_time now);
   void release(const std::vector<batch_ptr>& batches);
   [[nodiscard]] error why_stalled(const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
-  [[nodiscard]] steady_time expiry(const producer_batch& batch) const noexcept {
-    return batch.last_record_at() + config_.delivery_timeout;
+  [[nodiscard]] static steady_time expiry(const partition_state& state, const producer_batch& batch) noexcept {
+    return batch.last_record_at() + state.queue.settings().delivery_timeout;
   }
+  void count_sent(const sent_request& request);
 
   producer_config config_;
   const std::size_t request_bytes_max_;
@@ -187,6 +196,7 @@ class produce_machine {
   std::unordered_map<std::int32_t, std::size_t> node_bytes_;     // in flight, by broker
   std::unordered_map<std::int32_t, std::size_t> node_requests_;  // the same in requests
   std::unordered_map<std::int32_t, steady_time> paused_until_;   // because of a quota, by broker
+  std::unordered_map<std::int32_t, std::uint64_t> node_retries_;
   std::vector<completed_batch> completed_;
   std::vector<observed_request> observed_;
   std::uint64_t flush_before_ = 0;

@@ -35,6 +35,9 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
   partition_state& state = *sent.state;
   state.failures = 0;
   state.acknowledged_at = now;
+  state.acknowledged += sent.batch->amount().records;
+  if (sent.batch->stamped())
+    state.next_sequence = sequence_after(sent.batch->stamp.base_sequence, sent.batch->record_count());
   state.line.acknowledged(sent.batch);
   records_.release(*sent.batch);
   if (sent.batch->reported) return;
@@ -50,11 +53,12 @@ void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error 
   batch.last_error = why;
   if (!was_sent) --batch.attempts;
   if (batch.reported) return;
-  const bool is_forgiven = records_.forgives_stale_metadata() && verdict == produce_verdict::again &&
-                           why.code().category() == broker_category() &&
-                           means_stale_metadata(static_cast<broker_errc>(why.code().value()));
-  if (was_sent && !is_forgiven && batch.attempts > static_cast<std::uint64_t>(config_.retries))
+  const bool is_free = records_.rules().librdkafka_retries && verdict == produce_verdict::again && is_misdirected(why);
+  if (was_sent && is_free) {
+    ++batch.free_attempts;
+  } else if (was_sent && batch.attempts - batch.free_attempts > static_cast<std::uint64_t>(config_.retries)) {
     return give_up(state, sent.batch, std::move(why), now);
+  }
   // The broker finishes writing the markers of the last transaction in a moment. A full back-off would take up most of
   // this transaction's time.
   const bool soon = batch.last_error == broker_errc::concurrent_transactions;
@@ -138,7 +142,7 @@ void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce
 void produce_machine::on_answer(sent_batch& sent, const protocol::produce_response::partition& answer,
                                 const reply& whole, metadata& cluster, steady_time now) {
   const auto code = static_cast<broker_errc>(answer.error_code);
-  const produce_verdict verdict = judge(code, answer.base_offset);
+  produce_verdict verdict = judge(code, answer.base_offset);
   if (verdict == produce_verdict::written) {
     return deliver(sent, code == broker_errc::none ? answer.base_offset : -1, answer.log_append_time_ms, now);
   }
@@ -147,6 +151,13 @@ void produce_machine::on_answer(sent_batch& sent, const protocol::produce_respon
   const topic_partition& where = sent.batch->partition;
   cluster.learn_leader(where.topic, where.partition, answer.current_leader.leader_id,
                        answer.current_leader.leader_epoch);
+  if (records_.rules().librdkafka_retries) {
+    if (verdict == produce_verdict::refused && is_misdirected(why)) verdict = produce_verdict::again;
+    if (is_unexplained(code)) {
+      state.line.maybe_written(*sent.batch);
+      return sent.batch->reported ? void() : give_up(state, sent.batch, std::move(why), now);
+    }
+  }
   switch (verdict) {
     case produce_verdict::too_large:
       return split(sent, why, now);
@@ -186,6 +197,15 @@ void produce_machine::on_failed_request(sent_request& request, const reply& answ
   }
 }
 
+void produce_machine::count_sent(const sent_request& request) {
+  bool repeats = false;
+  for (const sent_batch& sent : request.batches) {
+    sent.state->sent += sent.batch->amount();
+    repeats = repeats || sent.batch->attempts > 1;
+  }
+  if (repeats) ++node_retries_[request.node_id];
+}
+
 std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, steady_time now) {
   if (identity_.on_reply(answer, now)) {
     if (identity_.refusal()) refused_before_ = records_.next_batch_id();
@@ -200,7 +220,9 @@ std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, st
   if (written && written->throttle_time_ms > 0) {
     paused_until_[request.node_id] = now + std::chrono::milliseconds(written->throttle_time_ms);
   }
-  if (answer.version < produce_by_id_version && !(answer.failure && answer.outcome == write_outcome::not_written)) {
+  const bool was_sent = !(answer.failure && answer.outcome == write_outcome::not_written);
+  if (was_sent) count_sent(request);
+  if (was_sent && answer.version < produce_by_id_version) {
     for (const sent_batch& sent : request.batches) sent.state->line.sent_by_name();
   }
   if (answer.failure) {

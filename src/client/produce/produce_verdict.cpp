@@ -3,14 +3,10 @@
 
 namespace kafka::client {
 
-namespace {
-
-/// Whether this client knows the code; a newer broker may return others.
-bool is_known(broker_errc code) noexcept {
-  return broker_error_name(code) != "UNKNOWN_CODE";
+bool is_unexplained(broker_errc code) noexcept {
+  // A newer broker may return codes that this client does not know.
+  return code == broker_errc::unknown_server_error || broker_error_name(code) == "UNKNOWN_CODE";
 }
-
-}  // namespace
 
 produce_verdict judge(broker_errc code, std::int64_t base_offset) noexcept {
   switch (code) {
@@ -37,7 +33,7 @@ produce_verdict judge(broker_errc code, std::int64_t base_offset) noexcept {
       break;
   }
   if (base_offset >= 0) return produce_verdict::unknown;
-  if (code == broker_errc::unknown_server_error || !is_known(code)) return produce_verdict::unknown;
+  if (is_unexplained(code)) return produce_verdict::unknown;
   return is_retriable(code) ? produce_verdict::again : produce_verdict::refused;
 }
 
@@ -55,6 +51,14 @@ bool means_stale_metadata(broker_errc code) noexcept {
     default:
       return false;
   }
+}
+
+bool is_misdirected(const error& why) noexcept {
+  if (why.code().category() != broker_category()) return false;
+  const auto code = static_cast<broker_errc>(why.code().value());
+  return (means_stale_metadata(code) && code != broker_errc::kafka_storage_error) ||
+         code == broker_errc::broker_not_available || code == broker_errc::replica_not_available ||
+         code == broker_errc::coordinator_not_available || code == broker_errc::not_coordinator;
 }
 
 }  // namespace kafka::client

@@ -27,6 +27,13 @@ enum class produce_verdict : std::uint8_t {
 /// Whether the response shows that our metadata is wrong.
 [[nodiscard]] bool means_stale_metadata(broker_errc code) noexcept;
 
+/// Whether the error only shows that the batch went to the wrong broker. librdkafka then sends it again, whatever
+/// `retries` says.
+[[nodiscard]] bool is_misdirected(const error& why) noexcept;
+
+/// Whether the broker gives no reason for the failure that this client knows. librdkafka then does not retry.
+[[nodiscard]] bool is_unexplained(broker_errc code) noexcept;
+
 /// Whether a request that got no valid response for this reason may get one when it is sent again. A peer that answered
 /// in the broker's place (such as a proxy while the broker restarts), or with something that is not Kafka, may be gone
 /// by then.

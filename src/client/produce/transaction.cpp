@@ -20,7 +20,8 @@ bool is_same(const transaction_call::send_offsets& left, const transaction_call:
 
 }  // namespace
 
-transaction::transaction(const producer_config& config, std::uint64_t seed) : config_(config), random_(seed) {}
+transaction::transaction(const producer_config& config, std::uint64_t seed, const produce_rules& rules)
+    : config_(config), librdkafka_retries_(rules.librdkafka_retries), random_(seed) {}
 
 // --- the user's calls
 
@@ -225,9 +226,11 @@ void transaction::on_batch_failed(const error& why) {
   if (!in_transaction()) return;
   // The batch failed as a consequence of the first failure.
   if (abort_reason_ && why.severity() == error_class::abortable) return;
-  const bool ends_it = why == broker_errc::producer_fenced || why == broker_errc::cluster_authorization_failed ||
-                       why == broker_errc::transactional_id_authorization_failed ||
-                       why == client_errc::unsupported_version;
+  // librdkafka leaves it to the abort to find out whether the coordinator denies access, too.
+  const bool is_denied =
+      why == broker_errc::cluster_authorization_failed || why == broker_errc::transactional_id_authorization_failed;
+  const bool ends_it = why == broker_errc::producer_fenced || why == client_errc::unsupported_version ||
+                       (is_denied && !librdkafka_retries_);
   if (ends_it) return fail_fatally(why);
   // The coordinator, or a later producer with the same transactional id, has ended the transaction. The abort shows
   // which.
@@ -340,7 +343,8 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
     const error late(client_errc::timed_out,
                      "the transaction call was not over in time" +
                          (last_error_ ? "; last error: " + last_error_.message() : std::string()));
-    finish(late.with_outcome(outcome_so_far()));
+    const bool names_cause = librdkafka_retries_ && state_ == state::initializing && id_error_;
+    finish(names_cause ? id_error_.with_severity(error_class::retriable) : late.with_outcome(outcome_so_far()));
   }
   if (asked_ != asked::nothing || now < retry_at_) return;
   switch (state_) {

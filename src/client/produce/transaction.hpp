@@ -16,6 +16,7 @@
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/produce/produce_rules.hpp"
 #include "client/produce/producer_identity.hpp"
 
 namespace kafka::client {
@@ -58,7 +59,7 @@ struct completed_transaction_call {
 /// after a transaction with such a request.
 class transaction {
  public:
-  transaction(const producer_config& config, std::uint64_t seed);
+  transaction(const producer_config& config, std::uint64_t seed, const produce_rules& rules = {});
   void use(producer_identity& identity) noexcept { identity_ = &identity; }
   /// See produce_machine::take_back_with.
   void take_back_with(std::function<bool(request_id)> take_back) { take_back_ = std::move(take_back); }
@@ -166,6 +167,7 @@ class transaction {
   void on_end(const protocol::end_txn_response& response, const reply& whole, steady_time now);
 
   producer_config config_;
+  bool librdkafka_retries_;
   random_source random_;
   producer_identity* identity_ = nullptr;
   state state_ = state::fresh;
@@ -184,6 +186,7 @@ class transaction {
   error purge_reason_;
   std::optional<error> new_failure_;
   error last_error_;
+  error id_error_;  // of the last response to InitProducerId
   bool needs_epoch_ = false;
   bool touched_ = false;  // the coordinator may know of this transaction
   steady_time opened_at_{};

@@ -44,6 +44,13 @@ bool ends_producer(broker_errc code) noexcept {
          code == broker_errc::transactional_id_authorization_failed;
 }
 
+/// After all other errors, librdkafka asks again for the coordinator, or for a producer id.
+bool denies_producer_id(broker_errc code) noexcept {
+  return is_fenced(code) || code == broker_errc::invalid_transaction_timeout ||
+         code == broker_errc::cluster_authorization_failed ||
+         code == broker_errc::transactional_id_authorization_failed;
+}
+
 /// Responses from version 6 on identify topics only by id.
 const std::string& name_of(const std::string& name, const uuid& id, const std::vector<group_offset>& sent) {
   const auto found = std::find_if(sent.begin(), sent.end(), [&](const auto& one) { return one.topic_id == id; });
@@ -72,7 +79,10 @@ void transaction::retry(std::chrono::milliseconds first, steady_time now) {
 
 bool transaction::retried(asked what, broker_errc code, const error& why, steady_time now) {
   // EndTxn is repeated until the outcome is known.
-  if (!is_retriable(code) && !(what == asked::end && code == broker_errc::unknown_server_error)) return false;
+  const bool is_undecided = what == asked::end && code == broker_errc::unknown_server_error;
+  const bool insists =
+      librdkafka_retries_ && (what == asked::coordinator || what == asked::producer_id) && !denies_producer_id(code);
+  if (!is_retriable(code) && !is_undecided && !insists) return false;
   last_error_ = why;
   // NOT_COORDINATOR and similar errors may also come when the outcome is already in the log. The next coordinator then
   // completes the transaction.
@@ -95,7 +105,9 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
       return finish_end();
     }
   }
-  if (state_ == state::committing && (may_be_ended_ || (what == asked::end && !means_not_committed(code)))) {
+  // With librdkafka the application aborts then. The coordinator rejects that if it has committed.
+  const bool is_unclear = what == asked::end && !means_not_committed(code) && !librdkafka_retries_;
+  if (state_ == state::committing && (may_be_ended_ || is_unclear)) {
     // The cause of this error may have arisen after an earlier request was applied.
     why = why.with_context("whether the transaction was committed is not known");
     return fail_fatally(why, write_outcome::unknown);
@@ -143,6 +155,7 @@ void transaction::on_producer_id(const protocol::init_producer_id_response& resp
   const auto code = static_cast<broker_errc>(response.error_code);
   if (code != broker_errc::none) {
     error why(code, "InitProducerId to " + whole.broker);
+    id_error_ = why;
     if (!retried(asked::producer_id, code, why, now)) refused(asked::producer_id, code, std::move(why), now);
     return;
   }

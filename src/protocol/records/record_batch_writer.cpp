@@ -204,6 +204,8 @@ error record_batch_writer::seal(const record_batch_seal& seal, sealed_batch& out
       std::memcpy(fitting.data(), finished.data(), bytes);
       finished = std::move(fitting);
     }
+    if (seal.uncompressed)
+      *seal.uncompressed = std::move(buffer_).freeze(batch_overhead + records.size()).slice(batch_overhead);
     buffer_ = unique_buffer();
   } else {
     finished = unique_buffer(std::move(buffer_));

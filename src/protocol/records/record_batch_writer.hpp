@@ -47,6 +47,8 @@ struct record_batch_seal {
   std::optional<std::int32_t> last_offset_delta = {};
   /// The greatest timestamp of a batch without records. Otherwise it is the greatest one that was appended.
   timestamp_ms empty_max_timestamp = -1;
+  /// If set, and the batch is compressed: gets the records as they were before.
+  shared_bytes* uncompressed = nullptr;
 };
 
 /// A finished batch: its bytes, and the fields that may still change. Movable; not thread-safe.

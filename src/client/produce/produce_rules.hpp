@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an interface on top of the producer engine can choose beyond producer_config.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <cstdint>
+#include <optional>
+
+#include <kafka/config.hpp>
+
+namespace kafka::client {
+
+/// The settings that may differ from topic to topic.
+struct topic_settings {
+  kafka::acks acks = acks::all;
+  std::chrono::milliseconds linger{};
+  std::chrono::milliseconds delivery_timeout{};
+  /// How long the leader may wait for its replicas. Unset: as long as the client waits for the response.
+  std::optional<std::chrono::milliseconds> acks_timeout = {};
+  kafka::compression compression = compression::none;
+  /// Unset: the codec's default.
+  std::optional<std::int32_t> compression_level = {};
+};
+
+/// What the sender of a record keeps with it until it has the result. The engine carries it and never reads it.
+using record_note = std::array<std::uint64_t, 5>;
+
+/// The defaults are those of kafka::producer.
+struct produce_rules {
+  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits nothing, and
+  /// only says from when on buffers start small.
+  bool has_notes = false;
+  /// A compressed batch keeps its uncompressed records, too.
+  bool keeps_uncompressed = false;
+  /// A batch is full with so many records, if these are appended one by one.
+  std::int32_t batch_records_max = INT32_MAX;
+  /// Records fail once brokers have denied for this long that their topic exists. Unset: at their timeout.
+  std::optional<std::chrono::milliseconds> missing_topic_max = {};
+  /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
+  /// `retries`, and which errors end a transactional producer.
+  bool librdkafka_retries = false;
+};
+
+}  // namespace kafka::client

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/produce/record_budget.hpp"
+
+namespace kafka::client {
+
+bool record_budget::await(std::size_t bytes) {
+  if (bytes > bytes_max_) return false;
+  std::unique_lock lock(mutex_);
+  changed_.wait(lock, [&] {
+    wants_room_ = true;
+    return try_take(bytes);
+  });
+  return true;
+}
+
+void record_budget::notify() noexcept {
+  const std::lock_guard lock(mutex_);
+  wants_room_ = false;
+  changed_.notify_all();
+}
+
+bool record_budget::wait_until_empty(steady_time end) {
+  std::unique_lock lock(mutex_);
+  return changed_.wait_until(lock, end, [this] { return used_ == 0; });
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <condition_variable>
+#include <cstddef>
+#include <cstdint>
+#include <mutex>
+
+#include "base/time.hpp"
+
+namespace kafka::client {
+
+/// Limits the number of records and the bytes of their values, from before they are sent until their sender has dealt
+/// with their results. That may be after the end of the producer. Thread-safe.
+class record_budget {
+ public:
+  /// A `count_max` of 0 is no limit.
+  record_budget(std::size_t count_max, std::size_t bytes_max)
+      : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
+        bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
+
+  /// Counts a record. False if there is no room, and it must not wait or never could fit.
+  [[nodiscard]] bool take(std::size_t bytes, bool waits) { return try_take(bytes) || (waits && await(bytes)); }
+  void give_back(std::size_t count, std::size_t bytes) noexcept {
+    if (used_.fetch_sub(bytes * one_byte + count) % one_byte == count || wants_room_) notify();
+  }
+  [[nodiscard]] bool wait_until_empty(steady_time end);
+  [[nodiscard]] std::size_t count() const noexcept { return used_ % one_byte; }
+  [[nodiscard]] std::size_t bytes() const noexcept { return used_ / one_byte; }
+
+ private:
+  [[nodiscard]] bool try_take(std::size_t bytes) noexcept {
+    std::uint64_t used = used_;
+    do {
+      if (used % one_byte >= count_max_ || used / one_byte + bytes > bytes_max_) return false;
+    } while (!used_.compare_exchange_weak(used, used + bytes * one_byte + 1));
+    return true;
+  }
+  [[nodiscard]] bool await(std::size_t bytes);
+  void notify() noexcept;
+
+  const std::size_t count_max_;
+  const std::size_t bytes_max_;
+  /// Records and bytes are one number, so that one atomic operation changes both: up to 2^27 records and 128 GiB.
+  static constexpr std::uint64_t one_byte = std::uint64_t{1} << 27U;
+  std::atomic<std::uint64_t> used_{0};
+  std::atomic<bool> wants_room_{false};
+  std::mutex mutex_;
+  std::condition_variable changed_;
+};
+
+}  // namespace kafka::client
