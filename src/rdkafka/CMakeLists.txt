@@ -41,11 +41,10 @@ add_library(asio_kafka_rdkafka SHARED
   mock/mock.cpp
   mock/mock_functions.cpp
   produce/partitioners.cpp
+  produce/producer.cpp
   produce/producer_functions.cpp
   produce/producer_statistics.cpp
-  produce/producing.cpp
   produce/sent_messages.cpp
-  produce/slab.cpp
   produce/transactions.cpp
   share/share_functions.cpp
   share/sharing.cpp

@@ -15,7 +15,7 @@
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/consume/reading.hpp"
 #include "rdkafka/mock/mock.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/produce/producer.hpp"
 #include "rdkafka/statistics.hpp"
 
 using namespace kafka::rdkafka;
@@ -62,7 +62,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   }
   (void)login().tick(made_at);
   if (type == RD_KAFKA_PRODUCER) {
-    role = std::make_unique<producing>(*this);
+    role = std::make_unique<producer>(*this);
   } else if (!shares) {
     role = std::make_unique<reading>(*this);
   }

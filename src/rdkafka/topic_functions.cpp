@@ -8,7 +8,7 @@
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/handle/handle.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/produce/producer.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -18,7 +18,7 @@ rd_kafka_topic_t* rd_kafka_topic_new(rd_kafka_t* client, const char* topic, rd_k
   if (!topic || std::string_view(topic).size() > name_max) return report(RD_KAFKA_RESP_ERR__INVALID_ARG), nullptr;
   rd_kafka_topic_t* out = nullptr;
   try {
-    if (conf && producer_of(*client)) check_topic(*client->conf, *conf);
+    if (conf && producer_of(*client) && !client->topics->find(topic)) check_topic(*client->conf, *conf);
     out = &client->topics->open(topic, conf);
     // Brokers may create the topic when a producer asks for it, and programs rely on that.
     if (producer_of(*client) && !out->sender) producer_of(*client)->look_up(*out);

@@ -17,7 +17,7 @@
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/consume/reading.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/produce/producer.hpp"
 
 using namespace kafka::rdkafka;
 using kafka::client::admin_calls;
@@ -236,7 +236,7 @@ rd_kafka_resp_err_t rd_kafka_metadata(rd_kafka_t* client, int all, rd_kafka_topi
   kafka::protocol::metadata_request request = kafka::client::metadata_of(std::move(names));
   if (all != 0) request.topics.reset();
   request.allow_auto_topic_creation =
-      topic && (producer_of(*client) ? producer_of(*client)->main_engine().config().allow_auto_create_topics
+      topic && (producer_of(*client) ? producer_of(*client)->engine().config().allow_auto_create_topics
                                      : client->conf->texts.flag("allow.auto.create.topics"));
   kafka::cluster_description cluster;
   std::vector<kafka::topic_description> topics;

@@ -11,6 +11,7 @@
 
 #include <kafka/properties.hpp>
 
+#include "client/config/config_table.hpp"
 #include "net/tls/tls_context.hpp"
 
 namespace kafka::rdkafka {
@@ -166,7 +167,7 @@ void check_topic(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic
          "`message.timeout.ms` must be set <= `transaction.timeout.ms`");
 }
 
-producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_t& topic) {
+producer_config producer_settings(rd_kafka_t& client) {
   const property_texts& texts = client.conf->texts;
   producer_config config;
   set_common(client, config);
@@ -181,21 +182,31 @@ producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_
   config.request_bytes_max = count_of(texts, "message.max.bytes") + framing;
   config.batch_bytes_max =
       static_cast<std::size_t>(std::min(texts.number("batch.size"), texts.number("message.max.bytes")));
+  // A record_budget is the limit. This only says how much of the memory is kept for later batches.
   config.buffer_memory =
-      (static_cast<std::size_t>(texts.number("queue.buffering.max.kbytes")) << 11U) + (std::size_t{1} << 30U);
-
-  const bool follows_transaction = !config.transactional_id.empty() && !topic.texts.is_set("message.timeout.ms");
-  const milliseconds timeout =
-      follows_transaction ? config.transaction_timeout : time_of(topic.texts, "message.timeout.ms");
-  config.delivery_timeout = timeout.count() == 0 ? milliseconds(INT32_MAX) : timeout;
-  config.linger = std::min(time_of(texts, "linger.ms"), config.delivery_timeout - milliseconds(1));
-  const std::int64_t acks = topic.texts.number("acks");
-  config.acks = acks == 0 ? acks::none : acks == 1 ? acks::leader : acks::all;
-  const std::string codec = topic.texts.get("compression.codec");
-  config.compression =
-      parse_compression(codec == "inherit" ? texts.get("compression.codec") : codec).value_or(compression::none);
-  if (const int level = count_of(topic.texts, "compression.level"); level > 0) config.compression_level = level;
+      std::max(config.buffer_memory, static_cast<std::size_t>(texts.number("queue.buffering.max.kbytes")) * 1024);
+  config.compression = settings_of(*client.conf, client.topics->defaults()).compression;  // so that it is checked
   return config;
+}
+
+client::topic_settings settings_of(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic) {
+  const property_texts& texts = conf.texts;
+  client::topic_settings out;
+  const bool follows_transaction = texts.is_set("transactional.id") && !topic.texts.is_set("message.timeout.ms");
+  const milliseconds timeout =
+      follows_transaction ? time_of(texts, "transaction.timeout.ms") : time_of(topic.texts, "message.timeout.ms");
+  out.delivery_timeout = timeout.count() == 0 ? milliseconds(INT32_MAX) : timeout;
+  out.linger = std::min(time_of(texts, "linger.ms"), out.delivery_timeout - milliseconds(1));
+  const std::int64_t acks = topic.texts.number("acks");
+  out.acks = acks == 0 ? acks::none : acks == 1 ? acks::leader : acks::all;
+  out.acks_timeout = time_of(topic.texts, "request.timeout.ms");
+  const std::string codec = topic.texts.get("compression.codec");
+  out.compression =
+      parse_compression(codec == "inherit" ? texts.get("compression.codec") : codec).value_or(compression::none);
+  producer_config level;
+  if (topic.texts.number("compression.level") > 0) level.compression_level = count_of(topic.texts, "compression.level");
+  out.compression_level = client::compression_level_for(out.compression, level);
+  return out;
 }
 
 consumer_config consumer_settings(rd_kafka_t& client) {

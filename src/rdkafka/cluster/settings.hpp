@@ -4,6 +4,7 @@
 
 #include <kafka/config.hpp>
 
+#include "client/produce/produce_rules.hpp"
 #include "rdkafka/handle/handle.hpp"
 
 namespace kafka::rdkafka {
@@ -12,7 +13,8 @@ namespace kafka::rdkafka {
 void check_client(rd_kafka_t& client, bool shares);
 void check_topic(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic);
 
-[[nodiscard]] producer_config producer_settings(rd_kafka_t& client, const rd_kafka_topic_conf_t& topic);
+[[nodiscard]] producer_config producer_settings(rd_kafka_t& client);
+[[nodiscard]] client::topic_settings settings_of(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic);
 [[nodiscard]] consumer_config consumer_settings(rd_kafka_t& client);
 [[nodiscard]] admin_config admin_settings(rd_kafka_t& client);
 [[nodiscard]] offset_reset reset_of(const rd_kafka_topic_conf_t& topic);

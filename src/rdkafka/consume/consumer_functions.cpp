@@ -199,12 +199,14 @@ rd_kafka_resp_err_t rd_kafka_offset_store(rd_kafka_topic_t* topic, int32_t parti
 }
 rd_kafka_resp_err_t rd_kafka_pause_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (client->role->suspend(*partitions, true)) return RD_KAFKA_RESP_ERR_NO_ERROR;
   if (!consumer_of(*client)) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
   consumer_of(*client)->set_paused(*partitions, true);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_resume_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (client->role->suspend(*partitions, false)) return RD_KAFKA_RESP_ERR_NO_ERROR;
   if (!consumer_of(*client)) return RD_KAFKA_RESP_ERR__NOT_IMPLEMENTED;
   consumer_of(*client)->set_paused(*partitions, false);
   return RD_KAFKA_RESP_ERR_NO_ERROR;

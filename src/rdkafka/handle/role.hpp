@@ -37,6 +37,8 @@ class client_role {
   [[nodiscard]] virtual std::size_t waiting() const noexcept { return 0; }
   /// Starts new windows.
   [[nodiscard]] virtual role_statistics describe() { return {}; }
+  /// Pauses or resumes the partitions of a producer, and sets the error of each. False: this is no producer.
+  virtual bool suspend(rd_kafka_topic_partition_list_t& /*partitions*/, bool /*is_suspended*/) { return false; }
 
   /// Reports a fatal error to the application. False: the main queue is to report it.
   virtual bool report_fatal_error(const std::string& /*text*/) { return false; }

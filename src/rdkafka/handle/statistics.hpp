@@ -36,6 +36,20 @@ struct window {
   return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - then).count();
 }
 
+/// The messages of a producer's partition.
+struct sending_statistics {
+  /// `msgs`
+  std::uint64_t produced = 0;
+  /// `msgq_*`
+  std::uint64_t queued = 0, queued_bytes = 0;
+  /// `xmit_msgq_*`
+  std::uint64_t ready = 0, ready_bytes = 0;
+  std::uint64_t in_flight = 0;
+  /// `acked_msgid`, `next_ack_seq`
+  std::uint64_t acknowledged = 0;
+  std::int32_t next_sequence = 0;
+};
+
 struct partition_statistics {
   std::int32_t partition = RD_KAFKA_PARTITION_UA;
   /// The one that is read from or written to; it may be a follower.
@@ -44,6 +58,7 @@ struct partition_statistics {
   std::int32_t leader_epoch = -1;
   /// Sent by a producer, received by a consumer.
   std::uint64_t messages = 0, bytes = 0;
+  sending_statistics sending = {};
 
   // Only of consumers.
   bool is_assigned = false;
@@ -66,6 +81,8 @@ struct topic_statistics {
   steady_time refreshed_at = std::chrono::steady_clock::now();
   window batch_bytes, batch_messages;
   std::vector<partition_statistics> partitions;
+  /// Partition -1, with the messages that wait for metadata.
+  partition_statistics unassigned = {};
 };
 
 /// `eos`
@@ -75,6 +92,9 @@ struct idempotence_statistics {
   bool may_send = false;
   std::int64_t producer_id = -1;
   std::int16_t producer_epoch = -1;
+  std::uint64_t epochs = 0;
+  steady_time changed_at = std::chrono::steady_clock::now();
+  steady_time transaction_changed_at = changed_at;
 };
 
 /// `cgrp`
@@ -87,6 +107,12 @@ struct group_statistics {
   std::size_t assignment_size = 0;
 };
 
+/// The messages of a producer on their way to one broker.
+struct broker_sending_statistics {
+  /// `outbuf_msg_cnt`, `waitresp_msg_cnt`, `txretries`
+  std::uint64_t unsent = 0, unanswered = 0, retries = 0;
+};
+
 struct role_statistics {
   /// Of a producer: messages whose delivery reports were not served yet.
   std::size_t messages = 0, bytes = 0;
@@ -95,6 +121,8 @@ struct role_statistics {
   std::optional<idempotence_statistics> idempotence;
   std::optional<group_statistics> group;
   std::map<std::string, topic_statistics> topics;
+  /// By node id.
+  std::map<std::int32_t, broker_sending_statistics> brokers;
 };
 
 }  // namespace kafka::rdkafka

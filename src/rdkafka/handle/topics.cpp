@@ -1,30 +1,28 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/handle/topics.hpp"
 
-#include <algorithm>
-
 namespace kafka::rdkafka {
 
-rd_kafka_topic_t& topic_table::find(std::string_view name, const rd_kafka_topic_conf_t* settings) {
-  auto found = topics_.find(name);
-  if (found == topics_.end()) found = topics_.try_emplace(std::string(name)).first;
-  auto& all = found->second;
-  if (!all.empty() && (!settings || all.back()->handles > 0)) return *all.back();
-  const rd_kafka_topic_conf_t& wanted = settings ? *settings : defaults_;
-  const auto same = std::ranges::find_if(all, [&](const auto& one) { return one->conf == wanted; });
-  if (same == all.end()) return *all.emplace_back(new rd_kafka_topic_t{client_, *this, std::string(name), wanted});
-  std::swap(*same, all.back());
-  return *all.back();
+rd_kafka_topic_t& topic_table::find_or_make(std::string_view name, const rd_kafka_topic_conf_t& settings) {
+  if (const auto found = topics_.find(name); found != topics_.end()) return *found->second;
+  std::unique_ptr<rd_kafka_topic_t> made(new rd_kafka_topic_t{client_, *this, std::string(name), settings});
+  return *topics_.emplace(name, std::move(made)).first->second;
+}
+
+rd_kafka_topic_t* topic_table::find(std::string_view name) const {
+  const std::lock_guard lock(mutex_);
+  const auto found = topics_.find(name);
+  return found == topics_.end() ? nullptr : found->second.get();
 }
 
 rd_kafka_topic_t& topic_table::named(std::string_view name) {
   const std::lock_guard lock(mutex_);
-  return find(name, nullptr);
+  return find_or_make(name, defaults_);
 }
 
 rd_kafka_topic_t& topic_table::open(std::string_view name, const rd_kafka_topic_conf_t* settings) {
   const std::lock_guard lock(mutex_);
-  rd_kafka_topic_t& out = find(name, settings);
+  rd_kafka_topic_t& out = find_or_make(name, settings ? *settings : defaults_);
   ++out.handles;
   if (handles_++ == 0) self_ = shared_from_this();
   return out;
@@ -42,7 +40,7 @@ std::vector<rd_kafka_topic_t*> topic_table::all() const {
   const std::lock_guard lock(mutex_);
   std::vector<rd_kafka_topic_t*> out;
   out.reserve(topics_.size());
-  for (const auto& [name, versions] : topics_) out.push_back(versions.back().get());
+  for (const auto& [name, topic] : topics_) out.push_back(topic.get());
   return out;
 }
 

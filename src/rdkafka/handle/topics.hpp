@@ -16,8 +16,10 @@
 
 namespace kafka::rdkafka {
 class topic_table;
-struct topic_sender;
 }  // namespace kafka::rdkafka
+namespace kafka::client {
+class declared_topic;
+}  // namespace kafka::client
 
 struct rd_kafka_topic_s {
   rd_kafka_t* const client;
@@ -26,14 +28,14 @@ struct rd_kafka_topic_s {
   const rd_kafka_topic_conf_t conf;
   const kafka::steady_time made_at = std::chrono::steady_clock::now();
   /// Belongs to the client's producer; null until that needs it.
-  std::atomic<kafka::rdkafka::topic_sender*> sender{nullptr};
+  std::atomic<kafka::client::declared_topic*> sender{nullptr};
   /// References of the application; guarded by the lock of the table.
   int handles = 0;
 };
 
 namespace kafka::rdkafka {
 
-/// The topics of a client. All live as long as the table, so that a message costs no reference: whatever may outlive
+/// The topics of a client, one for each name, with the settings that it got first. All live as long as the table, so that a message costs no reference: whatever may outlive
 /// the client shares the table. Thread-safe.
 class topic_table : public std::enable_shared_from_this<topic_table> {
  public:
@@ -41,21 +43,21 @@ class topic_table : public std::enable_shared_from_this<topic_table> {
 
   /// Made with the defaults if there is none of that name.
   [[nodiscard]] rd_kafka_topic_t& named(std::string_view name);
-  /// A reference for the application. `settings` count unless it has another one already; null: those that the topic
-  /// has.
+  /// Null if there is none.
+  [[nodiscard]] rd_kafka_topic_t* find(std::string_view name) const;
+  /// A reference for the application. `settings` count only for a new topic; null: the defaults.
   [[nodiscard]] rd_kafka_topic_t& open(std::string_view name, const rd_kafka_topic_conf_t* settings);
   void close(rd_kafka_topic_t& topic);
   [[nodiscard]] std::vector<rd_kafka_topic_t*> all() const;
   [[nodiscard]] const rd_kafka_topic_conf_t& defaults() const noexcept { return defaults_; }
 
  private:
-  [[nodiscard]] rd_kafka_topic_t& find(std::string_view name, const rd_kafka_topic_conf_t* settings);
+  [[nodiscard]] rd_kafka_topic_t& find_or_make(std::string_view name, const rd_kafka_topic_conf_t& settings);
 
   rd_kafka_t* const client_;
   const rd_kafka_topic_conf_t defaults_;
   mutable std::mutex mutex_;
-  /// For each name, one for all settings that it has had; the present one last.
-  std::map<std::string, std::vector<std::unique_ptr<rd_kafka_topic_t>>, std::less<>> topics_;
+  std::map<std::string, std::unique_ptr<rd_kafka_topic_t>, std::less<>> topics_;
   std::size_t handles_ = 0;
   std::shared_ptr<topic_table> self_;  // while there are handles
 };

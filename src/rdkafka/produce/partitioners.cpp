@@ -2,15 +2,17 @@
 #include "rdkafka/produce/partitioners.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cstdint>
 #include <cstdlib>
+#include <memory>
 #include <random>
 #include <string>
 
 #include <kafka/partitioner.hpp>
 
 #include "rdkafka/handle/handle.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/produce/sent_messages.hpp"
 
 namespace kafka::rdkafka {
 
@@ -47,27 +49,33 @@ std::int64_t sticky_ms(const property_texts& texts, partition_function call) {
                                                        : 2 * texts.number("linger.ms");
 }
 
+struct sticky_choice {
+  std::atomic<std::int32_t> partition{-1};
+  std::atomic<std::int64_t> chosen_at_us{0};
+};
+
 }  // namespace
 
-partitioner::partitioner(const rd_kafka_conf_t& conf, const rd_kafka_topic_conf_t& topic)
-    : call_(topic.partitioner ? topic.partitioner : partitioner_named(topic.texts.get("partitioner"))),
-      sticky_us_(sticky_ms(conf.texts, call_) * 1000) {}
-
-std::int32_t partitioner::choose(const outgoing& message, const client::topic_view& topic) {
-  const auto count = static_cast<std::int32_t>(topic.partitions.size());
-  const auto ask = [&] {
-    return call_(message.topic, message.key, message.key_size, count, message.topic->conf.opaque, message.opaque);
+client::declared_topic::partitioner partitioner_of(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& topic) {
+  const partition_function call =
+      topic.conf.partitioner ? topic.conf.partitioner : partitioner_named(topic.conf.texts.get("partitioner"));
+  return [&topic, call, sticky_us = sticky_ms(conf.texts, call) * 1000, sticky = std::make_shared<sticky_choice>()](
+             const message& record, const client::record_note& note, const client::declared_topic::queue_list& all) {
+    const auto count = static_cast<std::int32_t>(all.size());
+    const sent_message sent = sent_message::in(note);
+    const bytes_view key = record.key;
+    const bool has_key = !key.is_null() && (!key.empty() || call != rd_kafka_msg_partitioner_consistent_random);
+    if (has_key || sticky_us == 0)
+      return call(&topic, key.is_null() ? nullptr : key.data(), key.size(), count, topic.conf.opaque, sent.opaque);
+    std::int32_t out = sticky->partition.load(std::memory_order_relaxed);
+    // The wall clock may go back.
+    const bool is_recent = std::abs(sent.produced_us - sticky->chosen_at_us.load(std::memory_order_relaxed)) < sticky_us;
+    if (is_recent && out >= 0 && out < count && all[static_cast<std::size_t>(out)]->has_leader()) return out;
+    out = rd_kafka_msg_partitioner_random(&topic, nullptr, 0, count, nullptr, nullptr);
+    sticky->partition.store(out, std::memory_order_relaxed);
+    sticky->chosen_at_us.store(sent.produced_us, std::memory_order_relaxed);
+    return out;
   };
-  const bool has_key = message.key && (message.key_size > 0 || call_ != rd_kafka_msg_partitioner_consistent_random);
-  if (has_key || sticky_us_ == 0) return ask();
-  std::int32_t out = sticky_.load(std::memory_order_relaxed);
-  // The wall clock may go back.
-  const bool is_recent = std::abs(message.produced_us - chosen_at_us_.load(std::memory_order_relaxed)) < sticky_us_;
-  if (is_recent && out >= 0 && out < count && topic.partitions[static_cast<std::size_t>(out)].leader >= 0) return out;
-  out = ask();
-  sticky_.store(out, std::memory_order_relaxed);
-  chosen_at_us_.store(message.produced_us, std::memory_order_relaxed);
-  return out;
 }
 
 }  // namespace kafka::rdkafka
@@ -75,7 +83,9 @@ std::int32_t partitioner::choose(const outgoing& message, const client::topic_vi
 using namespace kafka::rdkafka;
 
 int rd_kafka_topic_partition_available(const rd_kafka_topic_t* topic, int32_t partition) {
-  return topic && producing::has_leader(*topic, partition) ? 1 : 0;
+  const kafka::client::declared_topic* const declared = topic ? topic->sender.load() : nullptr;
+  const kafka::client::accumulator::queue* const queue = declared ? declared->queue_of(partition) : nullptr;
+  return queue && queue->has_leader() ? 1 : 0;
 }
 int32_t rd_kafka_msg_partitioner_random(const rd_kafka_topic_t* topic, const void*, size_t, int32_t count, void*,
                                         void*) {

@@ -5,7 +5,7 @@
 
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/handle/handle.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/produce/producer.hpp"
 
 namespace kafka::rdkafka {
 
@@ -28,7 +28,7 @@ class field_reader {
     return rd_kafka_header_add(what_.headers, name, -1, value, size);
   }
   [[nodiscard]] rd_kafka_resp_err_t set_headers(rd_kafka_headers_t* headers) noexcept {
-    if (what_.headers) return RD_KAFKA_RESP_ERR__CONFLICT;
+    if (owns_headers_) return RD_KAFKA_RESP_ERR__CONFLICT;
     what_.headers = headers;
     return RD_KAFKA_RESP_ERR_NO_ERROR;
   }
@@ -63,11 +63,11 @@ rd_kafka_resp_err_t read(field_reader& to, const rd_kafka_vu_t& field) {
       break;
     case RD_KAFKA_VTYPE_VALUE:
       message.payload = field.u.mem.ptr;
-      message.size = field.u.mem.size;
+      message.size = message.payload ? field.u.mem.size : 0;
       break;
     case RD_KAFKA_VTYPE_KEY:
       message.key = field.u.mem.ptr;
-      message.key_size = field.u.mem.size;
+      message.key_size = message.key ? field.u.mem.size : 0;
       break;
     case RD_KAFKA_VTYPE_OPAQUE:
       message.opaque = field.u.ptr;
@@ -150,12 +150,13 @@ rd_kafka_error_t* rd_kafka_produceva(rd_kafka_t* client, const rd_kafka_vu_t* fi
   }
   if (why == RD_KAFKA_RESP_ERR_NO_ERROR) why = reader.send();
   report(why);
+  if (why == RD_KAFKA_RESP_ERR__FATAL) return producer_of(*client)->transaction().fatal_error();
   return why == RD_KAFKA_RESP_ERR_NO_ERROR ? nullptr : new_error(why, rd_kafka_err2str(why));
 }
 int rd_kafka_produce(rd_kafka_topic_t* topic, int32_t partition, int flags, void* payload, size_t size, const void* key,
                      size_t key_size, void* message_opaque) {
-  outgoing what{topic, partition, flags, payload, size, key, key_size, message_opaque};
-  producing* const by = topic ? producer_of(*topic->client) : nullptr;
+  const outgoing what{topic, partition, flags, payload, payload ? size : 0, key, key ? key_size : 0, message_opaque};
+  producer* const by = topic ? producer_of(*topic->client) : nullptr;
   return report(by ? by->send(what) : RD_KAFKA_RESP_ERR__INVALID_ARG) == RD_KAFKA_RESP_ERR_NO_ERROR ? 0 : -1;
 }
 int rd_kafka_produce_batch(rd_kafka_topic_t* topic, int32_t partition, int flags, rd_kafka_message_t* messages,

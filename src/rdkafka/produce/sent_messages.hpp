@@ -2,25 +2,26 @@
 // Messages from the call that sends them until their delivery report is served.
 #pragma once
 
-#include <algorithm>
-#include <atomic>
-#include <condition_variable>
+#include <bit>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
 #include "base/shared_bytes.hpp"
+#include "client/produce/produce_machine.hpp"
+#include "client/produce/record_budget.hpp"
 #include "protocol/records/record_cursor.hpp"
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/handle/messages.hpp"
-#include "rdkafka/produce/slab.hpp"
 
 namespace kafka::rdkafka {
 
-/// A message as the application passes it.
+struct sent_message;
+
+/// A message as the application passes it. Without a payload or a key, its size is 0.
 struct outgoing {
   rd_kafka_topic_t* topic = nullptr;
   std::int32_t partition = RD_KAFKA_PARTITION_UA;
@@ -33,76 +34,63 @@ struct outgoing {
   std::int64_t timestamp = 0;
   /// Becomes the message's if it is accepted.
   rd_kafka_headers_t* headers = nullptr;
-  /// Of the wall clock: one look at it gives this and the timestamp.
-  std::int64_t produced_us = 0;
 
-  /// Sets the times that the application has left open.
-  void stamp() noexcept;
+  [[nodiscard]] std::int64_t timestamp_of(const sent_message& as) const noexcept;
 };
 
-/// What is kept of each message. Its content either follows in the same memory, or is only in its batch.
+[[nodiscard]] inline std::int64_t wall_clock_us() noexcept {
+  return std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::system_clock::now().time_since_epoch())
+      .count();
+}
+
+/// What is kept of a message beside its record: the note in its batch. So a message needs no allocation of its own, and
+/// keeps no memory of other partitions.
 struct sent_message {
-  /// The key follows it, and then the payload if that is copied.
-  struct content {
-    void* payload;
-    std::int64_t timestamp;
-    std::uint32_t key_size;
-    std::int32_t partition;
-  };
+  [[nodiscard]] static sent_message of(const outgoing& what) noexcept {
+    const bool copies = (what.flags & RD_KAFKA_MSG_F_COPY) != 0;
+    const bool frees = !copies && (what.flags & RD_KAFKA_MSG_F_FREE) != 0;
+    return {what.opaque,
+            copies ? nullptr : what.payload,
+            what.headers,
+            wall_clock_us(),
+            static_cast<std::uint32_t>(what.size) | (frees ? frees_payload : 0),
+            what.partition};
+  }
+  [[nodiscard]] static sent_message in(const client::record_note& note) noexcept {
+    return std::bit_cast<sent_message>(note);
+  }
+  [[nodiscard]] client::record_note as_note() const noexcept { return std::bit_cast<client::record_note>(*this); }
 
-  enum class keeping : std::uint8_t { nothing, until_batch, until_report };
-  [[nodiscard]] static sent_message* make(const outgoing& what, keeping of_content);
-  /// Frees nothing that the application has passed.
-  void give_back() noexcept { slab::releaser()(this, place); }
-  void destroy(slab::releaser& release) noexcept;
-  /// Only if it keeps its content. Borrows from this.
-  [[nodiscard]] outgoing as_sent() noexcept;
-  /// `record`: in its batch. The box has the headers until take_back().
-  void show(message_box& box, const protocol::record_ref& record = {}) noexcept;
-  void take_back(const message_box& box) noexcept { headers = box.headers; }
+  [[nodiscard]] std::uint32_t size() const noexcept { return size_and_flag & ~frees_payload; }
+  /// The box borrows the headers, and the application may replace them there.
+  void show(rd_kafka_topic_t& topic, const protocol::record_ref& record, message_box& box) const noexcept;
+  /// Frees what the application has handed over.
+  void destroy() const noexcept;
 
-  rd_kafka_topic_t* topic;
-  void* opaque;
-  rd_kafka_headers_t* headers;
-  std::int64_t produced_us;
-  std::uint32_t size;
-  slab::place place;
-  keeping keeps;
-  bool has_key : 1;
-  bool frees_payload : 1;
+  static constexpr std::uint32_t frees_payload = 1U << 31U;
+
+  alignas(8) void* opaque;
+  /// The application's; null if that was copied.
+  alignas(8) void* payload;
+  alignas(8) rd_kafka_headers_t* headers;
+  /// Of the wall clock: one look at it gives this and the timestamp.
+  alignas(8) std::int64_t produced_us;
+  std::uint32_t size_and_flag;
+  /// The one that the application named.
+  std::int32_t partition;
 };
 
-/// The records of an uncompressed batch, or none.
+/// -1 is Kafka's "no timestamp". Kafka has none before that.
+inline std::int64_t outgoing::timestamp_of(const sent_message& as) const noexcept {
+  return timestamp > 0 || timestamp == -1 ? timestamp : as.produced_us / 1000;
+}
+
+/// The uncompressed records of a batch, or none.
 struct sent_records {
+  [[nodiscard]] static sent_records in(const client::completed_batch& done);
+
   shared_bytes bytes;
   protocol::record_cursor cursor;
-};
-
-/// Counts messages against queue.buffering.max.*. Thread-safe. Reports share it, because they may outlive their client.
-class message_budget {
- public:
-  message_budget(std::size_t count_max, std::size_t bytes_max)
-      : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
-        bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
-
-  /// Counts a message. False if there is no room, and it must not wait or never could fit.
-  [[nodiscard]] bool take(std::size_t bytes, bool waits);
-  void give_back(std::size_t count, std::size_t bytes) noexcept;
-  [[nodiscard]] bool wait_until_empty(steady_time end);
-  [[nodiscard]] std::size_t count() const noexcept { return used_ % one_byte; }
-  [[nodiscard]] std::size_t bytes() const noexcept { return used_ / one_byte; }
-
- private:
-  [[nodiscard]] bool try_take(std::size_t bytes) noexcept;
-
-  const std::size_t count_max_;
-  const std::size_t bytes_max_;
-  /// Messages and bytes are one number, so that one atomic operation changes both: up to 2^27 messages and 128 GiB.
-  static constexpr std::uint64_t one_byte = std::uint64_t{1} << 27U;
-  std::atomic<std::uint64_t> used_{0};
-  std::atomic<bool> wants_room_{false};
-  std::mutex mutex_;
-  std::condition_variable changed_;
 };
 
 /// What became of some messages together.
@@ -120,7 +108,7 @@ struct delivery_outcome {
 /// Owns the messages. Each counts against the budget until its callback has returned, or this event is destroyed.
 class delivery_op final : public rd_kafka_op_s {
  public:
-  delivery_op(rd_kafka_t& client, std::shared_ptr<message_budget> budget, std::vector<sent_message*> messages,
+  delivery_op(rd_kafka_topic_t& topic, std::shared_ptr<client::record_budget> budget, std::vector<client::record_note> messages,
               delivery_outcome outcome, sent_records records);
   ~delivery_op() override;
 
@@ -135,11 +123,13 @@ class delivery_op final : public rd_kafka_op_s {
  private:
   /// Moves `at` from the record of this message to the next.
   void show(std::size_t index, protocol::record_cursor& at, message_box& box) const noexcept;
+  /// The message, with the headers that the application has left in its box.
+  [[nodiscard]] sent_message as_left(std::size_t index, const message_box& box) const noexcept;
 
-  rd_kafka_t& client_;
+  rd_kafka_topic_t& topic_;
   const std::shared_ptr<topic_table> topics_;
-  const std::shared_ptr<message_budget> budget_;
-  const std::vector<sent_message*> messages_;
+  const std::shared_ptr<client::record_budget> budget_;
+  std::vector<client::record_note> messages_;
   const delivery_outcome outcome_;
   const std::int64_t ended_us_;
   sent_records records_;            // from the first that was not shown yet

@@ -8,16 +8,48 @@
 #include <utility>
 
 #include "rdkafka/base/partitions.hpp"
-#include "rdkafka/produce/producing.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/produce/producer.hpp"
 
 namespace kafka::rdkafka {
 
 namespace calls = client::transaction_call;
 
+void transactions::set_state(state next) {
+  if (state_.exchange(next) != next) changed_at_ = std::chrono::steady_clock::now();
+}
+
 const char* transactions::state_name() const noexcept {
-  static constexpr const char* names[] = {
-      "Init", "Init", "Ready", "InTransaction", "CommittingTransaction", "AbortingTransaction", "AbortableError"};
-  return client_.has_failed ? "FatalError" : names[static_cast<std::size_t>(state_.load())];
+  if (state_ != state::off && client_.has_failed) return "FatalError";
+  switch (state_) {
+    case state::off:
+    case state::fresh:
+      break;
+    case state::initializing:
+      return "WaitPID";
+    case state::ready:
+      return "Ready";
+    case state::open:
+      return "InTransaction";
+    case state::committing:
+      return is_flushing_ ? "BeginCommit" : "CommittingTransaction";
+    case state::aborting:
+      return is_flushing_ ? "BeginAbort" : "AbortingTransaction";
+    case state::must_abort:
+      return "AbortableError";
+  }
+  return "Init";
+}
+
+void transactions::describe(idempotence_statistics& out) {
+  const bool is_connected = brokers_of(client_).has_connection();
+  const std::lock_guard lock(mutex_);
+  const bool has_id = out.producer_id >= 0;
+  const bool has_failed = client_.has_failed;
+  if (!has_id && !has_failed && state_ != state::fresh) out.state = is_connected ? "WaitPID" : "WaitTransport";
+  out.transaction_state = state_ == state::initializing && has_id && !has_failed ? "ReadyNotAcked" : state_name();
+  out.transaction_changed_at = has_failed && state_ != state::off ? out.changed_at : changed_at_;
+  out.may_send = state_ == state::open && !has_failed;
 }
 
 void transactions::on_failure(const error& why) {
@@ -35,7 +67,7 @@ void transactions::on_failure(rd_kafka_resp_err_t code, const std::string& text,
   {
     const std::lock_guard lock(mutex_);
     if (state_ != state::open && state_ != state::committing) return;
-    state_ = state::must_abort;
+    set_state(state::must_abort);
     abort_reason_ = {.code = code, .text = text, .requires_abort = true};
   }
   client_.log(LOG_ERR, "TXNERR", text);
@@ -43,7 +75,11 @@ void transactions::on_failure(rd_kafka_resp_err_t code, const std::string& text,
 }
 
 rd_kafka_error_t* transactions::failure() const {
-  if (!client_.has_failed) return state_ == state::must_abort ? new rd_kafka_error_t(abort_reason_) : nullptr;
+  if (client_.has_failed) return fatal_error();
+  return state_ == state::must_abort ? new rd_kafka_error_t(abort_reason_) : nullptr;
+}
+
+rd_kafka_error_t* transactions::fatal_error() const {
   auto* const out = new rd_kafka_error_t{.text = {}, .is_fatal = true};
   out->code = client_.fatal_error(&out->text);
   return out;
@@ -57,8 +93,9 @@ rd_kafka_error_t* transactions::enter(const char* name, const calls::any& what) 
   }
   const auto* const end = std::get_if<calls::end>(&what);
   const state ending = end && end->commit ? state::committing : state::aborting;
+  const bool initializes = std::holds_alternative<calls::init>(what);
   const bool fits =
-      std::holds_alternative<calls::init>(what) ? state_ == state::fresh
+      initializes ? state_ == state::fresh || state_ == state::initializing
       : std::holds_alternative<calls::begin>(what)
           ? state_ == state::ready
           : state_ == state::open || (end && (state_ == ending || (!end->commit && state_ == state::must_abort)));
@@ -68,25 +105,28 @@ rd_kafka_error_t* transactions::enter(const char* name, const calls::any& what) 
     return cause ? cause
                  : new_error(RD_KAFKA_RESP_ERR__STATE, std::string("Operation not valid in state ") + state_name());
   }
-  if (end) state_ = ending;
+  if (initializes) set_state(state::initializing);
+  if (end && state_ != ending) is_flushing_ = true;
+  if (end) set_state(ending);
   unfinished_ = name;
   is_calling_ = true;
   return nullptr;
 }
 
 error transactions::run(calls::any what, steady_time end) {
-  producing& producer = *producer_of(client_);
+  producer& sender = *producer_of(client_);
   if (const auto* const ending = std::get_if<calls::end>(&what)) {
     // The application gets all reports first.
-    if (!ending->commit) producer.purge(RD_KAFKA_PURGE_F_QUEUE);
-    if (producer.flush(end) != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    if (!ending->commit) sender.purge(RD_KAFKA_PURGE_F_QUEUE);
+    if (sender.flush(end) != RD_KAFKA_RESP_ERR_NO_ERROR) {
       return {client_errc::timed_out,
-              std::to_string(producer.waiting()) + " messages are not delivered, or their reports are not served"};
+              std::to_string(sender.waiting()) + " messages are not delivered, or their reports are not served"};
     }
+    is_flushing_ = false;
     if (state_ == state::must_abort) return {client_errc::invalid_state};
   }
   const auto over = std::make_shared<client::promised<error>>();
-  producer.main_engine().transact(std::move(what), end, [over](error why) { over->set(std::move(why)); });
+  sender.engine().transact(std::move(what), end, [over](error why) { over->set(std::move(why)); });
   return over->get();
 }
 
@@ -104,8 +144,10 @@ rd_kafka_error_t* transactions::call(const char* name, calls::any what, int time
   lock.lock();
   is_calling_ = false;
   rd_kafka_error_t* const cause = why || (client_.has_failed && state_ == state::aborting) ? failure() : nullptr;
-  if (cause || has_offsets || why != client_errc::timed_out) unfinished_.clear();
-  if (!why && !has_offsets) state_ = begins ? state::open : state::ready;
+  // When its time is over, init_transactions returns the coordinator's last error, if there was one.
+  const bool goes_on = why == client_errc::timed_out || (state_ == state::initializing && why.retriable());
+  if (cause || has_offsets || !goes_on) unfinished_.clear();
+  if (!why && !has_offsets) set_state(begins ? state::open : state::ready);
   if (cause || !why) return cause;
   return new rd_kafka_error_t{code_of(why), why.message(), false, why == client_errc::timed_out || why.retriable()};
 }

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <mutex>
 #include <string>
@@ -28,12 +29,17 @@ class transactions {
   /// The transaction can only be aborted, or the producer has ended.
   void on_failure(rd_kafka_resp_err_t code, const std::string& text, bool is_fatal);
   void on_failure(const error& why);
-  [[nodiscard]] const char* state_name() const noexcept;
+  /// Only after the client has failed, with or without transactions.
+  [[nodiscard]] rd_kafka_error_t* fatal_error() const;
+  /// Adds the transaction to what `out` says of the producer id.
+  void describe(idempotence_statistics& out);
 
  private:
-  enum class state : std::uint8_t { off, fresh, ready, open, committing, aborting, must_abort };
+  enum class state : std::uint8_t { off, fresh, initializing, ready, open, committing, aborting, must_abort };
 
   // With the lock.
+  void set_state(state next);
+  [[nodiscard]] const char* state_name() const noexcept;
   [[nodiscard]] rd_kafka_error_t* failure() const;
   [[nodiscard]] rd_kafka_error_t* enter(const char* name, const client::transaction_call::any& what);
   // Without.
@@ -42,6 +48,9 @@ class transactions {
   rd_kafka_t& client_;
   std::mutex mutex_;
   std::atomic<state> state_;  // changes under the lock
+  steady_time changed_at_ = std::chrono::steady_clock::now();
+  /// The end of the transaction still waits for delivery reports.
+  std::atomic<bool> is_flushing_{false};
   rd_kafka_error_t abort_reason_;
   std::string unfinished_;  // the name of a call
   bool is_calling_ = false;
