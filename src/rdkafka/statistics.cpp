@@ -82,7 +82,9 @@ void write_window(object&& out, window from) {
 
 using described_topics = std::map<std::string, topic_statistics>;
 
-void write_broker(object&& out, const broker_state& from, const described_topics& topics) {
+void write_broker(object&& out, const broker_state& from, const role_statistics& role) {
+  const auto found = role.brokers.find(from.address.id);
+  const broker_sending_statistics sending = found == role.brokers.end() ? broker_sending_statistics() : found->second;
   const auto idle = [](steady_time since) { return since == steady_time{} ? -1 : microseconds_since(since); };
   out.text("name", from.name())
       .number("nodeid", from.address.id)
@@ -101,8 +103,10 @@ void write_broker(object&& out, const broker_state& from, const described_topics
       .number("rxidle", idle(from.received_at))
       .number("connects", from.connects)
       .number("disconnects", from.disconnects)
-      .zeros({"outbuf_cnt", "outbuf_msg_cnt", "waitresp_msg_cnt", "txretries", "rxerrs", "rxcorriderrs", "rxpartial",
-              "zbuf_grow", "buf_grow", "wakeups"});
+      .number("outbuf_msg_cnt", sending.unsent)
+      .number("waitresp_msg_cnt", sending.unanswered)
+      .number("txretries", sending.retries)
+      .zeros({"outbuf_cnt", "rxerrs", "rxcorriderrs", "rxpartial", "zbuf_grow", "buf_grow", "wakeups"});
   write_window(out.nested("int_latency"), from.queued_us);
   write_window(out.nested("outbuf_latency"), {});
   write_window(out.nested("rtt"), from.round_trip_us);
@@ -112,7 +116,7 @@ void write_broker(object&& out, const broker_state& from, const described_topics
     for (const auto& [key, count] : from.requests) requests.number(to_string(key), count);
   }
   object led = out.nested("toppars");
-  for (const auto& [name, topic] : topics) {
+  for (const auto& [name, topic] : role.topics) {
     for (const partition_statistics& one : topic.partitions) {
       if (one.broker < 0 || one.broker != from.address.id) continue;
       led.nested(name + "-" + std::to_string(one.partition)).text("topic", name).number("partition", one.partition);
@@ -150,17 +154,24 @@ void write_partition(object&& out, const partition_statistics& from, bool is_sen
       .number("txbytes", is_sent ? from.bytes : 0)
       .number("rxmsgs", is_sent ? 0 : from.messages)
       .number("rxbytes", is_sent ? 0 : from.bytes)
-      .number("msgs", from.messages)
-      .zeros({"msgq_cnt", "msgq_bytes", "xmit_msgq_cnt", "xmit_msgq_bytes", "rx_ver_drops", "msgs_inflight",
-              "next_ack_seq", "next_err_seq", "acked_msgid"});
+      .number("msgs", is_sent ? from.sending.produced : from.messages)
+      .number("msgq_cnt", from.sending.queued)
+      .number("msgq_bytes", from.sending.queued_bytes)
+      .number("xmit_msgq_cnt", from.sending.ready)
+      .number("xmit_msgq_bytes", from.sending.ready_bytes)
+      .number("msgs_inflight", from.sending.in_flight)
+      .number("next_ack_seq", from.sending.next_sequence)
+      .number("next_err_seq", from.sending.next_sequence)
+      .number("acked_msgid", from.sending.acknowledged)
+      .zeros({"rx_ver_drops"});
 }
 
-void write_brokers(object& out, rd_kafka_t& client, const described_topics& topics) {
+void write_brokers(object& out, rd_kafka_t& client, const role_statistics& role) {
   broker_state sum;
   {
     object all = out.nested("brokers");
     for (const broker_state& one : brokers_of(client).all(true)) {
-      write_broker(all.nested(one.name()), one, topics);
+      write_broker(all.nested(one.name()), one, role);
       sum.sent += one.sent;
       sum.sent_bytes += one.sent_bytes;
       sum.received += one.received;
@@ -193,7 +204,7 @@ void write_topics(object& out, rd_kafka_t& client, const described_topics& topic
         messages += one.messages;
         bytes += one.bytes;
       }
-      write_partition(partitions.nested("-1"), {}, is_sent, false);  // readers expect it
+      write_partition(partitions.nested("-1"), from.unassigned, is_sent, false);  // readers expect it
     }
   }
   out.number("txmsgs", is_sent ? messages : 0)
@@ -208,7 +219,9 @@ void write_idempotence(object&& out, const idempotence_statistics& from) {
       .number("txn_may_enq", from.may_send)
       .number("producer_id", from.producer_id)
       .number("producer_epoch", from.producer_epoch)
-      .zeros({"idemp_stateage", "txn_stateage", "epoch_cnt"});
+      .number("idemp_stateage", microseconds_since(from.changed_at) / 1000)
+      .number("txn_stateage", microseconds_since(from.transaction_changed_at) / 1000)
+      .number("epoch_cnt", from.epochs);
 }
 
 void write_group(object&& out, const group_statistics& from) {
@@ -243,7 +256,7 @@ std::string statistics_of(rd_kafka_t& client) {
     if (role.idempotence) write_idempotence(out.nested("eos"), *role.idempotence);
     if (role.group) write_group(out.nested("cgrp"), *role.group);
     out.number("metadata_cache_cnt", role.topics.size());
-    write_brokers(out, client, role.topics);
+    write_brokers(out, client, role);
     write_topics(out, client, role.topics);
   }
   return json;

@@ -9,7 +9,11 @@ kafka_add_test(rdkafka_programs SOURCES
     consuming_test.cpp
     lifetime_test.cpp
     offset_file_test.cpp
+    producing_calls_test.cpp
+    producing_errors_test.cpp
+    producing_statistics_test.cpp
     producing_test.cpp
+    producing_topics_test.cpp
     settings_test.cpp
   LIBS asio_kafka_rdkafka)
 add_library(rdkafka_c_program OBJECT c_program.c)

@@ -36,6 +36,7 @@ kafka_add_test(sim_core
     core_sessions_test.cpp
     core_silence_test.cpp
     core_stalls_test.cpp
+    core_topic_settings_test.cpp
     core_transaction_sequence_test.cpp
     core_transaction_test.cpp
     core_unsent_test.cpp

@@ -63,6 +63,29 @@ TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happen
   REQUIRE(delivered > failed);
 }
 
+TEST_CASE("the same holds for records with notes, a topic with its own settings, and librdkafka's retries") {
+  const auto [first, count] = seeds(200);
+  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+    producer_plan plan(seed);
+    plan.config.retries = 1 + static_cast<std::int32_t>(plan.random.below(6));
+    plan.rules = {.has_notes = true,
+                  .keeps_uncompressed = true,
+                  .batch_records_max = 1 + static_cast<std::int32_t>(plan.random.below(30)),
+                  .librdkafka_retries = true};
+    const client::topic_settings own{.linger = plan.config.linger / 2,
+                                     .delivery_timeout = plan.config.delivery_timeout / 2,
+                                     .acks_timeout = std::chrono::milliseconds(100 + plan.random.below(5000)),
+                                     .compression = seed % 2 == 0 ? compression::gzip : compression::none};
+    producer_world world(std::move(plan));
+    world.records.configure("t", own);
+    world.run(120);
+    const bool over = world.heal();
+    INFO(again(seed));
+    REQUIRE(over);
+    REQUIRE(judge(world) == "");
+  }
+}
+
 TEST_CASE("a seed decides everything") {
   for (const std::uint64_t seed : {3U, 14U, 159U}) {
     std::vector<std::string> traces[2];

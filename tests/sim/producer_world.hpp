@@ -44,6 +44,7 @@ struct producer_plan {
 
   random_source random;
   producer_config config;
+  client::produce_rules rules;
   /// In percent: of requests, for the first four; of steps, for the others. `late`: applied when the client has given
   /// the request up and sent it again elsewhere.
   std::uint64_t late = 0;
@@ -61,7 +62,8 @@ class producer_world : public producer_fixture {
   static constexpr std::int32_t node_count = 3;
 
   explicit producer_world(std::uint64_t seed) : producer_world(producer_plan(seed)) {}
-  explicit producer_world(producer_plan drawn) : producer_fixture(drawn.config, node_count), plan(std::move(drawn)) {
+  explicit producer_world(producer_plan drawn)
+      : producer_fixture(drawn.config, node_count, "4.3", drawn.rules), plan(std::move(drawn)) {
     create_topic("t", partitions, node_count);
     cluster.control(api_key::produce, [this](fake::call&) { return misfortune(); });
   }
@@ -96,6 +98,10 @@ class producer_world : public producer_fixture {
       std::int64_t index = 0;
       for (const record_view& record : client::records_of(*batch.batch)) {
         fate& known = fates.at(record.value().str());
+        const auto& notes = batch.batch->notes;
+        if (plan.rules.has_notes &&
+            notes.at(static_cast<std::size_t>(index))[0] != std::hash<std::string>()(record.value().str()))
+          FAIL(record.value().str() << " has the note of another record");
         ++known.reported;
         ++reported;
         known.failure = batch.failure;

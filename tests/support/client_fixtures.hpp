@@ -82,10 +82,11 @@ class cluster_fixture {
 /// A producer on that cluster.
 class producer_fixture : public cluster_fixture {
  public:
-  explicit producer_fixture(producer_config settings = {}, std::int32_t count = 1, const std::string& version = "4.3")
+  explicit producer_fixture(producer_config settings = {}, std::int32_t count = 1, const std::string& version = "4.3",
+                            const client::produce_rules& rules = {})
       : cluster_fixture(count, version),
         config(std::move(settings)),
-        records(config, pool, {[] {}, [this] { return client.now().steady; }}),
+        records(config, pool, {[] {}, [this] { return client.now().steady; }}, rules),
         core(core_settings()),
         client(cluster, core) {
     core.add_producer(config, records, pool);
@@ -95,14 +96,17 @@ class producer_fixture : public cluster_fixture {
     });
   }
 
-  /// Appends without waiting. The test chooses the partition, as the engine does in a real client.
+  /// Appends without waiting. The test chooses the partition, as the engine does in a real client. A note
+  /// has the hash of the value.
   client::accumulator::append_status send(const std::string& topic, const std::string& value,
                                           std::int32_t partition = 0, bool urgent = false) {
     message record;
     record.topic = topic;
     record.value = value;
-    const auto result = records.append(records.queue_of(topic, partition), {&record, 1},
-                                       client.now().wall.time_since_epoch().count(), nullptr, urgent);
+    record.timestamp = client.now().wall.time_since_epoch().count();
+    client::accumulator::queue& to = records.queue_of(topic, partition);
+    const auto result = records.rules().has_notes ? records.append(to, record, {std::hash<std::string>()(value)})
+                                                  : records.append(to, {&record, 1}, record.timestamp, nullptr, urgent);
     client.post(client::event::tick{});
     return result.status;
   }

@@ -35,8 +35,8 @@ struct rd_kafka_topic_s {
 
 namespace kafka::rdkafka {
 
-/// The topics of a client, one for each name, with the settings that it got first. All live as long as the table, so that a message costs no reference: whatever may outlive
-/// the client shares the table. Thread-safe.
+/// The topics of a client, one for each name, with the settings that it got first. All live as long as the table, so
+/// that a message costs no reference: whatever may outlive the client shares the table. Thread-safe.
 class topic_table : public std::enable_shared_from_this<topic_table> {
  public:
   topic_table(rd_kafka_t* client, rd_kafka_topic_conf_t defaults) : client_(client), defaults_(std::move(defaults)) {}

@@ -69,7 +69,8 @@ client::declared_topic::partitioner partitioner_of(const rd_kafka_conf_t& conf, 
       return call(&topic, key.is_null() ? nullptr : key.data(), key.size(), count, topic.conf.opaque, sent.opaque);
     std::int32_t out = sticky->partition.load(std::memory_order_relaxed);
     // The wall clock may go back.
-    const bool is_recent = std::abs(sent.produced_us - sticky->chosen_at_us.load(std::memory_order_relaxed)) < sticky_us;
+    const bool is_recent =
+        std::abs(sent.produced_us - sticky->chosen_at_us.load(std::memory_order_relaxed)) < sticky_us;
     if (is_recent && out >= 0 && out < count && all[static_cast<std::size_t>(out)]->has_leader()) return out;
     out = rd_kafka_msg_partitioner_random(&topic, nullptr, 0, count, nullptr, nullptr);
     sticky->partition.store(out, std::memory_order_relaxed);

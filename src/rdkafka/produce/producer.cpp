@@ -98,6 +98,7 @@ void producer::start() {
   auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config),
       [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
+  const std::lock_guard lock(mutex_);
   engine_ = client::producer_engine::make(std::move(config), std::move(running),
                                           {rules, [this](client::completed_batch& done) { on_result(done); }});
 }
@@ -246,8 +247,10 @@ void producer::on_step(const client::actions& step, const client::core& machine)
   const client::producer_identity& identity = machine.identity();
   statistics_.on_identity(identity);
   // Not after a login that was rejected: the next one may succeed.
-  if (const error& why = identity.refusal(); why && why != client_errc::authentication_failed && !client_.has_failed)
+  if (const error& why = identity.refusal(); why && why != client_errc::authentication_failed && !client_.has_failed) {
+    (void)std::lock_guard(mutex_);  // start() has set engine_
     client_.fail(code_of(why), why.message());
+  }
   for (const auto& reported : step.view) on_view(reported);
 }
 

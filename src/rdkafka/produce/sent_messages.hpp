@@ -108,8 +108,8 @@ struct delivery_outcome {
 /// Owns the messages. Each counts against the budget until its callback has returned, or this event is destroyed.
 class delivery_op final : public rd_kafka_op_s {
  public:
-  delivery_op(rd_kafka_topic_t& topic, std::shared_ptr<client::record_budget> budget, std::vector<client::record_note> messages,
-              delivery_outcome outcome, sent_records records);
+  delivery_op(rd_kafka_topic_t& topic, std::shared_ptr<client::record_budget> budget,
+              std::vector<client::record_note> messages, delivery_outcome outcome, sent_records records);
   ~delivery_op() override;
 
   void call_interceptors();

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the errors of brokers mean for messages, producer ids and transactions.
+#include <string>
+
+#include "reports.hpp"
+
+namespace kafka::rdkafka_tests {
+namespace {
+
+constexpr std::int16_t find_coordinator_api = 10;
+constexpr std::int16_t end_transaction_api = 26;
+
+void push_error(const cluster& brokers, std::int16_t api, rd_kafka_resp_err_t code) {
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), api, 1, code);
+}
+
+struct transactional_producer : reporting_producer {
+  explicit transactional_producer(const cluster& brokers) : reporting_producer(brokers, {{"transactional.id", "x"}}) {}
+  void begin() const {
+    REQUIRE(code_of(rd_kafka_init_transactions(get(), 30'000)) == 0);
+    REQUIRE(code_of(rd_kafka_begin_transaction(get())) == 0);
+  }
+};
+
+TEST_CASE("a message that went to the wrong broker has used up no retry") {
+  const auto code = GENERATE(RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION, RD_KAFKA_RESP_ERR_BROKER_NOT_AVAILABLE,
+                             RD_KAFKA_RESP_ERR_REPLICA_NOT_AVAILABLE);
+  const cluster brokers;
+  reporting_producer producer(brokers, {{"retries", "1"}, {"retry.backoff.ms", "1"}});
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), produce_api, 3, code, code,
+                                    RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS);
+  REQUIRE(producer.deliver().code == 0);
+}
+
+TEST_CASE("a message fails at once after an unknown error of the broker, and the next one is delivered") {
+  const cluster brokers;
+  reporting_producer producer(brokers, {{"enable.idempotence", GENERATE("false", "true")}});
+  push_error(brokers, produce_api, RD_KAFKA_RESP_ERR_UNKNOWN);
+  REQUIRE(producer.deliver().code == RD_KAFKA_RESP_ERR_UNKNOWN);
+  REQUIRE(producer.deliver().offset == 0);
+}
+
+TEST_CASE("a timeout of a message does not break the guarantee against gaps") {
+  const cluster brokers;
+  REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, -1) == 0);
+  reporting_producer producer(
+      brokers, {{"enable.idempotence", "true"}, {"enable.gapless.guarantee", "true"}, {"message.timeout.ms", "300"}});
+  REQUIRE(producer.deliver().code == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT);
+  REQUIRE(rd_kafka_fatal_error(producer.get(), nullptr, 0) == 0);
+}
+
+TEST_CASE("an idempotent producer that may not have an id ends with a fatal error") {
+  const cluster brokers;
+  push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED);
+  reporting_producer producer(brokers, {{"enable.idempotence", "true"}});
+  REQUIRE(producer.polls_until([&] { return rd_kafka_fatal_error(producer.get(), nullptr, 0) != 0; }));
+  CHECK(producer.send("x") == RD_KAFKA_RESP_ERR__FATAL);
+  rd_kafka_vu_t field{};
+  field.vtype = RD_KAFKA_VTYPE_TOPIC;
+  field.u.cstr = "t";
+  const owned<rd_kafka_error_t> why(rd_kafka_produceva(producer.get(), &field, 1));
+  CHECK(rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED);
+  CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
+}
+
+TEST_CASE("init_transactions asks again after an error that does not deny the producer") {
+  const auto api = GENERATE(init_producer_id_api, find_coordinator_api);
+  const auto code = GENERATE(RD_KAFKA_RESP_ERR_UNKNOWN, RD_KAFKA_RESP_ERR_INVALID_REQUEST);
+  const cluster brokers;
+  push_error(brokers, api, code);
+  transactional_producer(brokers).begin();
+}
+
+TEST_CASE("init_transactions fails fatally after an error that denies the producer") {
+  const auto code =
+      GENERATE(RD_KAFKA_RESP_ERR_TRANSACTIONAL_ID_AUTHORIZATION_FAILED, RD_KAFKA_RESP_ERR_INVALID_TRANSACTION_TIMEOUT);
+  const cluster brokers;
+  push_error(brokers, init_producer_id_api, code);
+  const transactional_producer producer(brokers);
+  const owned<rd_kafka_error_t> why(rd_kafka_init_transactions(producer.get(), 30'000));
+  CHECK(rd_kafka_error_code(why.get()) == code);
+  CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
+}
+
+TEST_CASE("init_transactions returns the coordinator's last error when its time is over, and can be resumed") {
+  const cluster brokers;
+  for (int count = 0; count < 200; ++count) push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_UNKNOWN);
+  const transactional_producer producer(brokers);
+  REQUIRE(eventually([&] {
+    const owned<rd_kafka_error_t> why(rd_kafka_init_transactions(producer.get(), 50));
+    REQUIRE(rd_kafka_error_is_retriable(why.get()) == 1);
+    return rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR_UNKNOWN;
+  }));
+  CHECK(code_of(rd_kafka_begin_transaction(producer.get())) == RD_KAFKA_RESP_ERR__CONFLICT);
+  rd_kafka_mock_clear_request_errors(brokers.brokers.get(), init_producer_id_api);
+  producer.begin();
+}
+
+TEST_CASE("a transaction whose message or commit is rejected can be aborted, and the next one commits") {
+  const auto [api, code] = GENERATE(std::pair(produce_api, RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED),
+                                    std::pair(produce_api, RD_KAFKA_RESP_ERR_UNKNOWN),
+                                    std::pair(end_transaction_api, RD_KAFKA_RESP_ERR_POLICY_VIOLATION));
+  const cluster brokers;
+  transactional_producer producer(brokers);
+  producer.begin();
+  push_error(brokers, api, code);
+  (void)producer.deliver();
+  const owned<rd_kafka_error_t> why(rd_kafka_commit_transaction(producer.get(), 30'000));
+  CHECK(rd_kafka_error_code(why.get()) == code);
+  REQUIRE(rd_kafka_error_txn_requires_abort(why.get()) == 1);
+  CHECK(producer.send("x") == RD_KAFKA_RESP_ERR__STATE);
+  REQUIRE(code_of(rd_kafka_abort_transaction(producer.get(), 30'000)) == 0);
+  REQUIRE(code_of(rd_kafka_begin_transaction(producer.get())) == 0);
+  REQUIRE(producer.deliver().code == 0);
+  REQUIRE(code_of(rd_kafka_commit_transaction(producer.get(), 30'000)) == 0);
+}
+
+TEST_CASE("offsets that are sent to a transaction are committed with it") {
+  const cluster brokers;
+  const auto consumer = brokers.consumer();
+  const transactional_producer producer(brokers);
+  producer.begin();
+  rd_kafka_consumer_group_metadata_t* const group = rd_kafka_consumer_group_metadata_new("g");
+  CHECK(code_of(rd_kafka_send_offsets_to_transaction(producer.get(), list_of({{0, 7}}).get(), group, 30'000)) == 0);
+  REQUIRE(code_of(rd_kafka_commit_transaction(producer.get(), 30'000)) == 0);
+  CHECK(code_of(rd_kafka_send_offsets_to_transaction(producer.get(), list_of({{0, 9}}).get(), group, 30'000)) ==
+        RD_KAFKA_RESP_ERR__STATE);
+  rd_kafka_consumer_group_metadata_destroy(group);
+  const auto committed = list_of({{0, RD_KAFKA_OFFSET_INVALID}});
+  REQUIRE(rd_kafka_committed(consumer.get(), committed.get(), 30'000) == 0);
+  CHECK(committed->elems[0].offset == 7);
+}
+
+}  // namespace
+}  // namespace kafka::rdkafka_tests
