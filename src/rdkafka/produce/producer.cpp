@@ -52,7 +52,7 @@ rd_kafka_resp_err_t unplaced_code_of(const error& why, bool has_waited) noexcept
   if (why == client_errc::invalid_argument) return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
   if (has_waited) return delivery_code_of(why);
   if (why == broker_errc::unknown_topic_or_partition) return RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
-  return why.severity() == error_class::abortable ? RD_KAFKA_RESP_ERR__STATE : code_of(why);
+  return why.severity() == error_class::abortable ? RD_KAFKA_RESP_ERR__STATE : rdkafka::code_of(why);
 }
 
 delivery_outcome outcome_of(const client::completed_batch& done) {
@@ -249,7 +249,7 @@ void producer::on_step(const client::actions& step, const client::core& machine)
   // Not after a login that was rejected: the next one may succeed.
   if (const error& why = identity.refusal(); why && why != client_errc::authentication_failed && !client_.has_failed) {
     (void)std::lock_guard(mutex_);  // start() has set engine_
-    client_.fail(code_of(why), why.message());
+    client_.fail(rdkafka::code_of(why), why.message());
   }
   for (const auto& reported : step.view) on_view(reported);
 }
