@@ -171,7 +171,7 @@ TEST_CASE("an event of reports has each message with its headers, broker, status
     CHECK(rd_kafka_message_status(one) == RD_KAFKA_MSG_STATUS_NOT_PERSISTED);
     CHECK(rd_kafka_message_broker_id(one) == 1);
     CHECK(rd_kafka_message_latency(one) > 0);
-    CHECK(std::string(rd_kafka_message_produce_errstr(one)).find("t[0]") != std::string::npos);
+    CHECK(std::string(rd_kafka_message_produce_errstr(one)).find("produce to t") != std::string::npos);
   }
   CHECK(values == "abc");
   CHECK(rd_kafka_outq_len(client.get()) == 3);

@@ -203,15 +203,17 @@ TEST_CASE("the messages of a deleted topic fail after the time for propagation, 
   REQUIRE(producer.deliver().code == 0);
   REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
   const delivery_report last = producer.deliver();
-  CHECK(last.code == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC);
+  CHECK(last.code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
   CHECK(last.status == RD_KAFKA_MSG_STATUS_NOT_PERSISTED);
 }
 
 TEST_CASE("a paused partition of a producer keeps its messages until it is resumed") {
   const cluster brokers(2);
   reporting_producer producer(brokers);
-  REQUIRE(producer.deliver().code == 0);
-  const auto partitions = list_of({{0, 0}, {5, 0}});
+  const auto topic = producer.open("t");
+  if (GENERATE(false, true)) REQUIRE(producer.deliver().code == 0);  // so that the partition is known
+  const auto partitions = list_of({{0, 0}});
+  rd_kafka_topic_partition_list_add(partitions.get(), "never opened", 0);
   REQUIRE(rd_kafka_pause_partitions(producer.get(), partitions.get()) == 0);
   CHECK(partitions->elems[0].err == 0);
   CHECK(partitions->elems[1].err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
@@ -264,7 +266,7 @@ TEST_CASE("batches of one small message that wait take little memory, and a purg
   for (std::size_t number = 0; number < count; ++number) {
     if (producer.send("x") != 0) FAIL("a message was rejected");
   }
-  CHECK(heap_bytes() < before + count * 2500);
+  CHECK(heap_bytes() < before + count * 1500);
   REQUIRE(rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE) == 0);
   const auto reports = producer.flush();
   CHECK(std::ranges::count(reports, RD_KAFKA_RESP_ERR__PURGE_QUEUE, &delivery_report::code) == count);

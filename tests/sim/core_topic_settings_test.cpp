@@ -39,7 +39,7 @@ TEST_CASE_METHOD(noted_producer, "topics share a request only if their acks and 
   records.configure("u", {own, 5ms, 60s, std::chrono::milliseconds(timeout), compression::gzip});
   std::vector<std::pair<int, int>> seen;
   cluster.control(api_key::produce, [&](fake::call& one) {
-    const auto& request = one.as<protocol::produce_request>();
+    const auto& request = *one.as<protocol::produce_request>();
     seen.emplace_back(request.acks, request.timeout_ms);
     return fake_verdict{};
   });

@@ -117,7 +117,9 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   // everything twice.
   const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4 || (!in.open_ && !in.closed_.empty());
   const std::size_t expected = std::max(is_crowded ? crowded_capacity : first_capacity, in.last_size_);
-  settings.capacity = buffer_pool::capacity_of(std::min(expected, limits_.batch));
+  const std::uint64_t when_full = std::uint64_t{needed} * static_cast<std::uint64_t>(rules_.batch_records_max);
+  settings.capacity =
+      buffer_pool::capacity_of(static_cast<std::size_t>(std::min<std::uint64_t>({expected, limits_.batch, when_full})));
   while (settings.capacity > buffers_max_) settings.capacity /= 2;
   settings.capacity = std::max(settings.capacity, needed);
   const std::size_t least = std::max(needed, std::min(settings.capacity, short_capacity));

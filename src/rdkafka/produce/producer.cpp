@@ -60,7 +60,7 @@ delivery_outcome outcome_of(const client::completed_batch& done) {
   const error& why = done.failure;
   if (batch.partition.partition < 0) return {unplaced_code_of(why, true), why.message()};
   const bool is_open = why ? why.outcome() != write_outcome::not_written : done.base_offset < 0 && !batch.stamped();
-  return {why == broker_errc::unknown_topic_or_partition ? RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC : delivery_code_of(why),
+  return {why == broker_errc::unknown_topic_or_partition ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : delivery_code_of(why),
           why.message(),
           is_open ? RD_KAFKA_MSG_STATUS_POSSIBLY_PERSISTED
           : why   ? RD_KAFKA_MSG_STATUS_NOT_PERSISTED
@@ -172,11 +172,13 @@ steady_time producer::tick(steady_time now) {
 
 bool producer::suspend(rd_kafka_topic_partition_list_t& partitions, bool is_suspended) {
   for (rd_kafka_topic_partition_t& one : entries_of(&partitions)) {
-    const rd_kafka_topic_t* const topic = one.topic ? client_.topics->find(one.topic) : nullptr;
-    const client::declared_topic* const declared = topic ? topic->sender.load() : nullptr;
-    client::accumulator::queue* const queue = declared ? declared->queue_of(one.partition) : nullptr;
-    if (queue) engine_->records().suspend(*queue, is_suspended);
-    one.err = queue ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    // The partition need not be known yet.
+    const bool is_open = one.topic && one.partition >= 0 && client_.topics->find(one.topic);
+    if (is_open) {
+      (void)declare(client_.topics->named(one.topic));
+      engine_->records().suspend(engine_->records().queue_of(one.topic, one.partition), is_suspended);
+    }
+    one.err = is_open ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
   }
   return true;
 }
