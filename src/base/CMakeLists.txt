@@ -12,6 +12,7 @@ target_sources(asio_kafka_compact PRIVATE
   log.cpp
   log_to_stderr.cpp
   name_matcher.cpp
+  process.cpp
   redact.cpp
   secret.cpp
   types.cpp

@@ -8,6 +8,8 @@
 #include <new>
 #include <utility>
 
+#include "base/process.hpp"
+
 namespace kafka {
 
 namespace {
@@ -34,6 +36,7 @@ struct buffer_pool::state {
   static void take_back(base::block* block) noexcept;
   void close() noexcept;
 
+  process_origin origin;
   mutable std::mutex mutex;
   std::array<base::block*, class_count> idle{};  // linked through block::owner
   std::size_t retained = 0;
@@ -93,6 +96,7 @@ base::block* buffer_pool::state::trim() noexcept {
 // Called when the last owner releases a block. The state lives at least until the block is no longer counted below.
 void buffer_pool::state::take_back(base::block* block) noexcept {
   auto* self = static_cast<state*>(block->owner);
+  if (self->origin.is_inherited()) return;
   void (*free_it)(base::block*) noexcept = nullptr;
   bool keep = false;
   bool last = false;

@@ -22,9 +22,11 @@
 #include <string>
 #include <system_error>
 #include <thread>
+#include <tuple>
 #include <utility>
 #include <vector>
 
+#include "base/process.hpp"
 #include "base/signals.hpp"
 #include "fake/tcp_server_tls.hpp"
 
@@ -149,6 +151,7 @@ class tcp_server::impl {
     made.host = host;
     made.port = opened.port();
   }
+  [[nodiscard]] bool is_inherited() const noexcept { return origin_.is_inherited(); }
   void set_tls(std::shared_ptr<const net::tls_context> tls) noexcept { tls_ = std::move(tls); }
   [[nodiscard]] std::uint16_t port(std::int32_t node) const {
     return listeners_.at(static_cast<std::size_t>(node - 1)).port();
@@ -181,6 +184,7 @@ class tcp_server::impl {
   asio::steady_timer timer_{context_};
   steady_time armed_ = never;
   std::vector<std::byte> buffer_ = std::vector<std::byte>(read_bytes);
+  process_origin origin_;
   std::thread thread_;
 };
 
@@ -419,7 +423,9 @@ tcp_server::tcp_server(const fake_cluster_options& options, std::shared_ptr<cons
     throw std::system_error(refused.code(), "fake cluster");
   }
 }
-tcp_server::~tcp_server() = default;
+tcp_server::~tcp_server() {
+  if (impl_->is_inherited()) std::ignore = impl_.release();
+}
 
 void tcp_server::run(const std::function<void(cluster&, instant)>& work) {
   impl_->run(work);

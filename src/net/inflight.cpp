@@ -80,12 +80,14 @@ std::size_t inflight::gather(std::span<std::span<const std::byte>> out) {
   return shown;
 }
 
-void inflight::written(std::size_t count, std::vector<request_id>& completed) {
+void inflight::written(std::size_t count, std::vector<request_id>& completed,
+                       const std::function<void(request_id)>& on_written) {
   while (write_at_ != end_) {
     slot& which = at(write_at_);
     if (!write_slot(which, count)) break;
     which.prefix.clear();
     which.body.clear();
+    if (on_written && !which.internal && !which.done) on_written(which.id);
     if (!which.expects_response && !which.done) {
       completed.push_back(which.id);
       finish(which);

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -52,8 +53,9 @@ class inflight {
   [[nodiscard]] std::size_t gather(std::span<std::span<const std::byte>> out);
   [[nodiscard]] bool wants_write() const noexcept { return write_at_ != end_; }
   /// The transport took `count` bytes of the last gather(), and no others. Appends the requests that are done with this
-  /// to `completed`.
-  void written(std::size_t count, std::vector<request_id>& completed);
+  /// to `completed`. Calls `on_written` for each request of the user that was written in full.
+  void written(std::size_t count, std::vector<request_id>& completed,
+               const std::function<void(request_id)>& on_written = {});
 
   /// The request that the next response must belong to; no value if no response is expected.
   [[nodiscard]] std::optional<entry> expected() const noexcept;

@@ -265,7 +265,7 @@ std::size_t session::gather(std::span<std::span<const std::byte>> out) {
 void session::written(std::size_t count, steady_time now) {
   if (is_closed()) return;
   if (count != 0) last_activity_ = now;
-  inflight_.written(count, completed_);
+  inflight_.written(count, completed_, options_.on_written);
   for (const request_id id : completed_) events_.emplace_back(event::written_out{id});
   completed_.clear();
 }

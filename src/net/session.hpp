@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -51,6 +52,8 @@ struct session_options {
   std::size_t requests_max = 10'000;
   /// Provides the memory for large responses; null: the heap.
   std::shared_ptr<buffer_pool> buffers = {};
+  /// For observers: the transport has taken the last byte of this request. It must not call the session.
+  std::function<void(request_id)> on_written = {};
 };
 
 /// Pure and single-threaded. A driver calls opened() once the transport is connected. It reads into prepare() and calls

@@ -23,18 +23,19 @@ using namespace kafka::rdkafka;
 namespace {
 
 /// How many clients there are, for whoever waits for their end.
-struct {
+struct live_clients {
   std::mutex mutex;
   std::condition_variable changed;
   int count = 0;
-} live_clients;
+};
 
 void count_client(int change) {
+  auto& all = kafka::per_process<live_clients>();
   {
-    const std::lock_guard lock(live_clients.mutex);
-    live_clients.count += change;
+    const std::lock_guard lock(all.mutex);
+    all.count += change;
   }
-  live_clients.changed.notify_all();
+  all.changed.notify_all();
 }
 
 }  // namespace
@@ -79,8 +80,11 @@ client_instance::~client_instance() {
   if (timer_.joinable()) timer_.join();
   // Admin calls end first, so that the background thread can still serve their results.
   end_admin_calls();
+  has_last_results_ = true;
   background->interrupt();
-  if (background_thread_.joinable()) background_thread_.join();
+  if (std::thread serving = (static_cast<void>(std::lock_guard(starting_)), std::move(background_thread_));
+      serving.joinable())
+    serving.join();
   end_admin_calls();
   wait_for_calls();
   login().end();
@@ -94,8 +98,9 @@ client_instance::~client_instance() {
 }
 
 bool client_instance::wait_for_all(kafka::steady_time end) {
-  std::unique_lock lock(live_clients.mutex);
-  return live_clients.changed.wait_until(lock, end, [] { return live_clients.count == 0; });
+  auto& all = per_process<live_clients>();
+  std::unique_lock lock(all.mutex);
+  return all.changed.wait_until(lock, end, [&] { return all.count == 0; });
 }
 
 // --- threads
@@ -111,7 +116,7 @@ void client_instance::serve_background() {
   const announced_thread announced(*this, RD_KAFKA_THREAD_BACKGROUND, "background");
   rd_kafka_queue_t from{background, this};
   while (true) {
-    const bool is_last = is_over_;
+    const bool is_last = has_last_results_;
     op_ptr next(rd_kafka_queue_poll(&from, is_last ? 0 : -1));
     if (!next && is_last) return;
     if (!next) continue;

@@ -43,7 +43,8 @@ class client_instance final : public cluster_client {
 
   std::unique_ptr<rd_kafka_mock_cluster_t> mock_;
   std::atomic<bool> is_over_{false};
-  std::mutex starting_;  // guards the start of background_thread_
+  std::atomic<bool> has_last_results_{false};  // the background thread ends when it has served them
+  std::mutex starting_;                        // guards the start of background_thread_
   std::thread background_thread_;
   std::thread timer_;
 };

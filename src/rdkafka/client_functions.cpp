@@ -43,7 +43,7 @@ void rd_kafka_destroy(rd_kafka_t* client) {
   rd_kafka_destroy_flags(client, 0);
 }
 void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
-  if (!client) return;
+  if (!client || client->origin.is_inherited()) return;
   if (announced_thread::owner == client) {
     client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() on a thread of this client: it ends after the callback");
     return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
@@ -102,7 +102,7 @@ int rd_kafka_wait_destroyed(int timeout_ms) {
   return -1;
 }
 int rd_kafka_thread_cnt(void) {
-  return announced_thread::count;
+  return announced_thread::count();
 }
 
 void* rd_kafka_mem_malloc(rd_kafka_t*, size_t size) {

@@ -85,7 +85,8 @@ rd_kafka_queue_t* rd_kafka_queue_new(rd_kafka_t* client) {
   return new rd_kafka_queue_t{std::make_shared<queue>(client), client, true};
 }
 void rd_kafka_queue_destroy(rd_kafka_queue_t* queue) {
-  if (queue && queue->is_owner) queue->to->close();
+  if (!queue || queue->origin.is_inherited()) return;
+  if (queue->is_owner) queue->to->close();
   delete queue;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_main(rd_kafka_t* client) {

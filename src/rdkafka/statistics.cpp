@@ -90,7 +90,8 @@ void write_broker(object&& out, const broker_state& from, const described_topics
       .text("source", from.is_learned ? "learned" : "configured")
       .text("state", from.state)
       .number("stateage", microseconds_since(from.changed_at))
-      .number("waitresp_cnt", from.in_flight)
+      .number("outbuf_cnt", from.unwritten)
+      .number("waitresp_cnt", from.in_flight - from.unwritten)
       .number("tx", from.sent)
       .number("txbytes", from.sent_bytes)
       .number("txerrs", from.failed)
@@ -98,13 +99,14 @@ void write_broker(object&& out, const broker_state& from, const described_topics
       .number("req_timeouts", from.timeouts)
       .number("rx", from.received)
       .number("rxbytes", from.received_bytes)
+      .number("rxerrs", from.receive_errors)
       .number("rxidle", idle(from.received_at))
       .number("connects", from.connects)
       .number("disconnects", from.disconnects)
-      .zeros({"outbuf_cnt", "outbuf_msg_cnt", "waitresp_msg_cnt", "txretries", "rxerrs", "rxcorriderrs", "rxpartial",
-              "zbuf_grow", "buf_grow", "wakeups"});
+      .zeros({"outbuf_msg_cnt", "waitresp_msg_cnt", "txretries", "rxcorriderrs", "rxpartial", "zbuf_grow", "buf_grow",
+              "wakeups"});
   write_window(out.nested("int_latency"), from.queued_us);
-  write_window(out.nested("outbuf_latency"), {});
+  write_window(out.nested("outbuf_latency"), from.unwritten_us);
   write_window(out.nested("rtt"), from.round_trip_us);
   write_window(out.nested("throttle"), from.throttle_ms);
   {

@@ -7,11 +7,15 @@ enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
     committing_test.cpp
     consuming_test.cpp
+    broker_statistics_test.cpp
     lifetime_test.cpp
     offset_file_test.cpp
     producing_test.cpp
     settings_test.cpp
   LIBS asio_kafka_rdkafka)
+if(NOT KAFKA_SANITIZE)
+  target_sources(rdkafka_programs PRIVATE fork_test.cpp)
+endif()
 add_library(rdkafka_c_program OBJECT c_program.c)
 set_target_properties(rdkafka_c_program PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF)
 target_compile_options(rdkafka_c_program PRIVATE -Wall -Wextra -Wpedantic -Werror)

@@ -181,6 +181,23 @@ TEST_CASE("a client outlives a callback that tries to destroy it") {
   }
 }
 
+TEST_CASE("an open admin call gets the result _DESTROY when its client is destroyed at once") {
+  constexpr int clients = 200;
+  std::atomic<int> results{0};
+  for (int round = 0; round < clients; ++round) {
+    rd_kafka_conf_t* const conf = conf_of({{"log_level", "0"}});
+    rd_kafka_conf_set_opaque(conf, &results);
+    rd_kafka_conf_set_background_event_cb(conf, [](rd_kafka_t*, rd_kafka_event_t* event, void* count) {
+      if (rd_kafka_event_error(event) == RD_KAFKA_RESP_ERR__DESTROY) ++*static_cast<std::atomic<int>*>(count);
+      rd_kafka_event_destroy(event);
+    });
+    const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+    const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_background(client.get()));
+    rd_kafka_DescribeCluster(client.get(), nullptr, queue.get());
+  }
+  REQUIRE(results == clients);
+}
+
 TEST_CASE("a header stays where it is while others come and go") {
   rd_kafka_headers_t* const headers = rd_kafka_headers_new(0);
   REQUIRE(rd_kafka_header_add(headers, "first", -1, nullptr, 0) == 0);

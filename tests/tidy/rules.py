@@ -64,6 +64,7 @@ def _matches(pattern, text):
 _LAW = (
     (r"include/kafka/async(_abi|_admin|_consumer|_producer|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
     (r"include/", dict(ours=(), boost=(), system=())),
+    (r"src/base/process\.cpp", dict(ours=("base",), boost=(), system=("posix",))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict", "intrin"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
@@ -78,7 +79,7 @@ _LAW = (
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
-    (r"src/rdkafka/(config/|cluster/(connecting|settings))", dict(ours=("base", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
+    (r"src/rdkafka/(config/|cluster/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),

@@ -5,6 +5,7 @@
 
 #include <kafka/admin.hpp>
 
+#include "base/process.hpp"
 #include "client/engine/admin_engine.hpp"
 
 namespace kafka {
@@ -21,7 +22,7 @@ std::shared_ptr<client::admin_engine> make_engine(admin_config config) {
 
 }  // namespace
 
-admin::admin(admin_config config) : engine_(make_engine(std::move(config))) {}
+admin::admin(admin_config config) : engine_(bound_to_process(make_engine(std::move(config)))) {}
 admin::admin(admin&&) noexcept = default;
 admin& admin::operator=(admin&&) noexcept = default;
 admin::~admin() = default;

@@ -8,6 +8,7 @@
 #include <thread>
 #include <tuple>
 
+#include "base/process.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/engine/wakeup_pipe.hpp"
@@ -235,7 +236,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
 }  // namespace client
 
-consumer::consumer(consumer_config config) : facade_(client::consumer_facade::make(std::move(config))) {}
+consumer::consumer(consumer_config config)
+    : facade_(bound_to_process(client::consumer_facade::make(std::move(config)))) {}
 consumer::consumer(consumer&&) noexcept = default;
 consumer& consumer::operator=(consumer&&) noexcept = default;
 consumer::~consumer() = default;

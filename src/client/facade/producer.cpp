@@ -2,6 +2,7 @@
 // The blocking interface of producer_engine. It only waits.
 #include <kafka/producer.hpp>
 
+#include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
 #include "client/produce/batch_division.hpp"
 
@@ -127,7 +128,8 @@ records delivery_batch::content() const {
   return client::records_of(*batch_->batch);
 }
 
-producer::producer(producer_config config) : facade_(std::make_shared<producer_facade>(std::move(config))) {}
+producer::producer(producer_config config)
+    : facade_(bound_to_process(std::make_shared<producer_facade>(std::move(config)))) {}
 producer::producer(producer&&) noexcept = default;
 producer& producer::operator=(producer&&) noexcept = default;
 producer::~producer() = default;

@@ -2,6 +2,7 @@
 // The blocking interface of share_engine. It only waits.
 #include <kafka/share_consumer.hpp>
 
+#include "base/process.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/loops/share_workers.hpp"
 
@@ -20,8 +21,8 @@ client::share_engine::poll_result poll_once(client::share_engine& engine, std::c
 
 share_consumer::share_consumer(consumer_config config, decision_handler on_decided) {
   client::runtime_options options = client::runtime_options_of(config);
-  engine_ = client::share_engine::make(std::move(config), std::move(on_decided),
-                                       client::make_threaded_runtime(std::move(options)));
+  engine_ = bound_to_process(client::share_engine::make(std::move(config), std::move(on_decided),
+                                                        client::make_threaded_runtime(std::move(options))));
 }
 share_consumer::share_consumer(std::string bootstrap_servers, std::string topic, std::string group)
     : share_consumer(consumer_config{.bootstrap_servers = std::move(bootstrap_servers), .group_id = std::move(group)}) {
@@ -33,7 +34,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
   return *this;
 }
 share_consumer::~share_consumer() {
-  if (!engine_) return;
+  if (!engine_ || is_inherited(engine_)) return;
   close(client::share_engine::ending_patience);
   engine_->abandon();
 }

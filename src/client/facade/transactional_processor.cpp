@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/transactional_processor.hpp>
 
+#include "base/process.hpp"
 #include "client/loops/transactional_loop.hpp"
 
 namespace kafka {
@@ -10,7 +11,7 @@ void transactional_output::send(const message& record) {
 }
 
 transactional_processor::transactional_processor(transactional_processor_config config)
-    : loop_(client::transactional_loop::make(std::move(config))) {}
+    : loop_(bound_to_process(client::transactional_loop::make(std::move(config)))) {}
 transactional_processor::transactional_processor(transactional_processor&&) noexcept = default;
 transactional_processor& transactional_processor::operator=(transactional_processor&&) noexcept = default;
 transactional_processor::~transactional_processor() = default;

@@ -13,6 +13,7 @@
 #include <thread>
 #include <utility>
 
+#include "base/process.hpp"
 #include "base/signals.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/runtime_connections.hpp"
@@ -42,7 +43,12 @@ class driver final : public runtime, public net::connection_observer, public std
   void start(std::unique_ptr<core> machine, action_sink sink) override {
     core_ = std::move(machine);
     core_->take_back_with([this](connection_id connection, request_id request) {
-      return pool_ && pool_->take_back(connection, request);
+      if (!pool_ || !pool_->take_back(connection, request)) return false;
+      if (options_.observer) {
+        options_.observer->on_event(
+            connection, net::event::request_failed{request, client_errc::cancelled, write_outcome::not_written});
+      }
+      return true;
     });
     sink_ = std::move(sink);
     if (connecting_.tokens) {
@@ -203,17 +209,20 @@ class threaded_runtime final : public runtime {
     driver_->start(std::move(machine), std::move(sink));
   }
   void post(any_event event, std::stop_token stop) override {
+    if (origin_.is_inherited()) return;
     const auto loop = loop_;
     driver_->post(std::move(event), std::move(stop));
     loop->attend();
   }
   void wake_at(steady_time when) override { driver_->wake_at(when); }
   void call(std::function<void()> what) override {
+    if (origin_.is_inherited()) return;
     const auto loop = loop_;
     driver_->call(std::move(what));
     loop->attend();
   }
   void wake() override {
+    if (origin_.is_inherited()) return;
     const auto loop = loop_;
     driver_->wake();
     loop->attend();
@@ -235,6 +244,8 @@ class threaded_runtime final : public runtime {
   std::shared_ptr<runtime_loop> loop_;
   std::shared_ptr<driver> driver_;
   std::thread thread_;
+  /// Records that a child process destroys still call here, and must not reach the loop of the parent.
+  process_origin origin_;
 };
 
 /// Creates a runtime. If the system refuses something (descriptors, a thread), throws a kafka::error.

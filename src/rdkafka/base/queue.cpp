@@ -125,8 +125,8 @@ void queue::interrupt() {
 }
 
 void queue::forward(const std::shared_ptr<queue>& to) {
-  static std::mutex links;  // of all queues: only its owner changes one, or holds two locks
-  const std::lock_guard alone(links);
+  struct links : std::mutex {};  // of all queues: only its owner changes one, or holds two locks
+  const std::lock_guard alone(per_process<links>());
   for (const queue* each = to.get(); each; each = each->forward_.get()) {
     if (each == this) return;
   }

@@ -14,6 +14,7 @@
 
 #include <librdkafka/rdkafka.h>
 
+#include "base/process.hpp"
 #include "base/time.hpp"
 
 /// Something for the application: a callback to call, messages, or an event that it takes. The functions for events
@@ -153,4 +154,5 @@ struct rd_kafka_queue_s {
   rd_kafka_t* client = nullptr;
   /// The application has made the queue, which ends with this reference.
   bool is_owner = false;
+  kafka::process_origin origin = {};
 };

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "client/config/bootstrap_servers.hpp"
+#include "net/connection_pool.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/connecting.hpp"
 
@@ -29,7 +30,10 @@ class broker_table::observer final : public client::runtime_observer {
   observer(broker_table& table, step_handler on_step)
       : table_(table), client_(table.client_), on_step_(std::move(on_step)) {}
 
-  void prepare(net::connection_options& options) override { use_callbacks(client_, table_.lookups_, options); }
+  void prepare(net::connection_options& options) override {
+    use_callbacks(client_, table_.lookups_, options);
+    options.session.on_written = [this](client::request_id id) { on_written(id); };
+  }
   client::any_event on_start() override {
     thread_.emplace(client_, RD_KAFKA_THREAD_BROKER, "brokers");
     const std::lock_guard lock(table_.mutex_);
@@ -65,7 +69,8 @@ class broker_table::observer final : public client::runtime_observer {
     client::request_id id;
     api_key key;
     std::int16_t version;
-    steady_time at;
+    steady_time at;  // when it was queued, and then when it was written
+    bool is_written = false;
   };
   struct link {
     broker_state& to;
@@ -110,6 +115,7 @@ class broker_table::observer final : public client::runtime_observer {
     found->second.requests.push_back(request);
     ++broker.sent;
     ++broker.in_flight;
+    ++broker.unwritten;
     ++broker.requests[request.key];
     broker.sent_bytes += sent.request.body.size;
     if (client_.interceptors.on_request_sent.empty()) return;
@@ -119,6 +125,19 @@ class broker_table::observer final : public client::runtime_observer {
                                                 static_cast<std::int16_t>(request.key), request.version,
                                                 static_cast<std::int32_t>(request.id), size);
     });
+  }
+
+  void on_written(client::request_id id) {
+    for (auto& [connection, on] : links_) {
+      const auto found = std::ranges::find(on.requests, id, &sent_request::id);
+      if (found == on.requests.end()) continue;
+      const steady_time queued_at = std::exchange(found->at, std::chrono::steady_clock::now());
+      found->is_written = true;
+      const std::lock_guard lock(table_.mutex_);
+      --on.to.unwritten;
+      on.to.unwritten_us.add(std::chrono::ceil<std::chrono::microseconds>(found->at - queued_at).count());
+      return;
+    }
   }
 
   void on_batch(const client::producer_batch& batch) {
@@ -157,6 +176,7 @@ class broker_table::observer final : public client::runtime_observer {
                                                            static_cast<std::int32_t>(id), size, time, code);
           });
     }
+    if (!found->is_written) --on.to.unwritten;
     on.requests.erase(found);
     --on.to.in_flight;
     return time;
@@ -180,14 +200,18 @@ class broker_table::observer final : public client::runtime_observer {
   }
   void take(link& on, const net::event::written_out& done) { finish(on, done.id, 0, RD_KAFKA_RESP_ERR_NO_ERROR); }
   void take(link& on, const net::event::request_failed& failed) {
-    ++(failed.why == client_errc::request_timed_out ? on.to.timeouts : on.to.failed);
-    on.has_lost_requests = true;
+    if (failed.why != client_errc::cancelled) {
+      ++(failed.why == client_errc::request_timed_out ? on.to.timeouts : on.to.failed);
+      on.has_lost_requests = true;
+    }
     finish(on, failed.id, 0, code_of(failed.why));
   }
   void take(link&, const net::event::login_wanted&) {}
   void take(link& on, const net::event::closed& end) {
     --(on.is_ready ? on.to.ready : on.to.connecting);
     on.to.in_flight -= on.requests.size();
+    on.to.unwritten -= static_cast<std::uint64_t>(std::ranges::count(on.requests, false, &sent_request::is_written));
+    if (end.why == client_errc::malformed_response || end.why == client_errc::not_kafka) ++on.to.receive_errors;
     if (on.is_ready) ++on.to.disconnects;
     table_.update_state(on.to, notices_);
     if (end.why && !on.is_given_up) table_.on_failure(on.to, end, on.is_ready && !on.has_lost_requests, notices_);
@@ -344,7 +368,7 @@ std::vector<broker_state> broker_table::all(bool resets) {
   std::vector<broker_state> out;
   for (auto& [address, one] : brokers_) {
     if (one.is_learned || one.is_configured) out.push_back(one);
-    if (resets) one.round_trip_us = one.throttle_ms = one.queued_us = {};
+    if (resets) one.round_trip_us = one.throttle_ms = one.queued_us = one.unwritten_us = {};
   }
   return out;
 }

@@ -34,10 +34,12 @@ struct broker_state {
   bool is_throttled = false;
 
   std::uint64_t connects = 0, disconnects = 0, sent = 0, sent_bytes = 0, received = 0, received_bytes = 0, failed = 0,
-                timeouts = 0, in_flight = 0;
+                timeouts = 0, receive_errors = 0;
+  /// Requests that have not ended, and those of them that the socket has not taken in full.
+  std::uint64_t in_flight = 0, unwritten = 0;
   steady_time sent_at{}, received_at{};
   std::map<api_key, std::uint64_t> requests;
-  window round_trip_us, throttle_ms, queued_us;
+  window round_trip_us, throttle_ms, queued_us, unwritten_us;
 
   [[nodiscard]] std::string endpoint() const;
   /// `host:port/id`, or `host:port/bootstrap`.

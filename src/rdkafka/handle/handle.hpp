@@ -19,6 +19,7 @@
 #include <kafka/log.hpp>
 #include <kafka/types.hpp>
 
+#include "base/process.hpp"
 #include "rdkafka/base/queue.hpp"
 #include "rdkafka/config/conf.hpp"
 #include "rdkafka/handle/role.hpp"
@@ -50,6 +51,7 @@ struct rd_kafka_s {
   const rd_kafka_type_t type;
   const std::unique_ptr<rd_kafka_conf_t> conf;
   const std::string name;
+  const kafka::process_origin origin;
   const kafka::steady_time made_at = std::chrono::steady_clock::now();
   std::atomic<int> log_level;
   std::atomic<decltype(rd_kafka_conf_t::on_log)> logger;
@@ -81,7 +83,7 @@ namespace kafka::rdkafka {
 class announced_thread {
  public:
   announced_thread(rd_kafka_t& client, rd_kafka_thread_type_t type, const char* name) : type_(type), name_(name) {
-    ++count;
+    ++per_process<counter>().threads;
     owner = &client;
     owner->interceptors.on_thread_start.call(owner, type_, name_);
   }
@@ -89,14 +91,18 @@ class announced_thread {
   announced_thread& operator=(const announced_thread&) = delete;
   ~announced_thread() {
     owner->interceptors.on_thread_exit.call(owner, type_, name_);
-    --count;
+    --per_process<counter>().threads;
   }
 
-  static inline std::atomic<int> count{0};
+  [[nodiscard]] static int count() { return per_process<counter>().threads; }
   /// Null on the application's threads.
   static inline thread_local rd_kafka_t* owner = nullptr;
 
  private:
+  struct counter {
+    std::atomic<int> threads{0};
+  };
+
   const rd_kafka_thread_type_t type_;
   const char* const name_;
 };

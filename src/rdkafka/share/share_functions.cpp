@@ -65,7 +65,7 @@ int rd_kafka_share_consumer_closed(rd_kafka_share_t* consumer) {
   return consumer && consumer->is_closed() ? 1 : 0;
 }
 rd_kafka_error_t* rd_kafka_share_destroy_flags(rd_kafka_share_t* consumer, int flags) {
-  if (!consumer) return nullptr;
+  if (!consumer || consumer->client->origin.is_inherited()) return nullptr;
   if (rd_kafka_error_t* const refused = enter(consumer)) return refused;
   if (!consumer->is_closing() && !consumer->client->has_failed && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0)
     consumer->close(nullptr);

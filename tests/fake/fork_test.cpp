@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a child process may do with the clients of its parent.
+#include <boost/asio/io_context.hpp>
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include <kafka/async_producer.hpp>
+#include <kafka/fake_cluster.hpp>
+#include <kafka/kafka.hpp>
+
+#include "support/catch.hpp"
+#include "support/child_process.hpp"
+
+namespace kafka::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+std::string next_value(consumer& from) {
+  const records polled = from.poll(30s);
+  return polled.empty() ? "nothing" : std::string((*polled.begin()).value().view());
+}
+
+consumer member_of(const std::string& servers, const std::string& group) {
+  return {servers, "t", group, offset_reset::earliest};
+}
+
+TEST_CASE("a child destroys inherited clients and records, and the parent's clients continue") {
+  std::optional<fake_cluster> cluster(std::in_place);
+  cluster->create_topic("t", 1);
+  const std::string servers = cluster->bootstrap_servers();
+  std::optional<producer> sender(producer_config{.bootstrap_servers = servers});
+  std::optional<consumer> reader(member_of(servers, "g"));
+  std::optional<admin> manager(admin_config{.bootstrap_servers = servers});
+  std::optional<share_consumer> worker(std::in_place, servers, "t", "workers");
+  std::optional<transactional_processor> processor(
+      transactional_processor_config{.consumer = {.bootstrap_servers = servers, .group_id = "processors"},
+                                     .producer = {.bootstrap_servers = servers, .transactional_id = "p"},
+                                     .topics = {"t"}});
+  sender->send({.topic = "t", .value = "before"});
+  std::optional<records> polled(reader->poll(30s));
+  REQUIRE(polled->size() == 1);
+  std::optional<acquired_records> acquired;
+  for (int tries = 0; tries < 300 && (!acquired || acquired->empty()); ++tries) {
+    sender->send({.topic = "t", .value = "job"});  // a share group begins at the end of the log
+    acquired.emplace(worker->poll(100ms));
+  }
+  REQUIRE(!acquired->empty());
+  const std::string member = reader->group_metadata().member_id;
+
+  REQUIRE(result_in_child([&] {
+            polled.reset();
+            acquired.reset();
+            sender.reset();
+            reader.reset();
+            manager.reset();
+            worker.reset();
+            processor.reset();
+            cluster.reset();
+            return true;
+          }) == "true");
+
+  acquired->accept_all();
+  worker->flush();
+  REQUIRE(worker->metrics().released == 0);
+  reader->seek({"t", 0}, position::at(sender->send({.topic = "t", .value = "after"}).offset));
+  REQUIRE(next_value(*reader) == "after");
+  reader->commit();
+  REQUIRE(reader->group_metadata().member_id == member);
+  REQUIRE(manager->list_topics().size() == 1);
+}
+
+TEST_CASE("a child replaces an inherited producer, and sends and reads with clients of its own") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  const producer_config config{.bootstrap_servers = cluster.bootstrap_servers()};
+  producer sender(config);
+  sender.send({.topic = "t", .value = "parent"});
+
+  REQUIRE(result_in_child([&] {
+            sender = producer(config);
+            consumer reader = member_of(config.bootstrap_servers, "g");
+            return next_value(reader) == "parent" && sender.send({.topic = "t", .value = "child"}).offset == 1;
+          }) == "true");
+
+  REQUIRE(sender.send({.topic = "t", .value = "parent"}).offset == 2);
+}
+
+TEST_CASE("a child destroys an asynchronous producer after notify_fork, and the parent's continues") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  std::optional<boost::asio::io_context> context(std::in_place);
+  std::optional<async::producer> sender(std::in_place, context->get_executor(),
+                                        producer_config{.bootstrap_servers = cluster.bootstrap_servers()});
+  const auto send = [&] {
+    std::optional<std::int64_t> offset;
+    sender->async_send({.topic = "t", .value = "x"}, [&](boost::system::error_code failure, const delivery& sent) {
+      offset = failure ? -1 : sent.offset;
+    });
+    while (!offset && context->run_one_for(20s) != 0) {
+    }
+    return offset;
+  };
+  REQUIRE(send() == 0);
+
+  context->notify_fork(boost::asio::io_context::fork_prepare);
+  REQUIRE(result_in_child([&] {
+            context->notify_fork(boost::asio::io_context::fork_child);
+            sender.reset();
+            context.reset();
+            return true;
+          }) == "true");
+  context->notify_fork(boost::asio::io_context::fork_parent);
+
+  REQUIRE(send() == 1);
+}
+
+}  // namespace
+}  // namespace kafka::test

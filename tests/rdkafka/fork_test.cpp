@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a child process may do with the clients of its parent.
+#include <string>
+#include <thread>
+
+#include "session.hpp"
+#include "support/child_process.hpp"
+
+namespace kafka::rdkafka_tests {
+namespace {
+
+using test::result_in_child;
+
+TEST_CASE("a child destroys inherited handles, and the parent's clients continue") {
+  cluster brokers;
+  auto producer = brokers.producer({{"statistics.interval.ms", "1"}});
+  auto consumer = brokers.consumer();
+  owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(producer.get(), "t", nullptr));
+  owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(consumer.get()));
+  brokers.fill(1);
+  REQUIRE(rd_kafka_subscribe(consumer.get(), list_of({{RD_KAFKA_PARTITION_UA, 0}}).get()) == 0);
+  auto message = next_message(consumer.get());
+  // A thread that waits at the time of the fork never leaves the child's copy of the queue.
+  std::jthread waiter([&] { rd_kafka_event_destroy(rd_kafka_queue_poll(queue.get(), 120'000)); });
+
+  const std::string result = result_in_child([&] {
+    message.reset();
+    topic.reset();
+    queue.reset();
+    producer.reset();
+    consumer.reset();
+    brokers.brokers.reset();
+    return rd_kafka_wait_destroyed(0) == 0 && rd_kafka_thread_cnt() == 0;
+  });
+  rd_kafka_queue_yield(queue.get());
+  REQUIRE(result == "true");
+
+  REQUIRE(cluster::send(producer.get(), "after") == 0);
+  REQUIRE(next_message(consumer.get())->offset == 1);
+  REQUIRE(rd_kafka_commit(consumer.get(), nullptr, 0) == 0);
+}
+
+TEST_CASE("children that are forked while a client starts can send with clients of their own") {
+  const cluster brokers;
+  for (int round = 0; round < 30; ++round) {
+    auto producer = brokers.producer();
+    REQUIRE(cluster::send(producer.get(), "parent") == 0);
+    REQUIRE(result_in_child([&] {
+              producer = brokers.producer();
+              const bool is_sent =
+                  cluster::send(producer.get(), "child") == 0 && rd_kafka_flush(producer.get(), 30'000) == 0;
+              producer.reset();
+              return is_sent && rd_kafka_wait_destroyed(0) == 0;
+            }) == "true");
+    REQUIRE(rd_kafka_flush(producer.get(), 30'000) == 0);
+  }
+  std::int64_t low = 0;
+  std::int64_t high = 0;
+  REQUIRE(rd_kafka_query_watermark_offsets(brokers.producer().get(), "t", 0, &low, &high, 30'000) == 0);
+  REQUIRE(high == 60);
+}
+
+}  // namespace
+}  // namespace kafka::rdkafka_tests
