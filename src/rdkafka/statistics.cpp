@@ -92,7 +92,8 @@ void write_broker(object&& out, const broker_state& from, const role_statistics&
       .text("source", from.is_learned ? "learned" : "configured")
       .text("state", from.state)
       .number("stateage", microseconds_since(from.changed_at))
-      .number("waitresp_cnt", from.in_flight)
+      .number("outbuf_cnt", from.unwritten)
+      .number("waitresp_cnt", from.in_flight - from.unwritten)
       .number("tx", from.sent)
       .number("txbytes", from.sent_bytes)
       .number("txerrs", from.failed)
@@ -100,15 +101,16 @@ void write_broker(object&& out, const broker_state& from, const role_statistics&
       .number("req_timeouts", from.timeouts)
       .number("rx", from.received)
       .number("rxbytes", from.received_bytes)
+      .number("rxerrs", from.receive_errors)
       .number("rxidle", idle(from.received_at))
       .number("connects", from.connects)
       .number("disconnects", from.disconnects)
       .number("outbuf_msg_cnt", sending.unsent)
       .number("waitresp_msg_cnt", sending.unanswered)
       .number("txretries", sending.retries)
-      .zeros({"outbuf_cnt", "rxerrs", "rxcorriderrs", "rxpartial", "zbuf_grow", "buf_grow", "wakeups"});
+      .zeros({"rxcorriderrs", "rxpartial", "zbuf_grow", "buf_grow", "wakeups"});
   write_window(out.nested("int_latency"), from.queued_us);
-  write_window(out.nested("outbuf_latency"), {});
+  write_window(out.nested("outbuf_latency"), from.unwritten_us);
   write_window(out.nested("rtt"), from.round_trip_us);
   write_window(out.nested("throttle"), from.throttle_ms);
   {

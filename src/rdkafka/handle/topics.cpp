@@ -29,6 +29,7 @@ rd_kafka_topic_t& topic_table::open(std::string_view name, const rd_kafka_topic_
 }
 
 void topic_table::close(rd_kafka_topic_t& topic) {
+  if (origin_.is_inherited()) return;  // a thread of the parent may have held the lock
   std::shared_ptr<topic_table> last;
   const std::lock_guard lock(mutex_);
   if (topic.handles == 0) return;  // the topic of a message, which is not the application's to destroy

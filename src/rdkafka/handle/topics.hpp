@@ -11,6 +11,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/process.hpp"
 #include "base/time.hpp"
 #include "rdkafka/config/conf.hpp"
 
@@ -56,6 +57,7 @@ class topic_table : public std::enable_shared_from_this<topic_table> {
 
   rd_kafka_t* const client_;
   const rd_kafka_topic_conf_t defaults_;
+  const process_origin origin_;
   mutable std::mutex mutex_;
   std::map<std::string, std::unique_ptr<rd_kafka_topic_t>, std::less<>> topics_;
   std::size_t handles_ = 0;

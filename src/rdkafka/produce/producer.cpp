@@ -277,6 +277,8 @@ void producer::on_result(client::completed_batch& done) {
 }
 
 rd_kafka_resp_err_t producer::flush(steady_time end) {
+  // No thread of this process would ever send them.
+  if (client_.origin.is_inherited()) return waiting() == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__STATE;
   const bool has_events = !has_callback_ && client_.wants(RD_KAFKA_EVENT_DR);  // which another thread takes
   const bool waits_for_reports = has_callback_ && reports_successes_;
   yields = false;
@@ -296,7 +298,7 @@ rd_kafka_resp_err_t producer::flush(steady_time end) {
 void producer::purge(int flags) {
   const bool queued = (flags & RD_KAFKA_PURGE_F_QUEUE) != 0;
   const bool in_flight = (flags & RD_KAFKA_PURGE_F_INFLIGHT) != 0;
-  if (!queued && !in_flight) return;
+  if ((!queued && !in_flight) || client_.origin.is_inherited()) return;
   engine_->purge(queued && in_flight ? kafka::purge::all : queued ? kafka::purge::queued : kafka::purge::in_flight);
   if ((flags & RD_KAFKA_PURGE_F_NON_BLOCKING) != 0 || engine_->running().inside()) return;
   const auto over = std::make_shared<client::promised<bool>>();
