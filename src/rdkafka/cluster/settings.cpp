@@ -183,8 +183,9 @@ producer_config producer_settings(rd_kafka_t& client) {
   config.batch_bytes_max =
       static_cast<std::size_t>(std::min(texts.number("batch.size"), texts.number("message.max.bytes")));
   // A record_budget is the limit. This only says how much of the memory is kept for later batches.
+  constexpr std::int64_t kept_kbytes_min = 1024;
   config.buffer_memory =
-      std::max(config.buffer_memory, static_cast<std::size_t>(texts.number("queue.buffering.max.kbytes")) * 1024);
+      static_cast<std::size_t>(std::max(texts.number("queue.buffering.max.kbytes"), kept_kbytes_min)) * 1024;
   config.compression = settings_of(*client.conf, client.topics->defaults()).compression;  // so that it is checked
   return config;
 }
