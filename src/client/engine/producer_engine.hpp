@@ -111,7 +111,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   /// The first call for a name decides its settings and its partitioner.
   [[nodiscard]] declared_topic& declare(const std::string& name, const topic_settings& settings,
-                                        declared_topic::partitioner choose);
+                                        declared_topic::partitioner&& choose);
   /// Appends the record, or keeps it until its topic is known, for at most the topic's delivery_timeout. It must have
   /// its timestamp, and no value in pieces. False: `failure`, which must be no error before, says why the record was
   /// not accepted; invalid_argument: the topic has no such partition.

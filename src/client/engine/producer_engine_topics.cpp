@@ -45,7 +45,7 @@ error unknown_partition(const declared_topic& topic, std::size_t count) {
 }  // namespace
 
 declared_topic& producer_engine::declare(const std::string& name, const topic_settings& settings,
-                                         declared_topic::partitioner choose) {
+                                         declared_topic::partitioner&& choose) {
   const std::lock_guard lock(mutex_);
   const auto [at, is_new] = declared_.try_emplace(name, name, settings, std::move(choose));
   if (is_new) {
