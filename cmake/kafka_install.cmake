@@ -76,6 +76,11 @@ endforeach()
 foreach(program IN ITEMS kafka-cli kafka-bench)
   if(TARGET ${program})
     install(TARGETS ${program} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}" COMPONENT asio_kafka_programs)
+    # As for the libraries (src/CMakeLists.txt): the search path in the build folder is that of the installed program.
+    if(PROJECT_IS_TOP_LEVEL AND NOT multi_config AND NOT IS_ABSOLUTE "${CMAKE_INSTALL_LIBDIR}")
+      set_target_properties(${program} PROPERTIES BUILD_WITH_INSTALL_RPATH ON INSTALL_RPATH_USE_LINK_PATH ON)
+      kafka_link_shared_libraries_into("${CMAKE_BINARY_DIR}/${CMAKE_INSTALL_LIBDIR}")
+    endif()
   endif()
 endforeach()
 

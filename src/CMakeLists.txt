@@ -16,6 +16,9 @@ function(kafka_library name output)
     POSITION_INDEPENDENT_CODE ON
     DEFINE_SYMBOL ""  # the same commands for a static and a shared library, so that ccache knows them again
     INSTALL_RPATH "$ORIGIN"
+    # To change the search path when it installs, CMake would pad it with empty entries, which mean the current folder.
+    BUILD_WITH_INSTALL_RPATH ON
+    INSTALL_RPATH_USE_LINK_PATH ON
     CXX_VISIBILITY_PRESET ${kafka_visibility}
     VISIBILITY_INLINES_HIDDEN ON
     CXX_EXTENSIONS OFF
@@ -30,6 +33,17 @@ function(kafka_library name output)
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "SHARED_LIBRARY" AND NOT APPLE)
     target_link_options(${name} PRIVATE LINKER:--gc-sections LINKER:--exclude-libs,ALL)
+  endif()
+endfunction()
+
+# kafka_link_shared_libraries_into(FOLDER): symbolic links in the build folder, for what looks there once it is installed.
+function(kafka_link_shared_libraries_into folder)
+  if(BUILD_SHARED_LIBS)
+    file(MAKE_DIRECTORY "${folder}")
+    foreach(library IN ITEMS asio_kafka asio_kafka_fake)
+      set(name "lib${library}.so.${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+      file(CREATE_LINK "${PROJECT_BINARY_DIR}/src/${name}" "${folder}/${name}" SYMBOLIC)
+    endforeach()
   endif()
 endfunction()
 

@@ -69,26 +69,11 @@ kafka_compile_together(asio_kafka_rdkafka admin admin mock "mock|share" messages
 set(units "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/asio_kafka_rdkafka.dir/Unity")
 set_source_files_properties("${units}/unity_admin_cxx.cxx" "${units}/unity_mock_cxx.cxx" PROPERTIES COMPILE_OPTIONS $<${KAFKA_OPTIMIZED}:-Os>)
 
-# write_launcher(TO PROGRAMS LIBRARY HEADERS): asio-kafka-run and rdkafka.pc below TO, for these folders; they may move together.
-function(write_launcher to programs library headers)
-  file(RELATIVE_PATH library_from_program "${programs}" "${library}")
-  file(RELATIVE_PATH headers_from_library "${library}" "${headers}")
-  configure_file(asio-kafka-run.in "${to}/bin/asio-kafka-run" @ONLY)
-  configure_file(rdkafka.pc.in "${to}/rdkafka/pkgconfig/rdkafka.pc" @ONLY)
-endfunction()
-write_launcher("${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/bin" "${CMAKE_BINARY_DIR}/rdkafka" "${CMAKE_CURRENT_SOURCE_DIR}")
-
-# Into folders where no loader, compiler or pkg-config looks by itself: the system's librdkafka stays in use.
-if(KAFKA_INSTALL)
-  set(library "${CMAKE_INSTALL_LIBDIR}/asio-kafka")
-  set(made "${PROJECT_BINARY_DIR}/package")
-  write_launcher("${made}" "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}/asio-kafka" "${CMAKE_INSTALL_FULL_INCLUDEDIR}/asio-kafka")
-  set(CMAKE_INSTALL_DEFAULT_COMPONENT_NAME asio_kafka_rdkafka)
-  if(BUILD_SHARED_LIBS)
-    set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "$ORIGIN/..")
-  endif()
-  install(TARGETS asio_kafka_rdkafka LIBRARY DESTINATION "${library}")
-  install(FILES "${made}/rdkafka/pkgconfig/rdkafka.pc" DESTINATION "${library}/pkgconfig")
-  install(DIRECTORY librdkafka DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/asio-kafka")
-  install(PROGRAMS "${made}/bin/asio-kafka-run" DESTINATION "${CMAKE_INSTALL_BINDIR}")
+if(BUILD_SHARED_LIBS)
+  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "$ORIGIN/..")
+  kafka_link_shared_libraries_into("${CMAKE_BINARY_DIR}")
+else()
+  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "")
 endif()
+
+add_subdirectory(launcher)
