@@ -41,7 +41,7 @@ endif()
 # For code that records do not pass one by one, and for the embedded cluster. With gcc, few passes and little inlining take a quarter
 # less time than -Os, for an eighth more code. -ftree-pta must stay on: without it, gcc 12 generates wrong code.
 set(KAFKA_COMPACT_OPTIONS -Os)
-if(NOT KAFKA_STATIC)
+if(NOT KAFKA_SMALL)
   set(KAFKA_COLD_OPTIONS -O1)
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     set(KAFKA_COMPACT_OPTIONS -O1 -finline-limit=8 -fno-ipa-modref -fipa-icf -fcrossjumping -foptimize-sibling-calls)

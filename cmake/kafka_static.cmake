@@ -1,6 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # KAFKA_STATIC: the programs contain every library but glibc. glibc stays shared, because host names are looked up by its
 # plug-ins (NSS), which a program with a copy of its own cannot load reliably.
+# KAFKA_SELF_CONTAINED: librdkafka.so.1 contains them, too. scripts/portable has static libraries that are fit for that.
+
+set(KAFKA_SMALL ${KAFKA_STATIC})
+if(KAFKA_SELF_CONTAINED)
+  set(KAFKA_STATIC ON)
+  set(KAFKA_SMALL OFF)
+endif()
 
 if(KAFKA_STATIC)
   if(BUILD_SHARED_LIBS)
@@ -10,6 +17,8 @@ if(KAFKA_STATIC)
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
   set(OPENSSL_USE_STATIC_LIBS ON)
   set(ZLIB_USE_STATIC_LIBS ON)
+endif()
+if(KAFKA_SMALL)
   # A file to copy should be small. This nearly halves our part; the options come after those of the build type, and win.
   add_compile_options(-Os -ffunction-sections -fdata-sections)
   # Compiling the whole program at once saves another tenth. The library files of such a build are for its programs only.
@@ -38,6 +47,12 @@ endfunction()
 # kafka_link_statically(kafka-cli): one stripped file, without what nothing calls.
 function(kafka_link_statically target)
   if(NOT KAFKA_STATIC)
+    return()
+  endif()
+  if(KAFKA_SELF_CONTAINED)
+    target_link_libraries(${target} PRIVATE asio_kafka_own_libraries)
+    # librdkafka's callbacks may throw through OpenSSL, so its tables for unwinding stay.
+    target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections,--as-needed,-z,defs,-z,relro,-z,now -s)
     return()
   endif()
   include(CheckCXXSourceCompiles)

@@ -68,7 +68,7 @@ add_library(asio_kafka_client)
 add_library(asio_kafka::client ALIAS asio_kafka_client)
 kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
-target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_STATIC}>>>:-O2>)
+target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_SMALL}>>>:-O2>)
 
 # What a client does rarely. It is compiled to be small and quick to build, the rest for speed.
 add_library(asio_kafka_compact OBJECT)
@@ -136,7 +136,13 @@ if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
   endif()
 endif()
 
+if(KAFKA_SELF_CONTAINED)
+  add_library(asio_kafka_own_libraries OBJECT base/own_unwinder.cpp net/tls/own_openssl.cpp)
+  kafka_library(asio_kafka_own_libraries asio_kafka_own_libraries)
+  target_link_libraries(asio_kafka_own_libraries PRIVATE OpenSSL::Crypto)
+endif()
+
 option(KAFKA_BUILD_RDKAFKA "Build librdkafka.so.1, for programs written for librdkafka" ${PROJECT_IS_TOP_LEVEL})
-if(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_STATIC)
+if(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_SMALL)
   add_subdirectory(rdkafka)
 endif()

@@ -23,7 +23,7 @@ add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" $<TARGET_FILE:asio_kafka_rdkafka>)
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)
 
-if(TARGET asio_kafka_audit AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+if(TARGET asio_kafka_audit AND KAFKA_INSTALL AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   foreach(class IN ITEMS Replacing NothingElse Checking)
     add_test(NAME rdkafka/launcher/${class}
       COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/launcher/launcher_test.py" "${CMAKE_BINARY_DIR}" "${CMAKE_C_COMPILER}" ${class})

@@ -77,6 +77,7 @@ _LAW = (
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
+    (r"src/rdkafka/launcher/", dict(ours=("rdkafka",), boost=(), system=("posix", "intrin"))),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
     (r"src/rdkafka/(config/|cluster/(connecting|settings))", dict(ours=("base", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),

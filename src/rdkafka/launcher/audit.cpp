@@ -7,6 +7,7 @@
 // only. It therefore uses no C++ runtime, and after the start only system calls and functions on bytes.
 #include <dlfcn.h>
 #include <fcntl.h>
+#include <gnu/libc-version.h>
 #include <link.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -36,6 +37,7 @@ char report[PATH_MAX];   // the file of --check, or empty
 char** arguments = nullptr;
 bool is_starting = true;         // no code of the program has run
 bool overrides_modules = false;  // our library is in the global scope, before whatever is loaded from now on
+bool has_slow_calls = false;     // before glibc 2.35, an auditor sends every lazily bound call through the loader
 std::size_t static_tls = 0;
 
 string_view file_name(string_view path) {
@@ -136,6 +138,8 @@ unsigned la_version(unsigned) {
   // A copy: servers overwrite their environment with the title of the process.
   const char* const named = std::getenv("ASIO_KAFKA_REPORT");
   if (named && std::strlen(named) < sizeof report) std::strcpy(report, named);
+  const char* const binds_now = std::getenv("LD_BIND_NOW");
+  has_slow_calls = strverscmp(gnu_get_libc_version(), "2.35") < 0 && !(binds_now && *binds_now);
   return find_library() ? 1 : 0;  // every glibc accepts the first version, which has all that is used here
 }
 
@@ -166,6 +170,7 @@ unsigned la_objopen(link_map* object, Lmid_t, std::uintptr_t*) {
   if (is_ours(path, file)) {
     overrides_modules = overrides_modules || is_starting;
     record("loaded", library, " is loaded");
+    if (has_slow_calls) record("note", "this glibc", " slows down calls between libraries: set LD_BIND_NOW=1");
   } else if (file_name(path) != "asio-kafka-audit.so") {
     record_copy_in(path, file);
   }

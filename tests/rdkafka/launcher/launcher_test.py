@@ -136,6 +136,17 @@ class Replacing(Case):
                 self.assertEqual(self.output(run, *command), OURS)
                 self.assertEqual(self.output(run, "--preload", *command), OURS)
 
+    def test_the_installed_launcher_finds_its_library_and_headers(self):
+        self.output("cmake", "--install", BUILD, "--prefix", self.folder / "prefix", "--component", "asio_kafka_rdkafka")
+        run = self.folder / "prefix/bin/asio-kafka-run"
+        headers = Path(self.output(run, "pkg-config", "--variable=includedir", "rdkafka")).resolve()
+        self.assertEqual(headers, next(self.folder.glob("prefix/**/librdkafka/rdkafka.h")).parents[1])
+        # With BUILD_SHARED_LIBS, the C++ libraries are a component of their own.
+        variables = {**os.environ, "LD_LIBRARY_PATH": str(BUILD / "src")}
+        done = self.start(run, "--check", self.opener(), self.copy("librdkafka.so"), env=variables)
+        self.assertEqual((done.returncode, done.stdout), (0, OURS))
+        self.assertRegex(done.stderr, rf"{re.escape(str(self.folder))}/prefix/\S+/asio-kafka/librdkafka.so.1 is loaded")
+
     def test_nested_launchers_do_not_use_up_the_namespaces_of_the_loader(self):
         self.assertEqual(self.output(*[RUN] * 20, self.opener(), self.copy("librdkafka.so")), OURS)
 
