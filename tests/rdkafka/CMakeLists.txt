@@ -19,6 +19,7 @@ target_link_libraries(rdkafka_c_program PRIVATE asio_kafka_rdkafka)
 target_link_libraries(rdkafka_programs PRIVATE rdkafka_c_program)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_subdirectory(finder)
 add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" $<TARGET_FILE:asio_kafka_rdkafka>)
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)

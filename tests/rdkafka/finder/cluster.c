@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cluster.h"
+
+#include <stdlib.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "cluster_orders.h"
+#include "journal.h"
+
+cluster_shape cluster;
+
+static int orders;
+static pid_t process;
+
+void spawn_cluster(const char* library) {
+  int ends[2];
+  REQUIRE(socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) == 0, "the brokers run", "no socket");
+  process = fork();
+  REQUIRE(process >= 0, "the brokers run", "no process");
+  if (process == 0) {
+    dup2(ends[1], STDIN_FILENO);
+    if (library) setenv("LD_LIBRARY_PATH", library, 1);
+    execl("/proc/self/exe", "rdkafka_finder", "--serve", (char*)NULL);
+    _exit(2);
+  }
+  close(ends[1]);
+  orders = ends[0];
+}
+
+static size_t ask(order what, void* response, size_t capacity) {
+  const ssize_t size = send(orders, &what, sizeof what, MSG_NOSIGNAL) < 0 ? -1 : recv(orders, response, capacity, 0);
+  REQUIRE(size > 0, "the brokers run", "no response to order %d", what.kind);
+  return (size_t)size;
+}
+
+static int64_t ask_number(order_kind kind, int first, int second, int third) {
+  int64_t response = 0;
+  ask((order){kind, {first, second, third}}, &response, sizeof response);
+  return response;
+}
+
+void start_cluster(int brokers, int partitions) {
+  cluster = (cluster_shape){.brokers = brokers, .partitions = partitions};
+  ask((order){ORDER_START, {brokers, partitions}}, cluster.bootstrap_servers, sizeof cluster.bootstrap_servers - 1);
+  note("%d brokers, %d partitions", brokers, partitions);
+}
+
+void stop_cluster(void) {
+  int status = 0;
+  shutdown(orders, SHUT_RDWR);
+  waitpid(process, &status, 0);
+  REQUIRE(status == 0, "the brokers run", "their process ends with status %d", status);
+}
+
+void set_broker_down(int broker) {
+  note("broker %d goes down", broker);
+  ask_number(ORDER_DOWN, broker, 0, 0);
+}
+
+void set_broker_up(int broker) {
+  note("broker %d comes up", broker);
+  ask_number(ORDER_UP, broker, 0, 0);
+}
+
+void set_latency(int broker, int milliseconds) {
+  note("broker %d responds after %d ms", broker, milliseconds);
+  ask_number(ORDER_LATENCY, broker, milliseconds, 0);
+}
+
+void set_leader(int partition, int broker) {
+  note("partition %d gets leader %d", partition, broker);
+  ask_number(ORDER_LEADER, partition, broker, 0);
+}
+
+void push_error(int api, rd_kafka_resp_err_t code) {
+  note("the next request of API %d gets %s", api, rd_kafka_err2name(code));
+  ask_number(ORDER_ERROR, api, code, 0);
+}
+
+void heal_cluster(void) {
+  note("all faults end");
+  ask_number(ORDER_HEAL, 0, 0, 0);
+}
+
+void append(int partition, int count, int size) {
+  const int64_t end = ask_number(ORDER_APPEND, partition, count, size);
+  note("partition %d gets %d messages of %d bytes, and ends at %ld", partition, count, size, (long)end);
+}
+
+int read_log(int partition, logged* into, int capacity) {
+  // The last element stands for the end, so that no packet is empty.
+  return (int)(ask((order){ORDER_READ_LOG, {partition}}, into, (size_t)capacity * sizeof *into) / sizeof *into) - 1;
+}
+
+int64_t committed_offset(int partition) {
+  return ask_number(ORDER_COMMITTED, partition, 0, 0);
+}

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+// Several threads poll one queue, of one or two consumers, while another pauses, resumes, seeks back and stores.
+#include <pthread.h>
+#include <signal.h>
+#include <stdatomic.h>
+
+#include "clients.h"
+#include "families.h"
+
+enum { POLLERS_MAX = 4, CONSUMERS_MAX = 2, MESSAGES_MAX = 6000 };
+
+/// Consumer n reads partition n.
+static rd_kafka_t* consumers[CONSUMERS_MAX];
+static rd_kafka_queue_t* queue;
+static atomic_bool is_read[CONSUMERS_MAX][MESSAGES_MAX], must_stop;
+static atomic_int received;
+/// The application's own lock. Its callback for new messages takes it, as one that signals a condition does.
+static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+
+static void on_queue_event(rd_kafka_t* client, void* unused) {
+  (void)client, (void)unused;
+  pthread_mutex_lock(&mutex);
+  pthread_mutex_unlock(&mutex);
+}
+
+/// Stands for a scheduler that takes the processor away at any instruction.
+static void hold_up(int signal_number) {
+  (void)signal_number;
+  idle_us(1500);
+}
+
+static void* poll_messages(void* unused) {
+  while (!must_stop) {
+    rd_kafka_message_t* const message = rd_kafka_consume_queue(queue, 50);
+    if (!message) continue;
+    if (!message->err) {
+      REQUIRE(id_of(message) == message->offset, "a message has its payload", "offset %ld", (long)message->offset);
+      is_read[message->partition][message->offset] = true;
+      if (++received % 64 == 0) idle_us(50);
+    }
+    rd_kafka_message_destroy(message);
+  }
+  return unused;
+}
+
+static int first_unread(int partition) {
+  int offset = 0;
+  while (offset < MESSAGES_MAX && is_read[partition][offset]) ++offset;
+  return offset;
+}
+
+static void interfere(dice* random, int partition) {
+  rd_kafka_t* const consumer = consumers[partition];
+  const int step = below(random, 100), back = below(random, 200), reached = first_unread(partition);
+  partition_list* const list = list_of(1U << partition, reached > back ? reached - back : 0);
+  if (step < 70) {
+    note("pause and resume partition %d near %d", partition, reached);
+    set_paused(consumer, 1U << partition, true);
+    set_paused(consumer, 1U << partition, false);
+  } else if (step < 80 && reached > 0) {
+    note("seek partition %d back to %ld", partition, (long)list->elems->offset);
+    require_success("seek", code_of(rd_kafka_seek_partitions(consumer, list, FOREVER_MS)));
+  } else {
+    note("store an offset of partition %d under the application's lock", partition);
+    pthread_mutex_lock(&mutex);
+    idle_ms(back / 10);
+    require_success("offsets_store", rd_kafka_offsets_store(consumer, list));
+    pthread_mutex_unlock(&mutex);
+  }
+  rd_kafka_topic_partition_list_destroy(list);
+}
+
+static void open_consumer(dice* random, int partition) {
+  rd_kafka_conf_t* const conf = consumer_conf(EAGER);
+  set(conf, "enable.auto.offset.store", "false");
+  set(conf, "fetch.wait.max.ms", "10");
+  set(conf, "max.partition.fetch.bytes", "%d", ONE_OF(random, int, 16000, 1000000));
+  set(conf, "queued.max.messages.kbytes", "%d", ONE_OF(random, int, 20, 65536));
+  consumers[partition] = new_client(RD_KAFKA_CONSUMER, conf);
+  rd_kafka_queue_t* const own = rd_kafka_queue_get_consumer(consumers[partition]);
+  if (partition == 0) {
+    queue = own;
+  } else {
+    rd_kafka_queue_forward(own, queue);
+    rd_kafka_queue_destroy(own);
+  }
+  partition_list* const list = list_of(1U << partition, 0);
+  require_success("assign", rd_kafka_assign(consumers[partition], list));
+  rd_kafka_topic_partition_list_destroy(list);
+}
+
+void run_pollers(dice* random) {
+  start_cluster(1, between(random, 1, CONSUMERS_MAX));
+  sigaction(SIGUSR1, &(struct sigaction){.sa_handler = hold_up, .sa_flags = SA_RESTART}, NULL);
+  const int end = between(random, MESSAGES_MAX / 2, MESSAGES_MAX), poller_count = between(random, 1, POLLERS_MAX);
+  EACH_PARTITION(partition, all_partitions()) append(partition, end, 8);
+  EACH_PARTITION(partition, all_partitions()) open_consumer(random, partition);
+  if (chance(random, 40)) rd_kafka_queue_cb_event_enable(queue, on_queue_event, NULL);
+  idle_ms(below(random, 200));
+
+  note("%d threads poll", poller_count);
+  pthread_t pollers[POLLERS_MAX];
+  for (int at = 0; at < poller_count; ++at) pthread_create(&pollers[at], NULL, poll_messages, NULL);
+  for (int steps = between(random, 0, 25); steps > 0; --steps) {
+    expect("calls beside polling threads return");
+    const int before = received;
+    for (const int64_t until = now_ms() + 30; received == before && now_ms() < until;) idle_us(200);
+    for (int at = 1; at < poller_count; ++at) pthread_kill(pollers[at], SIGUSR1);
+    interfere(random, below(random, cluster.partitions));
+  }
+  expect("partitions that share a queue are read to their ends");
+  EACH_PARTITION(partition, all_partitions()) {
+    while (!is_read[partition][end - 1]) idle_ms(10);
+  }
+  expect("polling threads skip no message");
+  EACH_PARTITION(partition, all_partitions()) {
+    note("partition %d is read up to %d of %d", partition, first_unread(partition), end);
+    while (first_unread(partition) < end) idle_ms(10);
+  }
+  must_stop = true;
+  for (int at = 0; at < poller_count; ++at) pthread_join(pollers[at], NULL);
+
+  expect("destroy returns");
+  rd_kafka_queue_cb_event_enable(queue, NULL, NULL);
+  for (int at = cluster.partitions - 1; at >= 0; --at) {
+    rd_kafka_queue_t* const own = at == 0 ? queue : rd_kafka_queue_get_consumer(consumers[at]);
+    rd_kafka_queue_forward(own, NULL);
+    require_success("consumer_close", rd_kafka_consumer_close(consumers[at]));
+    rd_kafka_queue_destroy(own);
+  }
+  for (int at = 0; at < cluster.partitions; ++at) rd_kafka_destroy(consumers[at]);
+}
