@@ -14,6 +14,7 @@ static int64_t started_ms;
 static _Atomic(const char*) expected = "the program starts";
 static atomic_int ticks;
 static int ticks_max;
+static _Atomic int64_t last_tick_ms, stall_ms;
 
 enum { TICK_MS = 250 };
 
@@ -69,15 +70,24 @@ void expect(const char* invariant) {
   expected = invariant;
 }
 
+int64_t longest_stall_ms(void) {
+const int64_t current = now_ms() - last_tick_ms - TICK_MS;
+return current > stall_ms ? current : stall_ms;
+}
+
 /// Counts its own ticks rather than time: while the machine does not run this process, patience is not used up.
 static void* watch(void* unused) {
-  while (++ticks <= ticks_max) idle_ms(TICK_MS);
+  while (++ticks <= ticks_max) {
+idle_ms(TICK_MS);
+stall_ms = longest_stall_ms();
+last_tick_ms = now_ms();
+}
   fail(expected, "still waiting after %d s", ticks_max * TICK_MS / 1000);
   return unused;
 }
 
 void start_watchdog(int patience_seconds) {
-  started_ms = now_ms();
+  last_tick_ms = started_ms = now_ms();
   ticks_max = patience_seconds * 1000 / TICK_MS;
   pthread_t thread;
   pthread_create(&thread, NULL, watch, NULL);

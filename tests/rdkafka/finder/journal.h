@@ -25,6 +25,8 @@ PRINTF_LIKE(2) _Noreturn void fail(const char* invariant, const char* format, ..
 /// check has an upper limit of time, so a busy machine fails none.
 void expect(const char* invariant);
 void start_watchdog(int patience_seconds);
+/// For how long at a time the machine has not run this process, as far as the watchdog has seen.
+int64_t longest_stall_ms(void);
 
 /// For calls with a timeout: longer than the watchdog waits.
 enum { FOREVER_MS = 600000 };

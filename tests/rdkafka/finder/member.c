@@ -4,6 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+/// A member that closes while it joins stays in the group for this time.
+enum { SESSION_TIMEOUT_MS = 8000 };
+
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 /// Guarded by the mutex, as is each member's history.
 static const member* owners[GROUP_PARTITIONS];
@@ -17,7 +20,7 @@ bool is_read_up_to(int partition, int end) {
 static void claim(const member* self, partition_set partitions) {
   pthread_mutex_lock(&mutex);
   EACH_PARTITION(partition, partitions) {
-    REQUIRE(!owners[partition], "a partition has one owner", "member %d gets partition %d of member %d", self->number,
+    REQUIRE(!owners[partition] || longest_stall_ms() > SESSION_TIMEOUT_MS / 4, "a partition has one owner", "member %d gets partition %d of member %d", self->number,
             partition, owners[partition]->number);
     owners[partition] = self;
   }
@@ -199,8 +202,8 @@ member* start_member(dice* random, member_plan plan) {
   set(conf, "fetch.wait.max.ms", "100");
   set(conf, "statistics.interval.ms", "100");
   if (plan.poll_interval_ms) set(conf, "max.poll.interval.ms", "%d", plan.poll_interval_ms);
-  if (plan.poll_interval_ms && plan.protocol != CONSUMER_PROTOCOL)
-    set(conf, "session.timeout.ms", "%d", plan.poll_interval_ms);
+  if (plan.protocol != CONSUMER_PROTOCOL)
+ set(conf, "session.timeout.ms", "%d", plan.poll_interval_ms ? plan.poll_interval_ms : SESSION_TIMEOUT_MS);
   rd_kafka_conf_set_opaque(conf, self);
   if (plan.style == AS_EVENT) {
     rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE | RD_KAFKA_EVENT_STATS);

@@ -144,8 +144,9 @@ static void assign(dice* random) {
     note("%s partition %d at %ld", adds ? "add" : "assign", one->partition, (long)one->offset);
     model_assign(one->partition, one->offset);
   }
-  require_success("assign", adds ? code_of(rd_kafka_incremental_assign(consumer.client, list))
-                                 : rd_kafka_assign(consumer.client, list));
+  // A former member keeps to the calls of its protocol.
+require_success("assign", consumer.is_subscribed ? apply_rebalance(consumer.client, ERR(_ASSIGN_PARTITIONS), list) : adds ? code_of(rd_kafka_incremental_assign(consumer.client, list))
+ : rd_kafka_assign(consumer.client, list));
   rd_kafka_topic_partition_list_destroy(list);
   require_assignment();
 }
