@@ -35,7 +35,7 @@ static void start_call(dice* random, admin_call call, rd_kafka_queue_t* results)
   } else if (call == DELETE_RECORDS) {
     one->offset = ONE_OF(random, int64_t, number, RD_KAFKA_OFFSET_END, 1000);
     if (one->partition > 0 && chance(random, 70)) rd_kafka_topic_partition_list_add(list, TOPIC, 0)->offset = 1;
-rd_kafka_DeleteRecords_t* request = rd_kafka_DeleteRecords_new(list);
+    rd_kafka_DeleteRecords_t* request = rd_kafka_DeleteRecords_new(list);
     rd_kafka_DeleteRecords(client, &request, 1, NULL, results);
     rd_kafka_DeleteRecords_destroy(request);
   } else {
@@ -57,7 +57,7 @@ static void record_result(admin_call call, rd_kafka_event_t* event) {
     record(subject, "fails with %s", rd_kafka_err2name(rd_kafka_event_error(event)));
   } else if (call == DELETE_RECORDS) {
     const partition_list* const list = rd_kafka_DeleteRecords_result_offsets(event);
-for (int at = 0; at < list->cnt; ++at) record_partition(subject, &list->elems[at]);
+    for (int at = 0; at < list->cnt; ++at) record_partition(subject, &list->elems[at]);
   } else if (call == LIST_OFFSETS) {
     record_partition(subject,
                      rd_kafka_ListOffsetsResultInfo_topic_partition(*rd_kafka_ListOffsets_result_infos(event, &count)));

@@ -54,6 +54,10 @@ void stop_cluster(void) {
   REQUIRE(status == 0, "the brokers run", "their process ends with status %d", status);
 }
 
+void set_session_timeout(int milliseconds) {
+  ask_number(ORDER_SESSION_TIMEOUT, milliseconds, 0, 0);
+}
+
 void set_broker_down(int broker) {
   note("broker %d goes down", broker);
   ask_number(ORDER_DOWN, broker, 0, 0);

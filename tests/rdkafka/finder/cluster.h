@@ -29,6 +29,8 @@ typedef struct {
 void spawn_cluster(const char* library);
 void start_cluster(int brokers, int partitions);
 void stop_cluster(void);
+/// For group.protocol=consumer, where the broker decides it. Without this call, sessions do not end.
+void set_session_timeout(int milliseconds);
 
 void set_broker_down(int broker);
 void set_broker_up(int broker);

@@ -6,6 +6,7 @@
 
 typedef enum {
   ORDER_START,
+  ORDER_SESSION_TIMEOUT,
   ORDER_DOWN,
   ORDER_UP,
   ORDER_LATENCY,

@@ -100,6 +100,9 @@ void serve_orders(int socket) {
         response = cluster.bootstrap_servers;
         size = strlen(response);
         break;
+      case ORDER_SESSION_TIMEOUT:
+        rd_kafka_mock_set_group_consumer_session_timeout_ms(mock, first);
+        break;
       case ORDER_DOWN:
         rd_kafka_mock_broker_set_down(mock, first);
         break;

@@ -22,9 +22,9 @@ static void join(dice* random, member_plan plan) {
   members[member_count++] = start_member(random, plan);
 }
 
-static void leave(dice* random) {
+static void leave(dice* random, bool is_stable) {
   const int at = below(random, member_count);
-  stop_member(members[at]);
+  stop_member(members[at], is_stable);
   members[at] = members[--member_count];
 }
 
@@ -109,13 +109,13 @@ static void run_slow_member(dice* random) {
   plan.poll_interval_ms = 1000;
   join(random, plan);
   await_messages();
-  leave(random);
+  leave(random, false);
 }
 
 /// The last member reads new messages of all partitions, and closes.
 static void finish(dice* random, bool has_faults) {
   heal_cluster();
-  while (member_count > 1) leave(random);
+  while (member_count > 1) leave(random, false);
   await_balance();
   await_state(members[0], "cgrp join_state", "steady", "cgrp.join_state is steady after a rebalance");
   const int rebalances = members[0]->rebalances;
@@ -123,7 +123,7 @@ static void finish(dice* random, bool has_faults) {
   await_messages();
   const bool is_undisturbed =
       members[0]->plan.style == NO_CALLBACK ? !has_faults : members[0]->rebalances == rebalances;
-  leave(random);
+  leave(random, is_undisturbed);
   EACH_PARTITION(partition, all_partitions()) {
     const int64_t found = committed_offset(partition);
     REQUIRE(found == ends[partition] || !is_undisturbed,
@@ -134,6 +134,7 @@ static void finish(dice* random, bool has_faults) {
 
 void run_group(dice* random) {
   start_cluster(between(random, 1, 3), GROUP_PARTITIONS);
+  set_session_timeout(SESSION_TIMEOUT_MS);
   protocol = (group_protocol)below(random, 3);
   grow(random, all_partitions());
   if (chance(random, 8)) {
@@ -153,7 +154,7 @@ void run_group(dice* random) {
     const int step = below(random, has_faults ? 100 : 60);
     if (step < 45) {
       const bool joins = member_count == 1 || (member_count < MEMBERS_MAX && chance(random, 50));
-      joins ? join(random, some_plan(random)) : leave(random);
+      joins ? join(random, some_plan(random)) : leave(random, is_comparable);
     } else if (step < 60) {
       grow(random, (partition_set)roll(random));
     } else {

@@ -71,17 +71,17 @@ void expect(const char* invariant) {
 }
 
 int64_t longest_stall_ms(void) {
-const int64_t current = now_ms() - last_tick_ms - TICK_MS;
-return current > stall_ms ? current : stall_ms;
+  const int64_t current = now_ms() - last_tick_ms - TICK_MS;
+  return current > stall_ms ? current : stall_ms;
 }
 
 /// Counts its own ticks rather than time: while the machine does not run this process, patience is not used up.
 static void* watch(void* unused) {
   while (++ticks <= ticks_max) {
-idle_ms(TICK_MS);
-stall_ms = longest_stall_ms();
-last_tick_ms = now_ms();
-}
+    idle_ms(TICK_MS);
+    stall_ms = longest_stall_ms();
+    last_tick_ms = now_ms();
+  }
   fail(expected, "still waiting after %d s", ticks_max * TICK_MS / 1000);
   return unused;
 }

@@ -4,9 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/// A member that closes while it joins stays in the group for this time.
-enum { SESSION_TIMEOUT_MS = 8000 };
-
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 /// Guarded by the mutex, as is each member's history.
 static const member* owners[GROUP_PARTITIONS];
@@ -20,8 +17,8 @@ bool is_read_up_to(int partition, int end) {
 static void claim(const member* self, partition_set partitions) {
   pthread_mutex_lock(&mutex);
   EACH_PARTITION(partition, partitions) {
-    REQUIRE(!owners[partition] || longest_stall_ms() > SESSION_TIMEOUT_MS / 4, "a partition has one owner", "member %d gets partition %d of member %d", self->number,
-            partition, owners[partition]->number);
+    REQUIRE(!owners[partition] || longest_stall_ms() > SESSION_TIMEOUT_MS / 4, "a partition has one owner",
+            "member %d gets partition %d of member %d", self->number, partition, owners[partition]->number);
     owners[partition] = self;
   }
   pthread_mutex_unlock(&mutex);
@@ -84,7 +81,8 @@ static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what, partition
   note("member %d: %s %#x", self->number, rd_kafka_err2name(what), partitions);
   REQUIRE(pthread_equal(pthread_self(), self->poller), "callbacks run on the thread that polls",
           "a rebalance does not");
-  REQUIRE(!self->owes_answer, "a rebalance waits for the answer to the one before", "member %d", self->number);
+  REQUIRE(!self->owes_answer || self->is_closing, "a rebalance waits for the answer to the one before", "member %d",
+          self->number);
   await_answerer(self);
   if (!self->is_closing) {
     const partition_set found = assignment_of(client), owned = self->owned;
@@ -163,8 +161,8 @@ static void poll_message(member* self) {
 static void close_member(member* self) {
   note("member %d closes", self->number);
   self->is_closing = true;
-  // An assignment that is answered during the close is dropped, and never revoked.
-  const partition_set held = self->plan.style == NO_CALLBACK ? 0 : assignment_of(self->client);
+  // librdkafka does not wait for the answer to a rebalance that began before the close.
+  const partition_set held = self->plan.style != NO_CALLBACK && self->is_group_stable ? assignment_of(self->client) : 0;
   release(self, all_partitions());
   if (self->plan.style == AS_EVENT) {
     require_success("consumer_close_queue", code_of(rd_kafka_consumer_close_queue(self->client, self->queue)));
@@ -203,7 +201,7 @@ member* start_member(dice* random, member_plan plan) {
   set(conf, "statistics.interval.ms", "100");
   if (plan.poll_interval_ms) set(conf, "max.poll.interval.ms", "%d", plan.poll_interval_ms);
   if (plan.protocol != CONSUMER_PROTOCOL)
- set(conf, "session.timeout.ms", "%d", plan.poll_interval_ms ? plan.poll_interval_ms : SESSION_TIMEOUT_MS);
+    set(conf, "session.timeout.ms", "%d", plan.poll_interval_ms ? plan.poll_interval_ms : SESSION_TIMEOUT_MS);
   rd_kafka_conf_set_opaque(conf, self);
   if (plan.style == AS_EVENT) {
     rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE | RD_KAFKA_EVENT_STATS);
@@ -220,7 +218,8 @@ member* start_member(dice* random, member_plan plan) {
   return self;
 }
 
-void stop_member(member* self) {
+void stop_member(member* self, bool is_group_stable) {
+  self->is_group_stable = is_group_stable;
   expect("close returns");
   self->must_close = true;
   pthread_join(self->poller, NULL);

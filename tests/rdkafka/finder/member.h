@@ -6,6 +6,8 @@
 #include "statistics.h"
 
 enum { GROUP_PARTITIONS = 6, GROUP_MESSAGES_MAX = 1000 };
+/// A member that closes while it joins may stay in the group for this time.
+enum { SESSION_TIMEOUT_MS = 8000 };
 
 typedef enum { NO_CALLBACK, IN_CALLBACK, FROM_OTHER_THREAD, AS_EVENT } answer_style;
 
@@ -30,7 +32,7 @@ typedef struct {
   dice random;
   rd_kafka_queue_t* queue;
   pthread_t poller, answerer;
-  bool has_answerer;
+  bool has_answerer, is_group_stable;
   atomic_bool must_close, is_closing;
   _Atomic partition_set owned;     ///< from the callback that assigns to the call that unassigns
   _Atomic partition_set readable;  ///< the same, but until that call has returned
@@ -43,7 +45,7 @@ typedef struct {
 
 member* start_member(dice* random, member_plan plan);
 /// Closes and destroys it.
-void stop_member(member* self);
+void stop_member(member* self, bool is_group_stable);
 /// Records the rebalances since the last call. Successive ones of a kind count as one, since brokers may divide them.
 void record_rebalances(member* self);
 

@@ -102,7 +102,7 @@ static void read_to_end(void) {
 static void read_some(dice* random) {
   int count = between(random, 1, 12);
   consumer.interruptions = chance(random, 25) ? 2 : 0;
-  if (chance(random, 25) || (is_comparable && count_of(partitions_with_backlog()) > 1)) {
+  if (chance(random, 25) || !partitions_with_backlog() || (is_comparable && count_of(partitions_with_backlog()) > 1)) {
     read_to_end();
   } else {
     note("read %d messages of %#x", count, partitions_with_backlog());
@@ -145,8 +145,9 @@ static void assign(dice* random) {
     model_assign(one->partition, one->offset);
   }
   // A former member keeps to the calls of its protocol.
-require_success("assign", consumer.is_subscribed ? apply_rebalance(consumer.client, ERR(_ASSIGN_PARTITIONS), list) : adds ? code_of(rd_kafka_incremental_assign(consumer.client, list))
- : rd_kafka_assign(consumer.client, list));
+  require_success("assign", consumer.is_subscribed ? apply_rebalance(consumer.client, ERR(_ASSIGN_PARTITIONS), list)
+                            : adds                 ? code_of(rd_kafka_incremental_assign(consumer.client, list))
+                                                   : rd_kafka_assign(consumer.client, list));
   rd_kafka_topic_partition_list_destroy(list);
   require_assignment();
 }
@@ -175,6 +176,7 @@ static void seek(dice* random) {
 static void pause_or_resume(dice* random) {
   const bool pauses = !(model.paused & model.assigned);
   const partition_set chosen = some_of(random, pauses ? started_partitions() : model.paused & model.assigned);
+  if (!chosen) return;
   note("%s %#x", pauses ? "pause" : "resume", chosen);
   set_paused(consumer.client, chosen, pauses);
   model.paused ^= chosen;
@@ -182,6 +184,7 @@ static void pause_or_resume(dice* random) {
 
 static void store(dice* random) {
   const int partition = below(random, cluster.partitions);
+  if (model.starting >> partition & 1U) return;
   partition_list* const list = list_of(1U << partition, some_offset(random, partition));
   const rd_kafka_resp_err_t code = rd_kafka_offsets_store(consumer.client, list);
   note("store %ld for partition %d: %s", (long)list->elems->offset, partition, rd_kafka_err2name(code));
@@ -411,6 +414,7 @@ static void run_consumer(dice* random) {
   const bool leaves_early = chance(random, 50) && consumer.is_subscribed;
   if (leaves_early) go_on_without_group(random);
 
+  if (consumer.is_subscribed) await_commits();
   note("close");
   expect("close returns");
   require_success("consumer_close", rd_kafka_consumer_close(consumer.client));
@@ -438,8 +442,11 @@ void run_reader(dice* random) {
   start_cluster(brokers, ONE_OF(random, int, 1, 1, 2, 3));
   is_comparable = chance(random, 70);
   has_faults = chance(random, 70);
-  EACH_PARTITION(partition, all_partitions()) model.partitions[partition].committed = RD_KAFKA_OFFSET_INVALID;
+  EACH_PARTITION(partition, all_partitions()) {
+    model.partitions[partition].stored = model.partitions[partition].committed = RD_KAFKA_OFFSET_INVALID;
+  }
   grow(random, all_partitions());
   grow(random, all_partitions());
-  for (int count = between(random, 1, 2); count > 0; --count) run_consumer(random);
+  // No consumer follows a member: librdkafka's close does not always wait until it has left.
+  for (int count = between(random, 1, 2); count > 0 && !consumer.is_subscribed; --count) run_consumer(random);
 }

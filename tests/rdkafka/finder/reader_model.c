@@ -35,6 +35,7 @@ void model_unassign(partition_set partitions) {
   }
   model.assigned &= ~partitions;
   model.starting &= ~partitions;
+  model.owes_end &= ~partitions;
 }
 
 void model_store(int partition, int64_t offset) {

@@ -41,9 +41,10 @@ static rd_kafka_error_t* call_once(transaction_call call, int64_t offset, int ti
 /// Repeats the call while its error is retriable. Returns false if the transaction must be aborted.
 static bool complete(dice* random, transaction_call call, int64_t offset) {
   static const word names[] = {"init_transactions", "send_offsets", "commit_transaction", "abort_transaction"};
-  expect("calls for transactions complete");
+  expect(has_faults ? "calls for transactions complete after faults" : "calls for transactions complete");
   const bool is_hasty = chance(random, 30) && call != SEND_OFFSETS;
-  for (int timeout_ms = is_hasty ? 5 : 60000;; timeout_ms += 20) {
+
+  for (int timeout_ms = is_hasty ? 5 : has_faults ? 2000 : 60000;; timeout_ms += 20) {
     rd_kafka_error_t* const error = call_once(call, offset, timeout_ms);
     note("%s within %d ms: %s", names[call], timeout_ms, error ? rd_kafka_error_string(error) : "done");
     if (!error) return true;
