@@ -2,6 +2,8 @@
 // A member of the group, with a thread that polls it. It checks its rebalances against those of the other members.
 #pragma once
 
+#include <pthread.h>
+
 #include "clients.h"
 #include "statistics.h"
 

@@ -70,12 +70,6 @@ static void fill_producer(dice* random) {
   rd_kafka_destroy(producer);
 }
 
-static int on_statistics(rd_kafka_t* client, char* json, size_t size, void* unused) {
-  (void)client, (void)size, (void)unused;
-  keep_statistics(&newest, json);
-  return 0;
-}
-
 static void neglect_consumer(dice* random) {
   enum { FETCH_BYTES = 64 * KIB };
   start_cluster(1, 1);
@@ -90,7 +84,7 @@ static void neglect_consumer(dice* random) {
   set(conf, "queued.max.messages.kbytes", "%d", kbytes_max);
   set(conf, "max.partition.fetch.bytes", "%d", FETCH_BYTES);
   set(conf, "statistics.interval.ms", "100");
-  rd_kafka_conf_set_stats_cb(conf, on_statistics);
+  watch_statistics(conf, &newest);
   rd_kafka_t* const consumer = new_client(RD_KAFKA_CONSUMER, conf);
   heap_at_start = heap_bytes();
   partition_list* const list = list_of(1, 0);

@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Several threads poll one queue, of one or two consumers, while another pauses, resumes, seeks back and stores.
+#include <errno.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdatomic.h>
+#include <time.h>
+#include <unistd.h>
 
 #include "clients.h"
 #include "families.h"
@@ -14,6 +17,7 @@ static rd_kafka_t* consumers[CONSUMERS_MAX];
 static rd_kafka_queue_t* queue;
 static atomic_bool is_read[CONSUMERS_MAX][MESSAGES_MAX], must_stop;
 static atomic_int received;
+static _Thread_local volatile sig_atomic_t is_timer_set;
 /// The application's own lock. Its callback for new messages takes it, as one that signals a condition does.
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 
@@ -26,20 +30,38 @@ static void on_queue_event(rd_kafka_t* client, void* unused) {
 /// Stands for a scheduler that takes the processor away at any instruction.
 static void hold_up(int signal_number) {
   (void)signal_number;
-  idle_us(1500);
+  const int saved = errno;
+  idle_us(2000);
+  errno = saved;
+  is_timer_set = false;
 }
 
+static timer_t timer_of_this_thread(void) {
+  struct sigevent event = {.sigev_notify = SIGEV_THREAD_ID, .sigev_signo = SIGUSR1};
+  event._sigev_un._tid = gettid();
+  timer_t timer;
+  REQUIRE(timer_create(CLOCK_MONOTONIC, &event, &timer) == 0, "the program has timers", "errno %d", errno);
+  return timer;
+}
+
+/// While messages come, the thread is held up every few microseconds.
 static void* poll_messages(void* unused) {
+  const timer_t timer = timer_of_this_thread();
   while (!must_stop) {
     rd_kafka_message_t* const message = rd_kafka_consume_queue(queue, 50);
     if (!message) continue;
     if (!message->err) {
       REQUIRE(id_of(message) == message->offset, "a message has its payload", "offset %ld", (long)message->offset);
       is_read[message->partition][message->offset] = true;
-      if (++received % 64 == 0) idle_us(50);
+      const int count = ++received;
+      if (!is_timer_set) {
+        is_timer_set = true;
+        timer_settime(timer, 0, &(struct itimerspec){.it_value.tv_nsec = 10000 + count % 32 * 1000}, NULL);
+      }
     }
     rd_kafka_message_destroy(message);
   }
+  timer_delete(timer);
   return unused;
 }
 
@@ -101,11 +123,11 @@ void run_pollers(dice* random) {
   note("%d threads poll", poller_count);
   pthread_t pollers[POLLERS_MAX];
   for (int at = 0; at < poller_count; ++at) pthread_create(&pollers[at], NULL, poll_messages, NULL);
-  for (int steps = between(random, 0, 25); steps > 0; --steps) {
+  for (int steps = between(random, 0, 40); steps > 0; --steps) {
     expect("calls beside polling threads return");
     const int before = received;
     for (const int64_t until = now_ms() + 30; received == before && now_ms() < until;) idle_us(200);
-    for (int at = 1; at < poller_count; ++at) pthread_kill(pollers[at], SIGUSR1);
+    idle_us(below(random, 2000));
     interfere(random, below(random, cluster.partitions));
   }
   expect("partitions that share a queue are read to their ends");

@@ -7,6 +7,7 @@
 #include "families.h"
 #include "faults.h"
 #include "ledger.h"
+#include "statistics.h"
 
 enum { MANY = 1000000, LONG_TIMEOUT_MS = 300000 };
 
@@ -20,6 +21,7 @@ static rd_kafka_queue_t* main_queue;
 /// If there is one, the topic keeps the settings that it has.
 static rd_kafka_topic_t* held_topic;
 static atomic_int senders_at_work;
+static statistics newest;
 /// The most attempts of one message that the faults so far can have failed.
 static int attempts_lost;
 static bool has_rejection;
@@ -36,6 +38,7 @@ static void serve(int timeout_ms) {
     for (const rd_kafka_message_t* message; (message = rd_kafka_event_message_next(event));)
       enter_report(producer, message, NULL);
   }
+  if (rd_kafka_event_type(event) == RD_KAFKA_EVENT_STATS) keep_statistics(&newest, rd_kafka_event_stats(event));
   if (event) rd_kafka_event_destroy(event);
 }
 
@@ -202,11 +205,13 @@ static rd_kafka_conf_t* plan_settings(dice* random) {
   set(conf, "batch.num.messages", "%d", ONE_OF(random, int, 3, 20, 10000));
   set(conf, "max.in.flight", "%d", ONE_OF(random, int, 1, 5, 5));
   set(conf, "compression.type", "%s", ONE_OF(random, word, "none", "none", "lz4", "snappy"));
+  set(conf, "statistics.interval.ms", "200");
   note("reports come as %s", plan.uses_events ? "events" : "callbacks");
   if (plan.uses_events) {
-    rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_DR);
+    rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_STATS);
   } else {
     rd_kafka_conf_set_dr_msg_cb(conf, enter_report);
+    watch_statistics(conf, &newest);
   }
   return conf;
 }
@@ -281,6 +286,10 @@ void run_producer(dice* random) {
   while (rd_kafka_outq_len(producer) > 0) serve(20);
   const rd_kafka_resp_err_t fatal = rd_kafka_fatal_error(producer, NULL, 0);
   REQUIRE(!fatal || is_reference, "faults that pass are not fatal", "%s", rd_kafka_err2name(fatal));
+  expect("statistics count no message after the last report");
+  for (const int seen = newest.count; newest.count == seen || number_in_statistics(&newest, "msg_cnt") != 0 ||
+                                      number_in_statistics(&newest, "msg_size") != 0;)
+    serve(50);
   expect("destroy returns");
   if (held_topic) rd_kafka_topic_destroy(held_topic);
   rd_kafka_queue_destroy(main_queue);

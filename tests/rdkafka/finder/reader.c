@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Consumers, one after the other, assign or subscribe, read, seek, pause, store and commit. A model knows each result.
+#include <stdio.h>
 #include <string.h>
 
 #include "families.h"

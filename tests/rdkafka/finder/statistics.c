@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "statistics.h"
 
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -19,6 +20,17 @@ static void replace(statistics* in, char* json) {
 void keep_statistics(statistics* in, const char* json) {
   replace(in, strdup(json));
   ++in->count;
+}
+
+static int on_statistics(rd_kafka_t* client, char* json, size_t size, void* opaque) {
+  (void)client, (void)size;
+  keep_statistics(opaque, json);
+  return 0;
+}
+
+void watch_statistics(rd_kafka_conf_t* conf, statistics* in) {
+  rd_kafka_conf_set_opaque(conf, in);
+  rd_kafka_conf_set_stats_cb(conf, on_statistics);
 }
 
 void drop_statistics(statistics* in) {

@@ -2,7 +2,7 @@
 // The newest statistics of a client. Any thread may keep and read them.
 #pragma once
 
-#include <pthread.h>
+#include <librdkafka/rdkafka.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -12,6 +12,8 @@ typedef struct {
   atomic_int count;  ///< of those that have come
 } statistics;
 
+/// Sets the callback for statistics and the opaque.
+void watch_statistics(rd_kafka_conf_t* conf, statistics* in);
 void keep_statistics(statistics* in, const char* json);
 void drop_statistics(statistics* in);
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Transactions with messages from several threads and with offsets, handled as rdkafka.h says, while brokers fail.
+#include <pthread.h>
+
 #include "families.h"
 #include "faults.h"
 #include "ledger.h"
@@ -11,12 +13,6 @@ static bool has_faults;
 static int32_t messages_of_sender[SENDERS_MAX];
 static bool is_committed[MESSAGES_MAX];
 static int64_t offset_committed = RD_KAFKA_OFFSET_INVALID;
-
-static int on_statistics(rd_kafka_t* client, char* json, size_t size, void* unused) {
-  (void)client, (void)size, (void)unused;
-  keep_statistics(&newest, json);
-  return 0;
-}
 
 static void await_state(const char* state) {
   note("wait for the state %s", state);
@@ -138,7 +134,7 @@ static void run_instance(dice* random) {
   set(conf, "linger.ms", "%d", ONE_OF(random, int, 0, 5, 100));
   set(conf, "batch.num.messages", "%d", ONE_OF(random, int, 4, 10000));
   set(conf, "statistics.interval.ms", "100");
-  rd_kafka_conf_set_stats_cb(conf, on_statistics);
+  watch_statistics(conf, &newest);
   rd_kafka_conf_set_dr_msg_cb(conf, enter_report);
   for (int faults = has_faults ? below(random, 3) : 0; faults > 0; --faults)
     push_passing_error(random, API_INIT_PRODUCER_ID);
