@@ -10,7 +10,7 @@
 
 // The child of a process with threads cannot start threads under the thread sanitizer, and may find the address
 // sanitizer's locks taken. There the parent runs alone.
-#if defined(__SANITIZE_THREAD__) || defined(__SANITIZE_ADDRESS__)
+#ifdef FINDER_SANITIZED
 static const bool can_fork = false;
 #else
 static const bool can_fork = true;
