@@ -230,6 +230,10 @@ static void judge_failure(int id, const sent_message* sent) {
   if (sent->code == ERR(_UNKNOWN_PARTITION)) return;
   if (plan.purges && (sent->code == ERR(_PURGE_QUEUE) || sent->code == ERR(_PURGE_INFLIGHT))) return;
   if (has_rejection && sent->code == ERR(TOPIC_AUTHORIZATION_FAILED)) return;
+  // After a gap in the sequence, a message that may have been written cannot be sent again without the risk of a copy.
+  const bool may_have_gap = plan.is_idempotent && (has_rejection || plan.purges || plan.timeout_ms < LONG_TIMEOUT_MS);
+  if (may_have_gap && (sent->status == RD_KAFKA_MSG_STATUS_POSSIBLY_PERSISTED || (is_reference && has_rejection)))
+    return;
   if (may_run_out_of_retries()) return;
   REQUIRE(sent->code == ERR(_MSG_TIMED_OUT), "no message fails while it has retries left",
           "message %d fails with %s; at most %d attempts have failed", id, name, attempts_lost);
