@@ -166,9 +166,9 @@ static void seek(dice* random) {
   partition_list* const list = list_of(some_of(random, started_partitions()), 0);
   for (rd_kafka_topic_partition_t* one = list->elems; one < list->elems + list->cnt; ++one) {
     one->offset = some_start(random, one->partition);
-// librdkafka may carry out a seek to the tail after a later call has chosen another offset.
-if (one->offset <= RD_KAFKA_OFFSET_TAIL_BASE) one->offset = RD_KAFKA_OFFSET_END;
-note("seek partition %d to %ld", one->partition, (long)one->offset);
+    // librdkafka may carry out a seek to the tail after a later call has chosen another offset.
+    if (one->offset <= RD_KAFKA_OFFSET_TAIL_BASE) one->offset = RD_KAFKA_OFFSET_END;
+    note("seek partition %d to %ld", one->partition, (long)one->offset);
     model_seek(one->partition, one->offset);
   }
   if (list->cnt > 0) require_success("seek", code_of(rd_kafka_seek_partitions(consumer.client, list, FOREVER_MS)));
