@@ -16,6 +16,9 @@ function(kafka_library name output)
     POSITION_INDEPENDENT_CODE ON
     DEFINE_SYMBOL ""  # the same commands for a static and a shared library, so that ccache knows them again
     INSTALL_RPATH "$ORIGIN"
+    # To change the search path when it installs, CMake would pad it with empty entries, which mean the current folder.
+    BUILD_WITH_INSTALL_RPATH ON
+    INSTALL_RPATH_USE_LINK_PATH ON
     CXX_VISIBILITY_PRESET ${kafka_visibility}
     VISIBILITY_INLINES_HIDDEN ON
     CXX_EXTENSIONS OFF
@@ -30,6 +33,17 @@ function(kafka_library name output)
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "SHARED_LIBRARY" AND NOT APPLE)
     target_link_options(${name} PRIVATE LINKER:--gc-sections LINKER:--exclude-libs,ALL)
+  endif()
+endfunction()
+
+# kafka_link_shared_libraries_into(FOLDER): symbolic links in the build folder, for what looks there once it is installed.
+function(kafka_link_shared_libraries_into folder)
+  if(BUILD_SHARED_LIBS)
+    file(MAKE_DIRECTORY "${folder}")
+    foreach(library IN ITEMS asio_kafka asio_kafka_fake)
+      set(name "lib${library}.so.${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+      file(CREATE_LINK "${PROJECT_BINARY_DIR}/src/${name}" "${folder}/${name}" SYMBOLIC)
+    endforeach()
   endif()
 endfunction()
 
@@ -54,7 +68,7 @@ add_library(asio_kafka_client)
 add_library(asio_kafka::client ALIAS asio_kafka_client)
 kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
-target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_STATIC}>>>:-O2>)
+target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_SMALL}>>>:-O2>)
 
 # What a client does rarely. It is compiled to be small and quick to build, the rest for speed.
 add_library(asio_kafka_compact OBJECT)
@@ -122,7 +136,13 @@ if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
   endif()
 endif()
 
+if(KAFKA_SELF_CONTAINED)
+  add_library(asio_kafka_own_libraries OBJECT base/own_unwinder.cpp net/tls/own_openssl.cpp)
+  kafka_library(asio_kafka_own_libraries asio_kafka_own_libraries)
+  target_link_libraries(asio_kafka_own_libraries PRIVATE OpenSSL::Crypto)
+endif()
+
 option(KAFKA_BUILD_RDKAFKA "Build librdkafka.so.1, for programs written for librdkafka" ${PROJECT_IS_TOP_LEVEL})
-if(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_STATIC)
+if(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_SMALL)
   add_subdirectory(rdkafka)
 endif()

@@ -78,6 +78,7 @@ _LAW = (
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
+    (r"src/rdkafka/launcher/", dict(ours=("rdkafka",), boost=(), system=("posix", "intrin"))),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
     (r"src/rdkafka/(config/|cluster/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
@@ -99,7 +100,7 @@ _ROOMS = {
     "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
                  "": ("log", "groups", "share")},
     "src/rdkafka": {
-        "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
+        "launcher": (), "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
         **dict.fromkeys(("produce", "consume", "mock"), ("base", "config", "handle", "cluster")),
         "admin": ("base", "config", "handle", "cluster", "produce", "consume"),
         "": ("base", "config", "handle", "cluster", "produce", "consume", "mock"),
