@@ -216,8 +216,8 @@ class stream {
     using boost::asio::socket_base;
     boost::system::error_code ignored;
     socket_.non_blocking(true, ignored);
-    socket_.set_option(boost::asio::ip::tcp::no_delay(true), ignored);
-    socket_.set_option(socket_base::keep_alive(true), ignored);
+    socket_.set_option(boost::asio::ip::tcp::no_delay(options.no_delay), ignored);
+    socket_.set_option(socket_base::keep_alive(options.keep_alive), ignored);
     if (options.send_buffer_bytes >= 0) {
       socket_.set_option(socket_base::send_buffer_size(options.send_buffer_bytes), ignored);
     }

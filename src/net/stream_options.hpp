@@ -23,6 +23,9 @@ struct stream_options {
   std::function<void(int socket)> close = {};
   /// Makes the judge for a peer, `host:port`; null: the settings alone decide.
   std::function<certificate_judge(const std::string& peer)> judge = {};
+  /// SO_KEEPALIVE and TCP_NODELAY.
+  bool keep_alive = true;
+  bool no_delay = true;
 };
 
 }  // namespace kafka::net

@@ -6,7 +6,9 @@ add_library(asio_kafka_rdkafka SHARED
   admin/cluster.cpp
   admin/configs.cpp
   admin/groups.cpp
+  admin/leaders.cpp
   admin/metadata.cpp
+  admin/offset_queries.cpp
   admin/options.cpp
   admin/topics.cpp
   base/errors.cpp
@@ -32,6 +34,7 @@ add_library(asio_kafka_rdkafka SHARED
   consume/reading_offsets.cpp
   consume/reading_simple.cpp
   consume/reading_subscription.cpp
+  dump.cpp
   events.cpp
   handle/handle.cpp
   handle/interceptor_functions.cpp

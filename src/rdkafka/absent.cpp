@@ -19,8 +19,10 @@ namespace {
 void complain(const char* name) {
   static std::mutex mutex;
   static std::set<std::string> logged;
-  const std::lock_guard lock(mutex);
-  if (logged.insert(name).second) rd_kafka_log_print(nullptr, 4, "NOTIMPL", name);
+  std::unique_lock lock(mutex);
+  const bool is_new = logged.insert(name).second;
+  lock.unlock();
+  if (is_new) rd_kafka_log_print(nullptr, 4, "NOTIMPL", name);
 }
 
 /// What a function of this type returns when it fails.
@@ -52,7 +54,6 @@ Result absent(const char* name) {
 KAFKA_ABSENT(void, rd_kafka_conf_set_engine_callback_data, (rd_kafka_conf_t*, void*))
 KAFKA_ABSENT(void, rd_kafka_topic_conf_set_msg_order_cmp,
              (rd_kafka_topic_conf_t*, int (*)(const rd_kafka_message_t*, const rd_kafka_message_t*)))
-KAFKA_ABSENT(void, rd_kafka_dump, (FILE*, rd_kafka_t*))
 KAFKA_ABSENT(int, rd_kafka_unittest, ())
 KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_requested_metrics,
              (rd_kafka_mock_cluster_t*, char**, size_t))

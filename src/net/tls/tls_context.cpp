@@ -125,7 +125,8 @@ error allow_curves(SSL_CTX& context, std::string names) {
 
 }  // namespace
 
-std::shared_ptr<const tls_context> tls_context::make(const security_config& config, error& failure, tls_peer peer) {
+std::shared_ptr<const tls_context> tls_context::make(const security_config& config, error& failure, tls_peer peer,
+                                                     bool allows_empty_folder) {
   owned_context context = make_context(TLS_client_method());
   failure = allow_versions(*context, config.tls_versions);
   prefer_quick_suites(*context);
@@ -134,7 +135,7 @@ std::shared_ptr<const tls_context> tls_context::make(const security_config& conf
     if (!why.empty()) failure = {client_errc::invalid_config, "ssl.cipher.suites: " + why};
   }
   if (!failure && !config.curves.empty()) failure = allow_curves(*context, config.curves);
-  if (!failure && config.check_certificate) failure = trust(*context, config);
+  if (!failure && config.check_certificate) failure = trust(*context, config, allows_empty_folder);
   if (!failure) failure = present_client(*context, config);
   if (failure) return nullptr;
   return std::shared_ptr<const tls_context>(

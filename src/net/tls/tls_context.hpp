@@ -23,9 +23,10 @@ class tls_context {
  public:
   /// Creates a context from a configuration; null if that fails. The error is invalid_config with the property, the
   /// file, what is wrong with it and what to do, never with a secret. Without OpenSSL it is unsupported_feature, which
-  /// names KAFKA_WITH_TLS.
+  /// names KAFKA_WITH_TLS. `allows_empty_folder`: a `ca_location` that is a folder need not hold a certificate.
   [[nodiscard]] static std::shared_ptr<const tls_context> make(const security_config& config, error& failure,
-                                                               tls_peer peer = tls_peer::broker);
+                                                               tls_peer peer = tls_peer::broker,
+                                                               bool allows_empty_folder = false);
   /// For a server: presents `chain_pem` with `key_pem`. With `client_ca_pem`, it requests a client certificate from
   /// these authorities. `needs_client_certificate` refuses clients without one.
   [[nodiscard]] static std::shared_ptr<const tls_context> make_server(const std::string& chain_pem,
@@ -58,6 +59,8 @@ class tls_source {
  public:
   /// `failure` says why there is no first context. The object must not be used then.
   tls_source(const security_config& config, error& failure, tls_peer peer = tls_peer::broker);
+  /// Always provides this context, and looks at no file.
+  explicit tls_source(std::shared_ptr<const tls_context> context);
   ~tls_source();
 
   /// Sets `warning`, once per change, when changed files cannot be used.

@@ -30,7 +30,7 @@ std::vector<shown_certificate> show_certificates(const std::string&, std::chrono
   return {};
 }
 
-std::shared_ptr<const tls_context> tls_context::make(const security_config&, error& failure, tls_peer) {
+std::shared_ptr<const tls_context> tls_context::make(const security_config&, error& failure, tls_peer, bool) {
   failure = no_tls();
   return nullptr;
 }
@@ -48,6 +48,8 @@ struct tls_source::file_state {};
 tls_source::tls_source(const security_config&, error& failure, tls_peer peer) : peer_(peer) {
   failure = no_tls();
 }
+tls_source::tls_source(std::shared_ptr<const tls_context> context)
+    : peer_(context->peer()), context_(std::move(context)) {}
 tls_source::~tls_source() = default;
 
 std::shared_ptr<const tls_context> tls_source::current(steady_time, error& warning) {

@@ -34,6 +34,9 @@ tls_source::tls_source(const security_config& config, error& failure, tls_peer p
   context_ = tls_context::make(config_, failure, peer_);
 }
 
+tls_source::tls_source(std::shared_ptr<const tls_context> context)
+    : peer_(context->peer()), context_(std::move(context)) {}
+
 tls_source::~tls_source() = default;
 
 std::vector<tls_source::file_state> tls_source::look() const {

@@ -39,14 +39,14 @@ void add(X509_STORE& store, const std::vector<owned_certificate>& certificates) 
   }
 }
 
-error trust_folder(X509_STORE& store, const security_config& config) {
+error trust_folder(X509_STORE& store, const security_config& config, bool may_be_empty) {
   std::vector<owned_certificate> certificates;
   for (const std::string& path : files_at(config.ca_location)) {
     key_text file{{}, {}, config.ca_password, "ssl.truststore.password"};
     // Folders may contain other files, too.
     if (!read_file("ssl.truststore.location", path, file)) static_cast<void>(read_certificates(file, certificates));
   }
-  if (certificates.empty()) {
+  if (certificates.empty() && !may_be_empty) {
     return error_parts::about(
                "ssl.truststore.location",
                {client_errc::invalid_config, "no file in the folder " + config.ca_location + " holds a certificate"})
@@ -129,7 +129,7 @@ std::vector<std::string> files_at(const std::string& path) {
   return files;
 }
 
-error trust(ssl_ctx_st& context, const security_config& config) {
+error trust(ssl_ctx_st& context, const security_config& config, bool allows_empty_folder) {
   if (config.ca_location.empty() && config.ca_pem.empty()) return trust_system(context);
   X509_STORE& store = *SSL_CTX_get_cert_store(&context);
   // As Java does, this trusts each certificate that is given, also an issuer below the root or the broker's own.
@@ -137,7 +137,8 @@ error trust(ssl_ctx_st& context, const security_config& config) {
   if (!config.ca_location.empty()) {
     std::error_code ignored;
     const bool is_folder = fs::is_directory(config.ca_location, ignored);
-    if (error failure = is_folder ? trust_folder(store, config) : trust_file(store, config)) return failure;
+    if (error failure = is_folder ? trust_folder(store, config, allows_empty_folder) : trust_file(store, config))
+      return failure;
   }
   if (!config.ca_pem.empty()) {
     std::vector<owned_certificate> certificates;

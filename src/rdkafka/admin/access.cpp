@@ -69,13 +69,19 @@ kafka::acl_filter filter_of(const rd_kafka_AclBinding_t& from) {
           static_cast<kafka::acl_permission>(from.permission)};
 }
 
+/// Brokers know more kinds than programs do, such as delegation tokens. These are unknown, which is 0.
+template <class Kind, class Kafkas>
+Kind known_kind(Kafkas value, Kind count) {
+  return static_cast<Kind>(static_cast<int>(value) < static_cast<int>(count) ? static_cast<int>(value) : 0);
+}
+
 rd_kafka_AclBinding_t binding_of(const kafka::acl_binding& from, const kafka::error& why) {
-  return {static_cast<rd_kafka_ResourceType_t>(from.type),
+  return {known_kind(from.type, RD_KAFKA_RESOURCE__CNT),
           from.name,
           static_cast<rd_kafka_ResourcePatternType_t>(from.pattern),
           from.principal,
           from.host,
-          static_cast<rd_kafka_AclOperation_t>(from.operation),
+          known_kind(from.operation, RD_KAFKA_ACL_OPERATION__CNT),
           static_cast<rd_kafka_AclPermissionType_t>(from.permission),
           why};
 }
@@ -183,6 +189,7 @@ void rd_kafka_AclBinding_destroy_array(rd_kafka_AclBinding_t** rules, size_t cou
 void rd_kafka_CreateAcls(rd_kafka_t* client, rd_kafka_AclBinding_t** rules, size_t count,
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEACLS_RESULT, options, queue);
+  if (count == 0) return order.refuse("there must be rules");
   std::vector<kafka::acl_binding> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(rule_of(*rules[index]));
@@ -219,6 +226,7 @@ const rd_kafka_AclBinding_t** rd_kafka_DescribeAcls_result_acls(const rd_kafka_D
 void rd_kafka_DeleteAcls(rd_kafka_t* client, rd_kafka_AclBindingFilter_t** filters, size_t count,
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETEACLS_RESULT, options, queue);
+  if (count == 0) return order.refuse("there must be filters");
   std::vector<kafka::acl_filter> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(filter_of(*filters[index]));
@@ -325,6 +333,8 @@ void rd_kafka_AlterUserScramCredentials(rd_kafka_t* client, rd_kafka_UserScramCr
   for (size_t index = 0; index < count; ++index) changes.push_back(*what[index]);
   if (changes.empty()) return order.refuse("At least one alteration is required");
   for (const kafka::scram_change& one : changes) {
+    if (static_cast<int>(one.mechanism) == RD_KAFKA_SCRAM_MECHANISM_UNKNOWN)
+      return order.refuse("the SCRAM mechanism must be specified");
     if (one.user.empty() || (one.password && (one.password->empty() || one.iterations <= 0)))
       return order.refuse("user, password and iterations must not be empty");
   }

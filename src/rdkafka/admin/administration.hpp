@@ -144,6 +144,8 @@ class admin_order {
               const rd_kafka_queue_t* queue);
 
   [[nodiscard]] const rd_kafka_AdminOptions_t& options() const noexcept { return options_; }
+  /// The call goes where it belongs, whatever the options say.
+  void ignore_broker() noexcept { options_.broker.reset(); }
   void refuse(const std::string& why, rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR__INVALID_ARG) const {
     to_->push(std::make_unique<result_op>(type_, options_.opaque, code, why));
   }

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Settings of topics, brokers and groups.
+#include <algorithm>
+#include <cctype>
+#include <list>
 #include <map>
 #include <string>
 #include <utility>
@@ -20,9 +23,9 @@ struct rd_kafka_ConfigResource_s {
   rd_kafka_ResourceType_t type = RD_KAFKA_RESOURCE_UNKNOWN;
   std::string name;
   std::vector<kafka::config_change> changes;
-  // Of results.
-  std::vector<rd_kafka_ConfigEntry_t> entries;
+  std::list<rd_kafka_ConfigEntry_t> entries;
   std::vector<const rd_kafka_ConfigEntry_t*> pointers;
+  // Of results.
   rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
   std::string text;
 };
@@ -57,6 +60,29 @@ std::vector<kafka::config_resource> named_in(rd_kafka_ConfigResource_t** resourc
   out.reserve(count);
   for (size_t index = 0; index < count; ++index) out.push_back(resource_of(*resources[index]));
   return out;
+}
+
+void add_change(rd_kafka_ConfigResource_t& to, const char* name, const char* value,
+                kafka::config_change::operation what) {
+  to.changes.push_back({name, value ? value : "", what});
+  rd_kafka_ConfigEntry_t& entry = to.entries.emplace_back();
+  entry.name = name;
+  if (value) entry.value = value;
+  to.pointers.push_back(&entry);
+}
+
+bool is_broker(const rd_kafka_ConfigResource_t* resource) {
+  return resource->type == RD_KAFKA_RESOURCE_BROKER;
+}
+
+/// Fails the call unless it has resources, and its brokers are named by ids.
+bool accepts(const admin_order& order, rd_kafka_ConfigResource_t** resources, size_t count) {
+  const bool is_right =
+      count > 0 && std::all_of(resources, resources + count, [](const rd_kafka_ConfigResource_t* one) {
+        return !is_broker(one) || std::isdigit(static_cast<unsigned char>(one->name.front())) != 0;
+      });
+  if (!is_right) order.refuse("there must be resources, and the name of a broker must be its id");
+  return is_right;
 }
 
 std::vector<kafka::config_alteration> alterations_of(rd_kafka_ConfigResource_t** resources, size_t count) {
@@ -175,7 +201,7 @@ void rd_kafka_ConfigResource_destroy_array(rd_kafka_ConfigResource_t** resources
 rd_kafka_resp_err_t rd_kafka_ConfigResource_set_config(rd_kafka_ConfigResource_t* resource, const char* name,
                                                        const char* value) {
   if (!name || !*name || !value) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  resource->changes.push_back({name, value, kafka::config_change::operation::set});
+  add_change(*resource, name, value, kafka::config_change::operation::set);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_error_t* rd_kafka_ConfigResource_add_incremental_config(rd_kafka_ConfigResource_t* resource, const char* name,
@@ -187,7 +213,7 @@ rd_kafka_error_t* rd_kafka_ConfigResource_add_incremental_config(rd_kafka_Config
   }
   if (!is_deletion && !value) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Config value is required");
   // The numbers of both enumerations are Kafka's.
-  resource->changes.push_back({name, value ? value : "", static_cast<kafka::config_change::operation>(what)});
+  add_change(*resource, name, value, static_cast<kafka::config_change::operation>(what));
   return nullptr;
 }
 const rd_kafka_ConfigEntry_t** rd_kafka_ConfigResource_configs(const rd_kafka_ConfigResource_t* resource,
@@ -211,6 +237,7 @@ const char* rd_kafka_ConfigResource_error_string(const rd_kafka_ConfigResource_t
 void rd_kafka_DescribeConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** resources, size_t count,
                               const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DESCRIBECONFIGS_RESULT, options, queue);
+  if (!accepts(order, resources, count)) return;
   auto call = admin_calls::describe_configs(named_in(resources, count));
   const auto synonyms = ask_for_synonyms(*call.operation);
   order.start(std::move(call), [synonyms](const std::vector<kafka::config_description>& from) {
@@ -218,7 +245,6 @@ void rd_kafka_DescribeConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** re
     out.reserve(from.size());
     for (const kafka::config_description& one : from) {
       rd_kafka_ConfigResource_t& made = out.emplace_back(result_of(one.resource, one.failure));
-      made.entries.reserve(one.entries.size());
       for (const kafka::config_entry& entry : one.entries) {
         made.entries.push_back({entry, false, (*synonyms)[{one.resource, entry.name}]});
         for (const auto& synonym : made.entries.back().synonyms) made.entries.back().pointers.push_back(&synonym);
@@ -236,7 +262,8 @@ const rd_kafka_ConfigResource_t** rd_kafka_DescribeConfigs_result_resources(
 
 void rd_kafka_IncrementalAlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** resources, size_t count,
                                       const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
-  const admin_order order(client, RD_KAFKA_EVENT_INCREMENTALALTERCONFIGS_RESULT, options, queue);
+  admin_order order(client, RD_KAFKA_EVENT_INCREMENTALALTERCONFIGS_RESULT, options, queue);
+  if (!accepts(order, resources, count)) return;
   if (has_duplicates(named_in(resources, count))) return order.refuse("a resource is named twice");
   for (size_t index = 0; index < count; ++index) {
     std::set<std::string> keys;
@@ -244,6 +271,7 @@ void rd_kafka_IncrementalAlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResourc
       if (!keys.insert(one.name).second) return order.refuse(one.name + " is named twice");
     }
   }
+  if (std::any_of(resources, resources + count, is_broker)) order.ignore_broker();
   alter(order, alterations_of(resources, count), std::vector<kafka::error>(count));
 }
 const rd_kafka_ConfigResource_t** rd_kafka_IncrementalAlterConfigs_result_resources(
@@ -255,6 +283,7 @@ const rd_kafka_ConfigResource_t** rd_kafka_IncrementalAlterConfigs_result_resour
 void rd_kafka_AlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** resources, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_ALTERCONFIGS_RESULT, options, queue);
+  if (!accepts(order, resources, count)) return;
   const auto replace = [order,
                         named = alterations_of(resources, count)](const std::vector<kafka::config_description>& now) {
     std::vector<kafka::config_alteration> wanted = named;

@@ -355,16 +355,12 @@ void rd_kafka_ListConsumerGroupOffsets(rd_kafka_t* client, rd_kafka_ListConsumer
   if (const auto named = partitions_of(what[0]->partitions.get());
       what[0]->partitions && (named.empty() || has_duplicates(named)))
     return order.refuse("a list must have partitions, each named once");
-  order.start(admin_calls::list_group_offsets(std::move(queries), options && options->require_stable),
-              [](const std::vector<kafka::group_offsets>& from) {
-                std::vector<rd_kafka_group_result_t> out;
-                out.reserve(from.size());
-                for (const kafka::group_offsets& one : from) {
-                  out.push_back(result_of(one.group_id, one.offsets, add_offset).front());
-                  out.back().why = one.failure;
-                }
-                return out;
-              });
+  order.run(admin_calls::list_group_offsets(std::move(queries), options && options->require_stable),
+            [order](const std::vector<kafka::group_offsets>& from) {
+              const kafka::group_offsets& group = from.front();
+              if (group.failure) return order.refuse(group.failure.message(), code_of(group.failure));
+              order.finish(result_of(group.group_id, group.offsets, add_offset));
+            });
 }
 const rd_kafka_group_result_t** rd_kafka_ListConsumerGroupOffsets_result_groups(
     const rd_kafka_ListConsumerGroupOffsets_result_t* result, size_t* count) {

@@ -208,17 +208,6 @@ broker_table::cluster_facts facts_of(rd_kafka_t& client, int timeout_ms) {
   return brokers_of(client).cluster();
 }
 
-/// The offsets of these positions. An error if none was found.
-rd_kafka_resp_err_t look_up(rd_kafka_t& client, const std::vector<kafka::assignment>& queries, int timeout_ms,
-                            std::vector<kafka::offset_result>& out) {
-  kafka::error why =
-      ask(client, admin_calls::list_offsets(queries, client.conf->texts.get("isolation.level") == "read_committed"),
-          timeout_ms, out);
-  if (!why && std::ranges::all_of(out, [](const auto& one) { return static_cast<bool>(one.failure); }))
-    why = out.front().failure;
-  return why == kafka::broker_errc::unknown_topic_or_partition ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : code_of(why);
-}
-
 }  // namespace
 
 kafka::client::admin_call<kafka::protocol::metadata_response> kafka::rdkafka::metadata_call(
@@ -274,44 +263,10 @@ int32_t* rd_kafka_brokers_learned_ids(rd_kafka_t* client, size_t* count) {
   return out;
 }
 
-rd_kafka_resp_err_t rd_kafka_query_watermark_offsets(rd_kafka_t* client, const char* topic, int32_t partition,
-                                                     int64_t* low, int64_t* high, int timeout_ms) {
-  std::vector<kafka::offset_result> found;
-  if (const auto why = look_up(
-          *client, {{topic, partition, kafka::position::oldest()}, {topic, partition, kafka::position::newest()}},
-          timeout_ms, found))
-    return why;
-  *low = found[0].offset;
-  *high = found[1].offset;
-  return code_of(found[0].failure ? found[0].failure : found[1].failure);
-}
 rd_kafka_resp_err_t rd_kafka_get_watermark_offsets(rd_kafka_t* client, const char* topic, int32_t partition,
                                                    int64_t* low, int64_t* high) {
   *low = *high = RD_KAFKA_OFFSET_INVALID;
   if (consumer_of(*client)) std::tie(*low, *high) = consumer_of(*client)->watermarks({topic, partition});
-  return RD_KAFKA_RESP_ERR_NO_ERROR;
-}
-rd_kafka_resp_err_t rd_kafka_offsets_for_times(rd_kafka_t* client, rd_kafka_topic_partition_list_t* offsets,
-                                               int timeout_ms) {
-  if (entries_of(offsets).empty()) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  std::vector<kafka::assignment> queries;
-  for (int index = 0; index < offsets->cnt; ++index) {
-    const rd_kafka_topic_partition_t& one = offsets->elems[index];
-    queries.push_back({one.topic, one.partition, kafka::position::since(one.offset)});
-  }
-  std::vector<kafka::offset_result> found;
-  const rd_kafka_resp_err_t why = look_up(*client, queries, timeout_ms, found);
-  if (why != RD_KAFKA_RESP_ERR_NO_ERROR) return why;
-  for (const kafka::offset_result& one : found) {
-    rd_kafka_topic_partition_t* const to =
-        rd_kafka_topic_partition_list_find(offsets, one.topic.c_str(), one.partition);
-    if (!to) continue;
-    const bool is_unknown = one.failure == kafka::broker_errc::unknown_topic_or_partition;
-    to->err = is_unknown ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : code_of(one.failure);
-    if (one.failure) continue;
-    to->offset = one.offset < 0 ? RD_KAFKA_OFFSET_END : one.offset;
-    rd_kafka_topic_partition_set_leader_epoch(to, -1);  // that of another offset would look like a truncation
-  }
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -339,7 +294,9 @@ rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t* client, const char* group,
   });
   if (const kafka::error why = ask(*client, std::move(call), timeout_ms, described)) return code_of(why);
   if (group && described[0].failure == kafka::client_errc::timed_out) return RD_KAFKA_RESP_ERR__TIMED_OUT;
-  std::erase_if(described, [](const auto& one) { return one.failure == kafka::broker_errc::group_id_not_found; });
+  std::erase_if(described, [](const auto& one) {
+    return one.failure == kafka::broker_errc::group_id_not_found || one.state == kafka::group_state::dead;
+  });
   *groups = group_list_of(described, raw);
   return out;
 }

@@ -139,6 +139,8 @@ rd_kafka_error_t* rd_kafka_AdminOptions_set_isolation_level(rd_kafka_AdminOption
   if (!is_for(options, {RD_KAFKA_ADMIN_OP_LISTOFFSETS})) {
     return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, not_for_this_call);
   }
+  if (value != RD_KAFKA_ISOLATION_LEVEL_READ_COMMITTED && value != RD_KAFKA_ISOLATION_LEVEL_READ_UNCOMMITTED)
+    return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "there is no such isolation level");
   options->read_committed = value == RD_KAFKA_ISOLATION_LEVEL_READ_COMMITTED;
   return nullptr;
 }

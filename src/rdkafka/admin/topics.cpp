@@ -7,6 +7,7 @@
 #include <kafka/admin.hpp>
 
 #include "rdkafka/admin/administration.hpp"
+#include "rdkafka/admin/leaders.hpp"
 #include "rdkafka/base/partitions.hpp"
 
 struct rd_kafka_NewTopic_s : kafka::new_topic {};
@@ -46,11 +47,28 @@ std::shared_ptr<rd_kafka_topic_partition_list_t> entry_of(const kafka::topic_par
   return {out.release(), list_deleter()};
 }
 
-std::vector<rd_kafka_topic_result_t> results_of(const std::vector<kafka::topic_result>& from) {
-  std::vector<rd_kafka_topic_result_t> out;
-  out.reserve(from.size());
-  for (const kafka::topic_result& one : from) out.push_back({one.name, code_of(one.failure), one.failure.message()});
-  return out;
+/// `of_bad_name`: what a broker says of a name that the client does not even send.
+auto topic_results(rd_kafka_resp_err_t of_bad_name) {
+  return [of_bad_name](const std::vector<kafka::topic_result>& from) {
+    std::vector<rd_kafka_topic_result_t> out;
+    out.reserve(from.size());
+    for (const kafka::topic_result& one : from) {
+      const bool is_bad = one.failure == kafka::client_errc::invalid_argument;
+      out.push_back({one.name, is_bad ? of_bad_name : code_of(one.failure), one.failure.message()});
+    }
+    return out;
+  };
+}
+
+/// Runs a call about partitions. `convert` makes the items of the event from its result and the lookup of leaders.
+template <class Result, class Convert>
+void ask_leaders(const admin_order& order, kafka::client::admin_call<Result> call,
+                 std::vector<kafka::topic_partition> partitions, const Convert& convert) {
+  const auto leaders = leader_lookup::of(*call.operation, std::move(partitions));
+  order.run(std::move(call), [order, leaders, convert](const Result& result) {
+    if (!leaders->found_none()) return order.finish(convert(result, *leaders));
+    order.refuse("No leaders found: " + result.front().failure.message(), RD_KAFKA_RESP_ERR__NOENT);
+  });
 }
 
 bool validates(const rd_kafka_AdminOptions_t* options) {
@@ -132,7 +150,8 @@ void rd_kafka_CreateTopics(rd_kafka_t* client, rd_kafka_NewTopic_t** topics, siz
   std::vector<kafka::new_topic> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(*topics[index]);
-  order.start(admin_calls::create_topics(std::move(wanted), validates(options)), results_of);
+  order.start(admin_calls::create_topics(std::move(wanted), validates(options)),
+              topic_results(RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION));
 }
 const rd_kafka_topic_result_t** rd_kafka_CreateTopics_result_topics(const rd_kafka_CreateTopics_result_t* result,
                                                                     size_t* count) {
@@ -153,10 +172,11 @@ void rd_kafka_DeleteTopic_destroy_array(rd_kafka_DeleteTopic_t** topics, size_t 
 void rd_kafka_DeleteTopics(rd_kafka_t* client, rd_kafka_DeleteTopic_t** topics, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETETOPICS_RESULT, options, queue);
+  if (count == 0) return order.refuse("there must be topics");
   std::vector<std::string> names;
   names.reserve(count);
   for (size_t index = 0; index < count; ++index) names.push_back(topics[index]->name);
-  order.start(admin_calls::delete_topics(std::move(names)), results_of);
+  order.start(admin_calls::delete_topics(std::move(names)), topic_results(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART));
 }
 const rd_kafka_topic_result_t** rd_kafka_DeleteTopics_result_topics(const rd_kafka_DeleteTopics_result_t* result,
                                                                     size_t* count) {
@@ -195,10 +215,12 @@ rd_kafka_resp_err_t rd_kafka_NewPartitions_set_replica_assignment(rd_kafka_NewPa
 void rd_kafka_CreatePartitions(rd_kafka_t* client, rd_kafka_NewPartitions_t** partitions, size_t count,
                                const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEPARTITIONS_RESULT, options, queue);
+  if (count == 0) return order.refuse("there must be topics");
   std::vector<kafka::new_partitions> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(*partitions[index]);
-  order.start(admin_calls::create_partitions(std::move(wanted), validates(options)), results_of);
+  order.start(admin_calls::create_partitions(std::move(wanted), validates(options)),
+              topic_results(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART));
 }
 const rd_kafka_topic_result_t** rd_kafka_CreatePartitions_result_topics(
     const rd_kafka_CreatePartitions_result_t* result, size_t* count) {
@@ -232,17 +254,24 @@ void rd_kafka_DeleteRecords(rd_kafka_t* client, rd_kafka_DeleteRecords_t** what,
   if (count != 1) return order.refuse("Exactly one DeleteRecords must be passed");
   if (before.empty() || has_duplicates(kafka::client::partitions_in(before)))
     return order.refuse("there must be partitions, each named once");
-  order.start(admin_calls::delete_records(before), [](const std::vector<kafka::deleted_records>& from) {
+  const auto convert = [before](const std::vector<kafka::deleted_records>& from, const leader_lookup& leaders) {
     list_ptr out(rd_kafka_topic_partition_list_new(static_cast<int>(from.size())));
-    for (const kafka::deleted_records& one : from) {
+    for (std::size_t index = 0; index < from.size(); ++index) {
+      const kafka::deleted_records& one = from[index];
       rd_kafka_topic_partition_t& entry = add(*out, one.partition);
+      entry.offset = before[index].offset;
+      entry.err = leaders.failure_of(one.partition);
+      if (entry.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
       entry.offset = one.oldest;
       entry.err = one.failure == kafka::client_errc::invalid_argument ? RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE
                                                                       : code_of(one.failure);
     }
     rd_kafka_topic_partition_list_sort(out.get(), nullptr, nullptr);
     return std::vector<one_list>{one_list(out.release(), list_deleter())};
-  });
+  };
+  std::vector<kafka::records_before> possible = before;  // the call rejects the others without a lookup
+  std::erase_if(possible, [](const auto& one) { return one.offset < -1; });
+  ask_leaders(order, admin_calls::delete_records(before), kafka::client::partitions_in(possible), convert);
 }
 const rd_kafka_topic_partition_list_t* rd_kafka_DeleteRecords_result_offsets(
     const rd_kafka_DeleteRecords_result_t* result) {
@@ -274,18 +303,20 @@ void rd_kafka_ListOffsets(rd_kafka_t* client, rd_kafka_topic_partition_list_t* p
     queries.push_back({one.topic, one.partition, from});
   }
   if (has_duplicates(partitions_of(partitions))) return order.refuse("a partition is named twice");
-  order.start(admin_calls::list_offsets(std::move(queries), options && options->read_committed),
-              [](const std::vector<kafka::offset_result>& from) {
-                std::vector<rd_kafka_ListOffsetsResultInfo_t> out;
-                out.reserve(from.size());
-                for (const kafka::offset_result& one : from) {
-                  out.push_back({entry_of({one.topic, one.partition},
-                                          one.failure ? RD_KAFKA_OFFSET_INVALID : one.offset, one.failure),
-                                 one.timestamp});
-                  rd_kafka_topic_partition_set_leader_epoch(out.back().where->elems, one.leader_epoch);
-                }
-                return out;
-              });
+  ask_leaders(
+      order, admin_calls::list_offsets(std::move(queries), options && options->read_committed),
+      partitions_of(partitions), [](const std::vector<kafka::offset_result>& from, const leader_lookup& leaders) {
+        std::vector<rd_kafka_ListOffsetsResultInfo_t> out;
+        out.reserve(from.size());
+        for (const kafka::offset_result& one : from) {
+          out.push_back(
+              {entry_of({one.topic, one.partition}, one.failure ? RD_KAFKA_OFFSET_INVALID : one.offset, one.failure),
+               one.timestamp});
+          rd_kafka_topic_partition_set_leader_epoch(out.back().where->elems, one.leader_epoch);
+          if (const auto code = leaders.failure_of({one.topic, one.partition})) out.back().where->elems->err = code;
+        }
+        return out;
+      });
 }
 const rd_kafka_ListOffsetsResultInfo_t** rd_kafka_ListOffsets_result_infos(const rd_kafka_ListOffsets_result_t* result,
                                                                            size_t* count) {

@@ -29,7 +29,7 @@ class broker_table::observer final : public client::runtime_observer {
   observer(broker_table& table, step_handler on_step)
       : table_(table), client_(table.client_), on_step_(std::move(on_step)) {}
 
-  void prepare(net::connection_options& options) override { use_callbacks(client_, table_.lookups_, options); }
+  void prepare(net::connection_options& options) override { table_.connector_->prepare(options); }
   client::any_event on_start() override {
     thread_.emplace(client_, RD_KAFKA_THREAD_BROKER, "brokers");
     const std::lock_guard lock(table_.mutex_);
@@ -202,7 +202,7 @@ class broker_table::observer final : public client::runtime_observer {
   std::uint64_t view_version_ = 1;
 };
 
-broker_table::broker_table(rd_kafka_t& client) : client_(client), lookups_(std::make_shared<lookup_gate>()) {}
+broker_table::broker_table(rd_kafka_t& client) : client_(client), connector_(std::make_shared<connector>(client)) {}
 
 int broker_table::add(std::string_view addresses) {
   std::vector<node> added;
@@ -225,7 +225,7 @@ int broker_table::add(std::string_view addresses) {
     std::vector<node> parsed;
     if (const error wrong = client::parse_bootstrap_servers(word, parsed))
       client_.log(LOG_WARNING, "BROKER", wrong.cause());
-    added.insert(added.end(), parsed.begin(), parsed.end());
+    for (const node& one : parsed) std::ranges::move(connector_->bootstrap_names(one), std::back_inserter(added));
   }
   const std::lock_guard lock(mutex_);
   for (const node& one : added) {
@@ -257,8 +257,7 @@ void broker_table::end() {
     }
   }
   for (const auto& call : last) call();
-  const std::lock_guard lock(lookups_->mutex);
-  lookups_->is_closed = true;
+  connector_->end();
 }
 
 broker_state& broker_table::at(const std::string& host, std::int32_t port) {

@@ -79,7 +79,7 @@ class broker_table {
   void on_failure(broker_state& broker, const net::event::closed& end, bool was_idle, notices& out);
 
   rd_kafka_t& client_;
-  const std::shared_ptr<struct lookup_gate> lookups_;
+  const std::shared_ptr<class connector> connector_;
   std::mutex mutex_;
   std::map<std::pair<std::string, std::int32_t>, broker_state> brokers_;  // none is ever removed
   std::vector<node> bootstrap_;

@@ -1,15 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/connecting.hpp"
-#include "rdkafka/cluster/cluster_client.hpp"
 
 #include <netdb.h>
+#include <syslog.h>
 
+#include <algorithm>
+#include <cctype>
 #include <cstdlib>
 #include <string>
 #include <utility>
 
 #include "client/runtime/runtime_login.hpp"
 #include "net/connection_pool.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/config/certificates.hpp"
 
 namespace kafka::rdkafka {
 
@@ -57,14 +61,91 @@ net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
   };
 }
 
+/// Brokers close the connection of a client whose name or version has other characters (KIP-511).
+void set_software_text(const std::string* given, std::string& to) {
+  if (!given) return;
+  std::string text = *given;
+  std::ranges::replace_if(
+      text, [](unsigned char one) { return one > 'z' || (std::isalnum(one) == 0 && one != '.'); }, '-');
+  const std::size_t first = text.find_first_not_of("-.");
+  if (first != std::string::npos) to = text.substr(first, text.find_last_not_of("-.") + 1 - first);
+}
+
+/// The name that a literal address has, or else the address.
+std::string name_of_address(const std::string& address) {
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  addrinfo* found = nullptr;
+  if (getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return address;
+  char name[NI_MAXHOST];
+  const bool has_name = getnameinfo(found->ai_addr, found->ai_addrlen, name, sizeof name, nullptr, 0, 0) == 0;
+  freeaddrinfo(found);
+  return has_name ? name : address;
+}
+
+std::shared_ptr<const net::tls_context> tls_of(rd_kafka_t& client) {
+  if (client.conf->texts.number("test.mock.num.brokers") > 0) return nullptr;
+  return load_certificates(*client.conf, [&](const std::string& line) { client.log(LOG_WARNING, "CONFWARN", line); });
+}
+
 }  // namespace
 
-void use_callbacks(rd_kafka_t& client, const std::shared_ptr<lookup_gate>& lookups, net::connection_options& options) {
+connector::connector(rd_kafka_t& client)
+    : client_(client), tls_(tls_of(client)), address_lifetime_(client.conf->texts.number("broker.address.ttl")) {}
+
+void connector::end() {
+  std::unique_lock lock(mutex_);
+  is_over_ = true;
+  returned_.wait(lock, [this] { return callbacks_ == 0; });
+}
+
+net::resolution connector::ask_application(const std::string& peer, int family) {
+  std::unique_lock lock(mutex_);
+  if (is_over_) return {};
+  ++callbacks_;
+  lock.unlock();
+  const std::shared_ptr<void> leaving(nullptr, [this](void*) {
+    const std::lock_guard again(mutex_);
+    --callbacks_;
+    returned_.notify_all();
+  });
+  return resolve_with(*client_.conf, peer, family);
+}
+
+net::resolution connector::look_up(const std::string& name, const net::resolve_function& ask) {
+  std::unique_lock lock(mutex_);
+  std::erase_if(known_, [now = std::chrono::steady_clock::now()](const auto& one) { return one.second.until <= now; });
+  if (const auto known = known_.find(name); known != known_.end()) return known->second.found;
+  lock.unlock();
+  net::resolution found = ask(name);
+  lock.lock();
+  if (!found.addresses.empty()) known_[name] = {found, std::chrono::steady_clock::now() + address_lifetime_};
+  return found;
+}
+
+std::vector<node> connector::bootstrap_names(const node& server) {
+  const rd_kafka_conf_t& conf = *client_.conf;
+  if (conf.texts.get("client.dns.lookup") == "use_all_dns_ips") return {server};
+  const std::string word = conf.texts.get("broker.address.family");
+  const int family = word == "v4" ? AF_INET : word == "v6" ? AF_INET6 : AF_UNSPEC;
+  const net::resolution found = conf.resolve ? ask_application(server.host + ":" + std::to_string(server.port), family)
+                                             : net::resolve_family(server.host, family);
+  if (found.addresses.empty()) return {server};  // its connections report that
+  std::vector<node> out(found.addresses.size(), server);
+  for (std::size_t index = 0; index < out.size(); ++index) out[index].host = name_of_address(found.addresses[index]);
+  return out;
+}
+
+void connector::prepare(net::connection_options& options) {
+  rd_kafka_t& client = client_;
   const rd_kafka_conf_t& conf = *client.conf;
-  if (const std::string* const name = conf.texts.find_set("client.software.name"))
-    options.session.software_name = *name;
-  if (const std::string* const version = conf.texts.find_set("client.software.version"))
-    options.session.software_version = *version;
+  set_software_text(conf.texts.find_set("client.software.name"), options.session.software_name);
+  set_software_text(conf.texts.find_set("client.software.version"), options.session.software_version);
+  if (tls_) options.tls = std::make_shared<net::tls_source>(tls_);
+  // Unlike in librdkafka, it is on by default: it finds brokers that have vanished.
+  if (conf.texts.is_set("socket.keepalive.enable"))
+    options.stream.keep_alive = conf.texts.flag("socket.keepalive.enable");
+  options.stream.no_delay = conf.texts.flag("socket.nagle.disable");
   if (conf.open_socket)
     options.stream.open = [&conf](int family, int type, int protocol) {
       return conf.open_socket(family, type, protocol, conf.opaque);
@@ -79,11 +160,13 @@ void use_callbacks(rd_kafka_t& client, const std::shared_ptr<lookup_gate>& looku
     options.stream.judge = [&client](const std::string& peer) { return judge_for(client, peer); };
   if (conf.resolve) {
     options.resolves_ports = true;
-    options.resolve = [&conf, lookups, family = options.family](const std::string& peer) {
-      const std::lock_guard lock(lookups->mutex);
-      return lookups->is_closed ? net::resolution() : resolve_with(conf, peer, family);
+    options.resolve = [this, family = options.family](const std::string& peer) {
+      return ask_application(peer, family);
     };
   }
+  options.resolve = [self = shared_from_this(), ask = options.resolve](const std::string& name) {
+    return self->look_up(name, ask);
+  };
   if (!options.login || conf.texts.get("sasl.mechanisms") == "OAUTHBEARER") return;
   options.login = [&client, source = options.login, used = std::shared_ptr<const logins::account>()](
                       const net::login_request& broker, auto done) mutable {

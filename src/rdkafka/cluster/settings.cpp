@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/settings.hpp"
-#include "rdkafka/cluster/cluster_client.hpp"
 
 #include <syslog.h>
 
@@ -11,7 +10,7 @@
 
 #include <kafka/properties.hpp>
 
-#include "net/tls/tls_context.hpp"
+#include "rdkafka/cluster/cluster_client.hpp"
 
 namespace kafka::rdkafka {
 
@@ -34,42 +33,32 @@ std::int32_t count_of(const property_texts& texts, std::string_view name) {
   return static_cast<std::int32_t>(texts.number(name));
 }
 
+/// TLS is not among these settings: the client's connector adds it to each connection.
 template <class Config>
-void set_security(rd_kafka_t& client, Config& config) {
+void set_login(rd_kafka_t& client, Config& config) {
   const property_texts& texts = client.conf->texts;
-  const std::string protocol = texts.get("security.protocol");
-  const bool logs_in = protocol.starts_with("sasl");
-  const bool has_tokens = texts.get("sasl.mechanisms") == "OAUTHBEARER";
-  const auto has_effect = [&](const std::string& name) {
-    if (name.starts_with("ssl.") || name.starts_with("enable.ssl.")) return protocol.ends_with("ssl");
-    if (name.starts_with("sasl.oauthbearer.") || name.starts_with("https."))
-      return logs_in && has_tokens && !logins_of(client).has_own_tokens();
-    return name == "security.protocol" ||
-           (logs_in && !has_tokens && (name == "sasl.username" || name == "sasl.password"));
+  if (!texts.get("security.protocol").starts_with("sasl")) return;
+  const auto take = [&](std::initializer_list<const char*> names) {
+    for (const char* const name : names) {
+      if (error why = texts.is_set(name) ? set_property(config, name, texts.get(name)) : error()) throw why;
+    }
   };
-  for (const auto& [name, value] : texts.all()) {
-    if (!has_effect(name) || !has_property(config, name)) continue;
-    if (error why = set_property(config, name, value)) throw why;
-  }
   security_config& security = config.connection.security;
-  const bool has_certificate = !security.certificate_location.empty() || !security.certificate_pem.empty();
-  if (has_certificate && security.key_location.empty() && security.key_pem.empty()) {
-    // librdkafka only reads it.
-    error why;
-    (void)net::tls_context::make({.protocol = security_protocol::ssl,
-                                  .ca_location = std::exchange(security.certificate_location, {}),
-                                  .ca_pem = std::exchange(security.certificate_pem, {})},
-                                 why);
-    if (why) throw why.with_context("ssl.certificate.location or ssl.certificate.pem");
-    client.log(LOG_WARNING, "CONFWARN",
-               "the client's certificate has no key, so it is not presented: set ssl.key.location");
-  }
-  if (logs_in) security.mechanism = texts.get("sasl.mechanisms");
+  security.protocol = security_protocol::sasl_plaintext;
+  security.mechanism = texts.get("sasl.mechanisms");
+  if (security.mechanism != "OAUTHBEARER") return take({"sasl.username", "sasl.password"});
   if (logins_of(client).has_own_tokens()) {
     security.token_provider = [&client](const token_request&, token_answer answer) {
       logins_of(client).want_token(std::move(answer));
     };
+    return;
   }
+  take({"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.scope",
+        "sasl.oauthbearer.extensions", "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem"});
+  security.urlencode_header = security.client_id.find(':') != std::string::npos;
+  if (client.conf->token_authorities.empty()) return;
+  security.token_ca_location.clear();
+  security.token_ca_pem.append("\n").append(client.conf->token_authorities);
 }
 
 template <class Config>
@@ -89,12 +78,14 @@ void set_common(rd_kafka_t& client, Config& config) {
   to.metadata_max_age =
       time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
                                                                             : "metadata.max.age.ms");
-  for (const char* const name :
-       {"receive.message.max.bytes", "socket.send.buffer.bytes", "socket.receive.buffer.bytes", "broker.address.family",
-        "metadata.recovery.strategy", "metadata.recovery.rebootstrap.trigger.ms"}) {
+  constexpr std::int64_t least_limit = 1024;
+  if (texts.is_set("receive.message.max.bytes"))
+    to.response_bytes_max = static_cast<std::size_t>(std::max(texts.number("receive.message.max.bytes"), least_limit));
+  for (const char* const name : {"socket.send.buffer.bytes", "socket.receive.buffer.bytes", "broker.address.family",
+                                 "metadata.recovery.strategy", "metadata.recovery.rebootstrap.trigger.ms"}) {
     if (error why = texts.is_set(name) ? set_property(config, name, texts.get(name)) : error()) throw why;
   }
-  if (client.conf->texts.number("test.mock.num.brokers") == 0) set_security(client, config);
+  if (client.conf->texts.number("test.mock.num.brokers") == 0) set_login(client, config);
 }
 
 void check_assignors(const property_texts& texts) {
@@ -140,13 +131,14 @@ void check_client(rd_kafka_t& client, bool shares) {
          "`reconnect.backoff.max.ms` must be >= `reconnect.backoff.ms`");
   demand(!texts.is_set("ssl.keystore.location") || texts.is_set("ssl.keystore.password"),
          "`ssl.keystore.password` is mandatory with `ssl.keystore.location`");
-  demand(!texts.flag("enable.sasl.oauthbearer.unsecure.jwt") || !client.conf->on_token_needed,
+  demand(texts.get("sasl.mechanisms") != "OAUTHBEARER" || !texts.flag("enable.sasl.oauthbearer.unsecure.jwt") ||
+             !client.conf->on_token_needed,
          "`enable.sasl.oauthbearer.unsecure.jwt` excludes a callback for tokens");
   if (shares) return;
   check_assignors(texts);
   if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);
   check_producer(texts);
-  check_topic(*client.conf, client.topics->defaults());
+  if (client.conf->topic_defaults) check_topic(*client.conf, *client.conf->topic_defaults);
   if (!is_idempotent(texts)) return;
   // rd_kafka_conf() shows what is in effect.
   (void)client.conf->texts.set("enable.idempotence", "true", nullptr, 0);

@@ -6,10 +6,11 @@
 
 #include <algorithm>
 #include <cctype>
-#include <cerrno>
-#include <cmath>
+#include <charconv>
+#include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -52,7 +53,8 @@ constexpr std::string_view unsupported[] = {"sasl.oauthbearer.assertion.algorith
                                             "ssl.engine.id",
                                             "ssl.engine.location",
                                             "ssl.providers",
-                                            "ssl.sigalgs.list"};
+                                            "ssl.sigalgs.list",
+                                            "ut_handle_ProduceResponse"};
 
 bool has_word(std::string_view words, std::string_view word) {
   return std::ranges::any_of(words_of(words, ", "), [&](const std::string& one) {
@@ -69,20 +71,22 @@ std::string check(const property_row& row, const std::string& value, const std::
       problem = "Expected bool value for \"" + std::string(row.name) + "\": true or false";
       return {};
     }
-    case kind::number: {
-      if (value == "all" && std::string_view(row.name) == "request.required.acks") return "-1";
+    case kind::number:
+    case kind::fraction: {
+      if (has_word(row.words, value)) return "-1";
       char* end = nullptr;
-      errno = 0;
-      const bool has_fraction = std::string_view(row.name) == "queue.buffering.max.ms";
-      const long long number = std::strtoll(value.c_str(), &end, has_fraction ? 10 : 0);
-      if (end == value.c_str() || errno != 0) {
+      const double number = row.what == kind::fraction ? std::strtod(value.c_str(), &end)
+                                                       : static_cast<int>(std::strtoll(value.c_str(), &end, 0));
+      if (end == value.c_str()) {
         problem = "Invalid value \"" + value + "\" for configuration property \"" + row.name + "\"";
-      } else if (number < row.min || number > row.max) {
+      } else if (!(number >= static_cast<double>(row.min) && number <= static_cast<double>(row.max))) {
         problem = "Configuration property \"" + std::string(row.name) + "\" value " + value +
                   " is outside allowed range " + std::to_string(row.min) + ".." + std::to_string(row.max);
       }
-      const std::string_view fraction = has_fraction && *end == '.' ? end : "";
-      return std::to_string(number) + std::string(fraction.substr(0, fraction.find_last_not_of(".0") + 1));
+      // Not with printf, whose decimal point depends on the locale.
+      char digits[32];
+      const int precision = row.what == kind::fraction ? 6 : 10;
+      return {digits, std::to_chars(digits, std::end(digits), number, std::chars_format::general, precision).ptr};
     }
     case kind::word:
       if (std::string_view(row.name) == "auto.offset.reset") {
@@ -101,7 +105,7 @@ std::string check(const property_row& row, const std::string& value, const std::
       const std::string_view known = std::string_view(row.name) == "builtin.features" ? features : row.words;
       // Words are added to those before, or taken from them with a minus.
       std::vector<std::string> chosen = words_of(before, ",");
-      for (const std::string& change : words_of(value, ", +")) {
+      for (const std::string& change : words_of(value, ", +\t\n\r")) {
         const std::string word = change.substr(change.starts_with('-') ? 1 : 0);
         if (!has_word(known, word))
           problem = "Invalid value \"" + word + "\" for configuration property \"" + row.name + "\"";
@@ -130,21 +134,74 @@ rd_kafka_conf_res_t copy_value(const std::string& value, char* to, size_t* size)
   return RD_KAFKA_CONF_OK;
 }
 
-/// Programs tell by the result whether a property without a default was set.
-rd_kafka_conf_res_t copy_property(const property_texts& texts, const property_row& row, char* to, size_t* size) {
-  const std::string value = texts.get(row.name);
-  return value.empty() && row.what != kind::words ? RD_KAFKA_CONF_UNKNOWN : copy_value(value, to, size);
+struct named_pointer {
+  std::string_view name;
+  const void* address;
+};
+
+template <class Pointer>
+named_pointer named(std::string_view name, Pointer pointer) {
+  return {name, reinterpret_cast<const void*>(pointer)};
+}
+
+/// The properties that functions set.
+std::vector<named_pointer> pointers_of(const rd_kafka_conf_t& conf) {
+  return {named("error_cb", conf.on_error),
+          named("throttle_cb", conf.on_throttle),
+          named("stats_cb", conf.on_statistics),
+          named("log_cb", conf.on_log),
+          named("background_event_cb", conf.on_background_event),
+          named("socket_cb", conf.open_socket),
+          named("connect_cb", conf.connect),
+          named("closesocket_cb", conf.close_socket),
+          named("open_cb", conf.open_file),
+          named("resolve_cb", conf.resolve),
+          named("opaque", conf.opaque),
+          named("default_topic_conf", conf.topic_defaults.get()),
+          named("ssl.certificate.verify_cb", conf.verify_certificate),
+          named("oauthbearer_token_refresh_cb", conf.on_token_needed),
+          named("consume_cb", conf.on_message),
+          named("rebalance_cb", conf.on_rebalance),
+          named("offset_commit_cb", conf.on_commit),
+          named("dr_cb", conf.on_delivery),
+          named("dr_msg_cb", conf.on_delivered_message)};
+}
+std::vector<named_pointer> pointers_of(const rd_kafka_topic_conf_t& conf) {
+  return {named("partitioner_cb", conf.partitioner), named("opaque", conf.opaque)};
+}
+
+/// Nothing for a property without a default that was not set: programs tell by that whether it was.
+template <class Conf>
+std::optional<std::string> shown_value(const Conf& conf, const property_row& row) {
+  if (row.what != kind::object) {
+    std::string value = conf.texts.get(row.name);
+    const bool may_be_empty = row.what == kind::words || std::string_view(row.name) == "client.rack";
+    return value.empty() && !may_be_empty ? std::nullopt : std::optional(std::move(value));
+  }
+  for (const auto& [name, address] : pointers_of(conf)) {
+    char text[24];
+    if (name == row.name && address && std::snprintf(text, sizeof text, "%p", address) > 0) return text;
+  }
+  return std::nullopt;
+}
+
+template <class Conf>
+rd_kafka_conf_res_t copy_property(const Conf& conf, const char* name, char* to, size_t* size) {
+  const property_row* const row = find_property(conf.texts.scope(), name);
+  const std::optional<std::string> value = row ? shown_value(conf, *row) : std::nullopt;
+  return value ? copy_value(*value, to, size) : RD_KAFKA_CONF_UNKNOWN;
 }
 
 /// Names and values in turn, for rd_kafka_conf_dump_free(): those that are set, and all defaults.
-const char** dump(const property_texts& texts, size_t* count) {
+template <class Conf>
+const char** dump(const Conf& conf, size_t* count) {
   std::vector<char*> out;
   for (const property_row& row : all_properties()) {
-    if (row.of != texts.scope() || *row.alias_of || row.what == kind::object) continue;
-    const std::string value = texts.get(row.name);
-    if (value.empty() && !texts.is_set(row.name)) continue;
+    if (row.of != conf.texts.scope() || *row.alias_of) continue;
+    const std::optional<std::string> value = shown_value(conf, row);
+    if (!value) continue;
     out.push_back(copy_text(row.name));
-    out.push_back(copy_text(value));
+    out.push_back(copy_text(*value));
   }
   auto* const memory = static_cast<char**>(std::calloc(out.size() + 1, sizeof(char*)));
   std::copy(out.begin(), out.end(), memory);
@@ -184,12 +241,13 @@ rd_kafka_conf_res_t property_texts::set(std::string_view name, const char* value
     return RD_KAFKA_CONF_UNKNOWN;
   }
   const bool is_text = row->what == kind::text || row->what == kind::words;
-  if (value && is_text) value += std::strspn(value, " \t");
   if (!is_text && (!value || !*value)) {
     write_text("Configuration property \"" + std::string(name) + "\" cannot be set to empty value", text, text_size);
     return RD_KAFKA_CONF_INVALID;
   }
-  if (!value || !*value) {
+  if (value) value += std::strspn(value, " \t\n\v\f\r");
+  if (row->what == kind::word && !*value) return RD_KAFKA_CONF_OK;
+  if (is_text && (!value || !*value)) {
     texts_.erase(std::string(row->name));
     return RD_KAFKA_CONF_OK;
   }
@@ -221,7 +279,9 @@ std::string property_texts::get(std::string_view name) const {
 }
 
 std::int64_t property_texts::number(std::string_view name) const {
-  return std::strtoll(get(name).c_str(), nullptr, 10);
+  const std::string text = get(name);
+  // Only a fraction far below 1 has an exponent.
+  return text.find('e') == std::string::npos ? std::strtoll(text.c_str(), nullptr, 10) : 0;
 }
 
 }  // namespace kafka::rdkafka
@@ -237,6 +297,9 @@ rd_kafka_topic_conf_t& rd_kafka_conf_s::topic() {
   if (!topic_defaults) topic_defaults = std::make_unique<rd_kafka_topic_conf_t>();
   return *topic_defaults;
 }
+
+/// Each part prepares itself when it is first used.
+void rd_kafka_global_init(void) {}
 
 // --- of clients
 
@@ -276,6 +339,7 @@ rd_kafka_conf_t* rd_kafka_conf_dup_filter(const rd_kafka_conf_t* conf, size_t fi
 rd_kafka_conf_res_t rd_kafka_conf_set(rd_kafka_conf_t* conf, const char* name, const char* value, char* text,
                                       size_t text_size) {
   if (!name) name = "";
+  if (value && !*value) value = nullptr;
   // A copy, because they may add others.
   const auto on_set = conf->interceptors.on_set;
   for (const auto& one : on_set) {
@@ -295,13 +359,12 @@ rd_kafka_conf_res_t rd_kafka_conf_set(rd_kafka_conf_t* conf, const char* name, c
   return (is_of_topics ? conf->topic().texts : conf->texts).set(name, value, text, text_size);
 }
 rd_kafka_conf_res_t rd_kafka_conf_get(const rd_kafka_conf_t* conf, const char* name, char* to, size_t* to_size) {
-  const property_row* const row = find_property(property_row::scope::client, name);
-  if (row) return copy_property(conf->texts, *row, to, to_size);
-  if (!conf->topic_defaults) return RD_KAFKA_CONF_UNKNOWN;
-  return rd_kafka_topic_conf_get(conf->topic_defaults.get(), name, to, to_size);
+  const rd_kafka_conf_res_t found = copy_property(*conf, name, to, to_size);
+  if (found == RD_KAFKA_CONF_OK || !conf->topic_defaults) return found;
+  return copy_property(*conf->topic_defaults, name, to, to_size);
 }
 const char** rd_kafka_conf_dump(rd_kafka_conf_t* conf, size_t* count) {
-  return dump(conf->texts, count);
+  return dump(*conf, count);
 }
 void rd_kafka_conf_dump_free(const char** names_and_values, size_t count) {
   for (size_t index = 0; index < count; ++index) std::free(const_cast<char*>(names_and_values[index]));
@@ -315,9 +378,10 @@ void rd_kafka_conf_properties_show(FILE* to) {
 
 void rd_kafka_conf_set_events(rd_kafka_conf_t* conf, int events) {
   conf->events = events;
+  (void)conf->texts.set("enabled_events", std::to_string(events).c_str(), nullptr, 0);
 }
 void rd_kafka_conf_enable_sasl_queue(rd_kafka_conf_t* conf, int enable) {
-  conf->has_sasl_queue = enable != 0;
+  (void)conf->texts.set("enable_sasl_queue", enable != 0 ? "true" : "false", nullptr, 0);
 }
 void rd_kafka_conf_set_opaque(rd_kafka_conf_t* conf, void* opaque) {
   conf->opaque = opaque;
@@ -404,11 +468,10 @@ rd_kafka_conf_res_t rd_kafka_topic_conf_set(rd_kafka_topic_conf_t* conf, const c
 }
 rd_kafka_conf_res_t rd_kafka_topic_conf_get(const rd_kafka_topic_conf_t* conf, const char* name, char* to,
                                             size_t* to_size) {
-  const property_row* const row = find_property(property_row::scope::topic, name);
-  return row ? copy_property(conf->texts, *row, to, to_size) : RD_KAFKA_CONF_UNKNOWN;
+  return copy_property(*conf, name, to, to_size);
 }
 const char** rd_kafka_topic_conf_dump(rd_kafka_topic_conf_t* conf, size_t* count) {
-  return dump(conf->texts, count);
+  return dump(*conf, count);
 }
 void rd_kafka_topic_conf_set_opaque(rd_kafka_topic_conf_t* conf, void* opaque) {
   conf->opaque = opaque;

@@ -2,6 +2,7 @@
 // Configurations as programs build them: texts by name, and functions.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -10,6 +11,8 @@
 #include <vector>
 
 #include <librdkafka/rdkafka.h>
+
+#include <kafka/secret.hpp>
 
 #include "rdkafka/base/words.hpp"
 #include "rdkafka/config/interceptors.hpp"
@@ -27,6 +30,7 @@ class property_texts {
   /// What was set, or the default. Null for an unknown name.
   [[nodiscard]] const std::string* find_set(std::string_view name) const;
   [[nodiscard]] std::string get(std::string_view name) const;
+  /// Without its fraction.
   [[nodiscard]] std::int64_t number(std::string_view name) const;
   [[nodiscard]] bool flag(std::string_view name) const { return get(name) == "true"; }
   [[nodiscard]] bool is_set(std::string_view name) const { return find_set(name) != nullptr; }
@@ -43,7 +47,10 @@ class property_texts {
 struct conf_objects {
   void* opaque = nullptr;
   int events = 0;
-  bool has_sasl_queue = false;
+  /// Those of rd_kafka_conf_set_ssl_cert(), as PEM, by rd_kafka_cert_type_t. No function shows them.
+  std::array<secret, RD_KAFKA_CERT__CNT> certificates;
+  /// What the file of https.ca.location held when the client was made, as PEM.
+  std::string token_authorities;
 
   void (*on_background_event)(rd_kafka_t*, rd_kafka_event_t*, void*) = nullptr;
   void (*on_delivery)(rd_kafka_t*, void*, size_t, rd_kafka_resp_err_t, void*, void*) = nullptr;

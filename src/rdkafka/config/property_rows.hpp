@@ -10,7 +10,7 @@ namespace kafka::rdkafka {
 struct property_row {
   enum class scope : std::uint8_t { client, topic };
   /// `object`: set by a function of its own, not by a text.
-  enum class kind : std::uint8_t { text, flag, number, word, words, object };
+  enum class kind : std::uint8_t { text, flag, number, fraction, word, words, object };
 
   const char* name;
   scope of;
@@ -19,7 +19,7 @@ struct property_row {
   /// Of a number.
   std::int64_t min;
   std::int64_t max;
-  /// What a word may be, separated by commas; empty: anything.
+  /// What a word may be, separated by commas; empty: anything. Of a number: the word for -1.
   const char* words;
   /// The property that this is another name of; empty: none.
   const char* alias_of;

@@ -718,6 +718,8 @@ struct addrinfo;
 
 /* --- version */
 
+/* Not in librdkafka's own header: the Ruby gems add it, and call it when they are loaded. No program needs to. */
+RD_EXPORT void rd_kafka_global_init(void);
 RD_EXPORT int rd_kafka_version(void);
 RD_EXPORT const char* rd_kafka_version_str(void);
 RD_EXPORT const char* rd_kafka_get_debug_contexts(void);

@@ -3,6 +3,9 @@
 #include "rdkafka/mock/mock.hpp"
 
 #include <algorithm>
+#include <vector>
+
+#include <kafka/partitioner.hpp>
 
 #include "protocol/api.hpp"
 #include "protocol/messages/fetch.hpp"
@@ -71,11 +74,26 @@ void edit(mock& in, const fake::call& asked, protocol::fetch_response& response)
   }
 }
 
+/// The broker that was set for the key. Else librdkafka's choice among all brokers, also those that are down.
+std::int32_t coordinator_of(const mock& in, fake::cluster_state& state, const std::string& key) {
+  if (const auto chosen = in.coordinators.find(key); chosen != in.coordinators.end()) return chosen->second;
+  std::vector<std::int32_t> listed;
+  for (const fake::node_state& node : state.nodes()) {
+    if (node.listed) listed.push_back(node.id);
+  }
+  if (listed.empty()) return -1;
+  return listed[static_cast<std::size_t>(crc32_partition(key, static_cast<std::int32_t>(listed.size())))];
+}
+
 /// A coordinator that is down stays the coordinator.
 void edit(mock& in, const fake::call& asked, protocol::find_coordinator_response& response) {
-  const auto chosen = in.coordinators.find(asked.as<protocol::find_coordinator_request>()->key);
-  if (chosen != in.coordinators.end() && !asked.state().is_running(chosen->second))
-    response.error_code = RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE;
+  const auto refuse_if_down = [&](const std::string& key, std::int16_t& code) {
+    if (code == 0 && !asked.state().is_running(coordinator_of(in, asked.state(), key)))
+      code = RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE;
+  };
+  if (response.coordinators.empty())
+    refuse_if_down(asked.as<protocol::find_coordinator_request>()->key, response.error_code);
+  for (auto& one : response.coordinators) refuse_if_down(one.key, one.error_code);
 }
 
 template <class Response>
@@ -112,6 +130,14 @@ fake::verdict decide(mock& in, fake::call& asked) {
   const mock::plan plan = planned ? *planned : mock::plan{error_of_partitions(in, asked)};
   if (plan.code == RD_KAFKA_RESP_ERR__TRANSPORT) return fake_verdict{fake_verdict::kind::drop_connection};
   asked.force_error(static_cast<broker_errc>(plan.code));
+  if (const auto* const request = asked.as<protocol::find_coordinator_request>()) {
+    for (const std::string& one :
+         request->coordinator_keys.empty() ? std::vector{request->key} : request->coordinator_keys) {
+      // Setting one that is down would move its groups.
+      const std::int32_t node = coordinator_of(in, asked.state(), one);
+      if (asked.state().is_running(node)) asked.state().set_coordinator(one, node);
+    }
+  }
   // Topics are there at once.
   if (const auto* const request = asked.as<protocol::metadata_request>();
       request && request->topics && request->allow_auto_topic_creation) {

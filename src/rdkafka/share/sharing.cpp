@@ -17,7 +17,7 @@ op_ptr task_of(std::function<void()> what) {
                                      [what = std::move(what)](notice_op&) { what(); });
 }
 
-bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
+void check_sharing(const rd_kafka_conf_t& settings) {
   for (const char* const name : {"auto.offset.reset", "enable.auto.commit", "group.instance.id", "isolation.level",
                                  "partition.assignment.strategy", "session.timeout.ms", "heartbeat.interval.ms",
                                  "group.protocol", "group.remote.assignor"}) {
@@ -30,6 +30,10 @@ bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
     throw std::invalid_argument("rebalance_cb and RD_KAFKA_EVENT_REBALANCE are not applicable to a share consumer");
   if (settings.on_commit || settings.on_message)
     throw std::invalid_argument("offset_commit_cb and consume_cb are not applicable to a share consumer");
+}
+
+bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
+  check_sharing(settings);
   const std::string& mode = settings.texts.get("share.acknowledgement.mode");
   if (mode != "implicit" && mode != "explicit")
     throw std::invalid_argument("share.acknowledgement.mode is implicit or explicit");
