@@ -18,10 +18,30 @@ target_compile_options(rdkafka_c_program PRIVATE -Wall -Wextra -Wpedantic -Werro
 target_link_libraries(rdkafka_c_program PRIVATE asio_kafka_rdkafka)
 target_link_libraries(rdkafka_programs PRIVATE rdkafka_c_program)
 
+kafka_add_test(rdkafka_functions TOGETHER SOURCES
+    admin_access_test.cpp
+    admin_groups_test.cpp
+    admin_topics_test.cpp
+    conf_test.cpp
+    connecting_test.cpp
+    interceptors_test.cpp
+    metadata_test.cpp
+    mock_test.cpp
+    sharing_test.cpp
+    values_test.cpp
+  LIBS asio_kafka_rdkafka)
+
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/interface_test.py" $<TARGET_FILE:asio_kafka_rdkafka>)
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)
+add_test(NAME rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/called_functions.py" $<TARGET_FILE:asio_kafka_rdkafka>
+    $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions>)
+add_test(NAME rdkafka/the_page_of_properties_says_what_the_code_does
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/properties_test.py")
+set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
+  rdkafka/the_page_of_properties_says_what_the_code_does PROPERTIES LABELS rdkafka)
 
 # Other people's programs cannot load a library that was built with a sanitizer.
 if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)

@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: Apache-2.0
+// Share consumers.
+#include "administering.hpp"
+
+namespace kafka::rdkafka_tests {
+namespace {
+
+using share_consumer = std::shared_ptr<rd_kafka_share_t>;
+using batch = std::shared_ptr<rd_kafka_messages_t>;
+using offsets = std::vector<std::int64_t>;
+
+/// A cluster whose share groups read `t` from its start.
+struct shared_cluster : cluster {
+  explicit shared_cluster(int records) {
+    rd_kafka_mock_sharegroup_set_auto_offset_reset(brokers.get(), 1);
+    rd_kafka_mock_sharegroup_set_heartbeat_interval(brokers.get(), 50);
+    for (int number = 0; number < records; ++number) fill(1);
+  }
+
+  [[nodiscard]] share_consumer member(const std::string& mode = "explicit") const {
+    auto out = keep(rd_kafka_share_consumer_new(conf({{"group.id", "g"},
+                                                      {"share.acknowledgement.mode", mode},
+                                                      {"fetch.wait.max.ms", "20"},
+                                                      {"log_level", "0"}}),
+                                                nullptr, 0),
+                    rd_kafka_share_destroy);
+    REQUIRE(rd_kafka_share_subscribe(out.get(), list_of({{0, 0}}).get()) == no_error);
+    return out;
+  }
+};
+
+batch next_batch(const share_consumer& from) {
+  rd_kafka_messages_t* out = nullptr;
+  REQUIRE(code_taken(rd_kafka_share_poll(from.get(), patient_ms, &out)) == no_error);
+  return keep(out, rd_kafka_messages_destroy);
+}
+
+offsets offsets_in(const batch& all) {
+  offsets out(rd_kafka_messages_count(all.get()));
+  for (std::size_t at = 0; at < out.size(); ++at) out[at] = rd_kafka_messages_get(all.get(), at)->offset;
+  return out;
+}
+
+void commit_now(const share_consumer& of) {
+  rd_kafka_topic_partition_list_t* results = nullptr;
+  REQUIRE(!rd_kafka_share_commit_sync(of.get(), patient_ms, &results));
+  const owned<rd_kafka_topic_partition_list_t> owner(results);
+  REQUIRE(results);
+  CHECK(results->elems[0].err == no_error);
+}
+
+TEST_CASE("a share consumer gets a released record again, and no accepted or rejected one") {
+  const shared_cluster in(3);
+  const auto member = in.member();
+  batch polled = next_batch(member);
+  REQUIRE(offsets_in(polled) == offsets{0, 1, 2});
+  CHECK(rd_kafka_messages_get(polled.get(), 3) == nullptr);
+  CHECK(rd_kafka_share_acknowledge(member.get(), rd_kafka_messages_get(polled.get(), 0)) == no_error);
+  CHECK(rd_kafka_share_acknowledge_type(member.get(), rd_kafka_messages_get(polled.get(), 1),
+                                        RD_KAFKA_SHARE_ACKNOWLEDGE_TYPE_RELEASE) == no_error);
+  rd_kafka_messages_t* early = nullptr;
+  CHECK(code_taken(rd_kafka_share_poll(member.get(), 0, &early)) == RD_KAFKA_RESP_ERR__STATE);
+  CHECK(rd_kafka_share_acknowledge_offset(member.get(), "t", 0, 9, RD_KAFKA_SHARE_ACKNOWLEDGE_TYPE_REJECT) ==
+        RD_KAFKA_RESP_ERR__STATE);
+  CHECK(rd_kafka_share_acknowledge_offset(member.get(), "t", 0, 2, RD_KAFKA_SHARE_ACKNOWLEDGE_TYPE_REJECT) == no_error);
+  commit_now(member);
+  polled = next_batch(member);
+  REQUIRE(offsets_in(polled) == offsets{1});
+  CHECK(rd_kafka_message_delivery_count(rd_kafka_messages_get(polled.get(), 0)) == 2);
+}
+
+TEST_CASE("the commit callback of a share consumer gets the accepted offsets, and may not call the consumer") {
+  const shared_cluster in(2);
+  struct report {
+    offsets accepted;
+    std::string topic;
+    rd_kafka_resp_err_t of_inner_call = no_error;
+  } heard;
+  const auto member = in.member("implicit");
+  const auto on_commit = [](rd_kafka_share_t* self, rd_kafka_share_partition_offsets_list_t* list,
+                            rd_kafka_resp_err_t code, void* opaque) {
+    report& to = *static_cast<report*>(opaque);
+    if (code != no_error || rd_kafka_share_partition_offsets_list_count(list) != 1) return;
+    const auto* const one = rd_kafka_share_partition_offsets_list_get(list, 0);
+    const std::int64_t* const first = rd_kafka_share_partition_offsets_offsets(one);
+    to.accepted.insert(to.accepted.end(), first, first + rd_kafka_share_partition_offsets_offsets_cnt(one));
+    to.topic = rd_kafka_share_partition_offsets_partition(one)->topic;
+    to.of_inner_call = rd_kafka_share_unsubscribe(self);
+  };
+  REQUIRE(!rd_kafka_share_set_acknowledgement_commit_cb(member.get(), on_commit, &heard));
+  REQUIRE(offsets_in(next_batch(member)) == offsets{0, 1});
+  REQUIRE(!rd_kafka_share_commit_async(member.get()));
+  REQUIRE(!rd_kafka_share_consumer_close(member.get()));
+  CHECK(heard.accepted == offsets{0, 1});
+  CHECK(heard.topic == "t");
+  CHECK(heard.of_inner_call == RD_KAFKA_RESP_ERR__STATE);
+  rd_kafka_share_partition_offsets_list_destroy(nullptr);
+}
+
+TEST_CASE("a share consumer shows its subscription until it unsubscribes, and takes no call after its close") {
+  const shared_cluster in(0);
+  const auto member = in.member();
+  const auto topic_count = [&] {
+    rd_kafka_topic_partition_list_t* topics = nullptr;
+    REQUIRE(rd_kafka_share_subscription(member.get(), &topics) == no_error);
+    return owned<rd_kafka_topic_partition_list_t>(topics)->cnt;
+  };
+  CHECK(topic_count() == 1);
+  REQUIRE(rd_kafka_share_unsubscribe(member.get()) == no_error);
+  CHECK(topic_count() == 0);
+  CHECK(rd_kafka_share_consumer_closed(member.get()) == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(in.owner.get()));
+  REQUIRE(!rd_kafka_share_consumer_close_queue(member.get(), queue.get()));
+  CHECK(eventually([&] { return rd_kafka_share_consumer_closed(member.get()) == 1; }));
+  CHECK(rd_kafka_share_unsubscribe(member.get()) == RD_KAFKA_RESP_ERR__STATE);
+  CHECK(code_taken(rd_kafka_share_set_log_queue(member.get(), queue.get())) == RD_KAFKA_RESP_ERR__NOT_CONFIGURED);
+}
+
+TEST_CASE("the records of a share consumer that stops polling go to another member when their locks expire") {
+  const shared_cluster in(1);
+  rd_kafka_mock_sharegroup_set_record_lock_duration(in.brokers.get(), 200);
+  const auto stuck = in.member();
+  const batch held = next_batch(stuck);
+  const auto begin = std::chrono::steady_clock::now();
+  CHECK(offsets_in(next_batch(in.member())) == offsets{0});
+  CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(25));
+}
+
+TEST_CASE("share groups of the mock cluster keep to the limits of locks and attempts that were set") {
+  const shared_cluster in(2);
+  rd_kafka_mock_sharegroup_set_max_record_locks(in.brokers.get(), 1);
+  rd_kafka_mock_sharegroup_set_max_delivery_attempts(in.brokers.get(), 1);
+  const auto member = in.member();
+  REQUIRE(offsets_in(next_batch(member)) == offsets{0});
+  REQUIRE(rd_kafka_share_acknowledge_offset(member.get(), "t", 0, 0, RD_KAFKA_SHARE_ACKNOWLEDGE_TYPE_RELEASE) ==
+          no_error);
+  commit_now(member);
+  CHECK(offsets_in(next_batch(member)) == offsets{1});
+}
+
+TEST_CASE("a share group of the mock cluster that reads committed records skips those of an aborted transaction") {
+  const shared_cluster in(0);
+  rd_kafka_mock_sharegroup_set_isolation_level(in.brokers.get(), 1);
+  const auto writer = in.producer({{"transactional.id", "x"}});
+  REQUIRE(!rd_kafka_init_transactions(writer.get(), patient_ms));
+  REQUIRE(!rd_kafka_begin_transaction(writer.get()));
+  REQUIRE(cluster::send(writer.get(), "aborted") == no_error);
+  REQUIRE(rd_kafka_flush(writer.get(), patient_ms) == no_error);
+  REQUIRE(!rd_kafka_abort_transaction(writer.get(), patient_ms));
+  in.fill(1);
+  CHECK(offsets_in(next_batch(in.member())) == offsets{2});
+}
+
+TEST_CASE("a full share group rejects a member, until the session of one that did not leave has ended") {
+  const shared_cluster in(1);
+  rd_kafka_mock_sharegroup_set_max_size(in.brokers.get(), 1);
+  rd_kafka_mock_sharegroup_set_session_timeout(in.brokers.get(), 3000);
+  rd_kafka_share_t* const first =
+      rd_kafka_share_consumer_new(in.conf({{"group.id", "g"}, {"log_level", "0"}}), nullptr, 0);
+  REQUIRE(rd_kafka_share_subscribe(first, list_of({{0, 0}}).get()) == no_error);
+  next_batch(share_consumer(first, [](rd_kafka_share_t*) {}));
+  const auto join = [&] {
+    rd_kafka_messages_t* polled = nullptr;
+    const rd_kafka_resp_err_t code = code_taken(rd_kafka_share_poll(in.member().get(), patient_ms, &polled));
+    rd_kafka_messages_destroy(polled);
+    return code;
+  };
+  CHECK(join() == RD_KAFKA_RESP_ERR_GROUP_MAX_SIZE_REACHED);
+  REQUIRE(!rd_kafka_share_destroy_flags(first, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE));
+  in.fill(1);
+  CHECK(eventually([&] { return join() == no_error; }));
+}
+
+TEST_CASE("a share consumer gets no records while the mock cluster has no session left for it") {
+  const shared_cluster in(1);
+  rd_kafka_mock_sharegroup_set_max_fetch_sessions(in.brokers.get(), 1);
+  const auto first = in.member("implicit");
+  next_batch(first);
+  commit_now(first);
+  in.fill(1);
+  const auto second = in.member();
+  rd_kafka_messages_t* polled = nullptr;
+  code_taken(rd_kafka_share_poll(second.get(), 500, &polled));
+  CHECK(polled == nullptr);
+  REQUIRE(!rd_kafka_share_consumer_close(first.get()));
+  CHECK(offsets_in(next_batch(second)) == offsets{1});
+}
+
+TEST_CASE("a share consumer logs in with a token or a password that is set later") {
+  fake_cluster brokers({.security = {.protocol = security_protocol::sasl_plaintext, .users = {{"ann", "right"}}}});
+  brokers.create_topic("t");
+  const std::string mechanism = GENERATE("OAUTHBEARER", "PLAIN");
+  const auto member = keep(rd_kafka_share_consumer_new(conf_for(brokers, {{"group.id", "g"},
+                                                                          {"security.protocol", "sasl_plaintext"},
+                                                                          {"sasl.mechanism", mechanism},
+                                                                          {"sasl.username", "ann"},
+                                                                          {"sasl.password", "wrong"},
+                                                                          {"enable_sasl_queue", "true"}}),
+                                                       nullptr, 0),
+                           rd_kafka_share_destroy);
+  const bool has_tokens = mechanism == "OAUTHBEARER";
+  CHECK((owned<rd_kafka_queue_t>(rd_kafka_share_queue_get_sasl(member.get())) != nullptr) == has_tokens);
+  CHECK((code_taken(rd_kafka_share_sasl_background_callbacks_enable(member.get())) == no_error) == has_tokens);
+  const rd_kafka_resp_err_t expected = has_tokens ? no_error : RD_KAFKA_RESP_ERR__STATE;
+  CHECK(rd_kafka_share_oauthbearer_set_token_failure(member.get(), "not yet") == expected);
+  CHECK(rd_kafka_share_oauthbearer_set_token(member.get(), "token", 4'000'000'000'000, "ann", nullptr, 0, nullptr, 0) ==
+        expected);
+  REQUIRE(!rd_kafka_share_sasl_set_credentials(member.get(), "ann", "right"));
+  REQUIRE(rd_kafka_share_subscribe(member.get(), list_of({{0, 0}}).get()) == no_error);
+  CHECK(eventually([&] { return brokers.login_count() > 0; }));
+}
+
+}  // namespace
+}  // namespace kafka::rdkafka_tests
