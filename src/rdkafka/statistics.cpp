@@ -175,27 +175,40 @@ void write_brokers(object& out, rd_kafka_t& client, const described_topics& topi
       .number("rx_bytes", sum.received_bytes);
 }
 
+/// Without statistics.unassigned.include, a consumer shows only its assigned partitions, and a producer no topic.
+described_topics shown_topics(const rd_kafka_t& client, described_topics all) {
+  if (client.conf->texts.flag("statistics.unassigned.include")) return all;
+  if (client.type == RD_KAFKA_PRODUCER) return {};
+  for (auto& [name, topic] : all) std::erase_if(topic.partitions, [](const auto& one) { return !one.is_assigned; });
+  return all;
+}
+
 void write_topics(object& out, rd_kafka_t& client, const described_topics& topics) {
   const bool is_sent = client.type == RD_KAFKA_PRODUCER;
   const bool reads_committed = client.conf->texts.get("isolation.level") == "read_committed";
+  object all = out.nested("topics");
+  for (const auto& [name, from] : topics) {
+    object topic = all.nested(name);
+    topic.text("topic", name)
+        .number("age", microseconds_since(client.topics->named(name).made_at) / 1000)
+        .number("metadata_age", microseconds_since(from.refreshed_at) / 1000);
+    write_window(topic.nested("batchsize"), from.batch_bytes);
+    write_window(topic.nested("batchcnt"), from.batch_messages);
+    object partitions = topic.nested("partitions");
+    for (const partition_statistics& one : from.partitions) {
+      write_partition(partitions.nested(std::to_string(one.partition)), one, is_sent, reads_committed);
+    }
+    write_partition(partitions.nested("-1"), {}, is_sent, false);  // readers expect it
+  }
+}
+
+void write_totals(object& out, bool is_sent, const described_topics& topics) {
   std::uint64_t messages = 0;
   std::uint64_t bytes = 0;
-  {
-    object all = out.nested("topics");
-    for (const auto& [name, from] : topics) {
-      object topic = all.nested(name);
-      topic.text("topic", name)
-          .number("age", microseconds_since(client.topics->named(name).made_at) / 1000)
-          .number("metadata_age", microseconds_since(from.refreshed_at) / 1000);
-      write_window(topic.nested("batchsize"), from.batch_bytes);
-      write_window(topic.nested("batchcnt"), from.batch_messages);
-      object partitions = topic.nested("partitions");
-      for (const partition_statistics& one : from.partitions) {
-        write_partition(partitions.nested(std::to_string(one.partition)), one, is_sent, reads_committed);
-        messages += one.messages;
-        bytes += one.bytes;
-      }
-      write_partition(partitions.nested("-1"), {}, is_sent, false);  // readers expect it
+  for (const auto& [name, topic] : topics) {
+    for (const partition_statistics& one : topic.partitions) {
+      messages += one.messages;
+      bytes += one.bytes;
     }
   }
   out.number("txmsgs", is_sent ? messages : 0)
@@ -245,8 +258,10 @@ std::string statistics_of(rd_kafka_t& client) {
     if (role.idempotence) write_idempotence(out.nested("eos"), *role.idempotence);
     if (role.group) write_group(out.nested("cgrp"), *role.group);
     out.number("metadata_cache_cnt", role.topics.size());
-    write_brokers(out, client, role.topics);
-    write_topics(out, client, role.topics);
+    const described_topics shown = shown_topics(client, role.topics);
+    write_brokers(out, client, shown);
+    write_topics(out, client, shown);
+    write_totals(out, client.type == RD_KAFKA_PRODUCER, role.topics);
   }
   return json;
 }

@@ -117,6 +117,28 @@ TEST_CASE("the library lists its properties, its contexts of debugging and its v
   CHECK(text_or_null(rd_kafka_version_str()) == "2.16.0");
 }
 
+TEST_CASE("without statistics.unassigned.include, statistics count all messages and show only assigned partitions") {
+  const cluster brokers(2);
+  brokers.fill(1);
+  std::string last;
+  rd_kafka_conf_t* const conf =
+      brokers.conf({{"group.id", "g"}, {"statistics.interval.ms", "10"}, {"statistics.unassigned.include", "false"}});
+  rd_kafka_conf_set_opaque(conf, &last);
+  rd_kafka_conf_set_stats_cb(conf, [](rd_kafka_t*, char* json, std::size_t size, void* to) {
+    std::erase(static_cast<std::string*>(to)->assign(json, size), ' ');
+    return 0;
+  });
+  const bool sends = GENERATE(true, false);
+  const auto client = make_client(sends ? RD_KAFKA_PRODUCER : RD_KAFKA_CONSUMER, conf);
+  REQUIRE((sends ? cluster::send(client.get(), "v", 1) : rd_kafka_assign(client.get(), list_of({{0, 0}}).get())) ==
+          no_error);
+  const auto has = [&](const char* part) { return last.find(part) != std::string::npos; };
+  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100), has(sends ? R"("txmsgs":1)" : R"("rxmsgs":1)"); }));
+  CHECK(has(R"("topics":{})") == sends);
+  CHECK(has(R"("partition":0)") == !sends);
+  CHECK(!has(R"("partition":1)"));
+}
+
 #if KAFKA_WITH_TLS
 TEST_CASE("no dump shows a key that was passed in memory, nor ssl.key.pem of a running client") {
   const fake_cluster brokers(

@@ -41,7 +41,7 @@ struct socket_maker {
       ::getsockopt(socket, SOL_SOCKET, SO_KEEPALIVE, &keeps_alive, &length);
       ::getsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &has_no_delay, &length);
       static_cast<socket_maker*>(self)->options_on = (keeps_alive != 0 ? 1 : 0) + (has_no_delay != 0 ? 1 : 0);
-      return ::connect(socket, address, static_cast<socklen_t>(size)) == 0 ? 0 : errno;
+      return ::connect(socket, address, static_cast<socklen_t>(size)) == 0 || errno == EINPROGRESS ? 0 : errno;
     });
     rd_kafka_conf_set_closesocket_cb(out, [](int socket, void* self) {
       ++static_cast<socket_maker*>(self)->closed;
@@ -198,6 +198,28 @@ TEST_CASE("a client logs in with the credentials that were set last, and logs no
   REQUIRE(!rd_kafka_sasl_set_credentials(client.get(), "ann", "sesame"));
   CHECK(eventually([&] { return reach(client.get()) == no_error; }));
   CHECK(leaks == 0);
+}
+
+TEST_CASE("the first admin call does not log the warnings about settings again") {
+  fake_cluster brokers;
+  brokers.stop_node(1);
+  // Not a loopback address by its looks, so the client warns. Without brokers, it requests no token.
+  const std::string endpoint = "http://[::ffff:7f00:1]:" + std::to_string(brokers.port(1));
+  rd_kafka_conf_t* const conf = conf_of({{"security.protocol", "sasl_plaintext"},
+                                         {"sasl.mechanism", "OAUTHBEARER"},
+                                         {"sasl.oauthbearer.method", "oidc"},
+                                         {"sasl.oauthbearer.client.id", "urn:ann"},
+                                         {"sasl.oauthbearer.client.secret", "sesame"},
+                                         {"sasl.oauthbearer.token.endpoint.url", endpoint}});
+  std::atomic<int> warnings{0};
+  rd_kafka_conf_set_opaque(conf, &warnings);
+  rd_kafka_conf_set_log_cb(conf, [](const rd_kafka_t* of, int, const char*, const char* line) {
+    if (std::string(line).find("begins with http://") != std::string::npos)
+      ++*static_cast<std::atomic<int>*>(rd_kafka_opaque(of));
+  });
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  CHECK(reach(client.get(), 1) == RD_KAFKA_RESP_ERR__TRANSPORT);
+  CHECK(warnings == 1);
 }
 
 fake_cluster_options with_tokens() {

@@ -13,8 +13,10 @@
 
 // In place of the system's syslog(), under both its names, so that the test leaves nothing in the system's log.
 extern "C" {
-[[gnu::visibility("default"), gnu::format(printf, 2, 3)]] void plain_syslog(int, const char* format, ...) __asm__("syslog");
-[[gnu::visibility("default"), gnu::format(printf, 3, 4)]] void checked_syslog(int, int, const char* format, ...) __asm__("__syslog_chk");
+[[gnu::visibility("default"), gnu::format(printf, 2, 3)]] void plain_syslog(int, const char* format,
+                                                                            ...) __asm__("syslog");
+[[gnu::visibility("default"), gnu::format(printf, 3, 4)]] void checked_syslog(int, int, const char* format,
+                                                                              ...) __asm__("__syslog_chk");
 void plain_syslog(int, const char* format, ...) {
   std::va_list values;
   va_start(values, format);

@@ -168,6 +168,8 @@ class admin_order {
  private:
   void run(std::shared_ptr<client::admin_operation> operation,
            const std::function<void(const std::shared_ptr<void>&)>& then) const;
+  void send(std::shared_ptr<client::admin_operation> operation, int timeout_ms,
+            const std::function<void(const std::shared_ptr<void>&)>& then) const;
 
   rd_kafka_t* client_;
   rd_kafka_event_type_t type_;

@@ -31,16 +31,25 @@ admin_order::admin_order(rd_kafka_t* client, rd_kafka_event_type_t type, const r
 
 void admin_order::run(std::shared_ptr<client::admin_operation> operation,
                       const std::function<void(const std::shared_ptr<void>&)>& then) const {
-  if (options_.broker) {
-    operation->amend_with([broker = *options_.broker](client::admin_operation::addressed& sent) {
-      if (!sent.looks_up && sent.node != client::any_node) sent.node = broker;
-    });
-  }
+  if (!options_.broker) return send(std::move(operation), options_.timeout_ms, then);
+  operation->amend_with([broker = *options_.broker](client::admin_operation::addressed& sent) {
+    if (!sent.looks_up) sent.node = broker;
+  });
+  // Only metadata have the address of that broker. If they fail, so does the call, with its own result.
+  begin_call(*client_, metadata_call(client::metadata_of({})).operation, options_.timeout_ms,
+             [order = *this, operation, then, end = until(options_.timeout_ms)](const client::completed_call&, bool) {
+               const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
+               order.send(operation, static_cast<int>(std::max<std::int64_t>(left.count(), 0)), then);
+             });
+}
+
+void admin_order::send(std::shared_ptr<client::admin_operation> operation, int timeout_ms,
+                       const std::function<void(const std::shared_ptr<void>&)>& then) const {
   // These tell of each group or broker whether it answered in time.
   const bool is_itemized = type_ == RD_KAFKA_EVENT_DELETEGROUPS_RESULT ||
                            type_ == RD_KAFKA_EVENT_DESCRIBECONSUMERGROUPS_RESULT ||
                            type_ == RD_KAFKA_EVENT_LISTCONSUMERGROUPS_RESULT;
-  begin_call(*client_, std::move(operation), options_.timeout_ms,
+  begin_call(*client_, std::move(operation), timeout_ms,
              [order = *this, then, is_itemized](const client::completed_call& over, bool is_late) {
                if (over.failure && !(is_late && is_itemized))
                  return order.refuse(over.failure.message(),

@@ -12,8 +12,15 @@ client::admin_engine& cluster_client::administration() {
   const std::lock_guard lock(making_);
   if (!administration_) {
     admin_config settings = admin_settings(*this);
+    // The warnings about these settings were logged in rd_kafka_new, and must not reach the application under this
+    // lock.
+    const auto is_made = std::make_shared<std::atomic<bool>>(false);
+    settings.log = [is_made, to = settings.log](kafka::log_level level, std::string_view line) {
+      if (*is_made) to(level, line);
+    };
     auto running = brokers_.make_runtime(client::runtime_options_of(settings), nullptr);
     administration_ = client::admin_engine::make(std::move(settings), std::move(running));
+    *is_made = true;
   }
   return *administration_;
 }
