@@ -86,24 +86,18 @@ TEST_CASE("the address of a name is kept for broker.address.ttl") {
   CHECK((lifetime == "0" ? lookups >= 3 : lookups == 1));
 }
 
-TEST_CASE("a resolve callback that waits does not hold up the lookup of another name") {
-  const fake_cluster brokers({.nodes = 2});
+TEST_CASE("a resolve callback that waits does not hold up another lookup") {
+  const fake_cluster brokers;
   socket_maker maker;
-  std::atomic<bool> is_waiting{false};
-  std::atomic<bool> has_passed{false};
-  maker.on_lookup = [&](const std::string& host) {
-    if (host != "slow.invalid") return;
-    is_waiting = true;
-    eventually([&] { return has_passed.load(); });
-    is_waiting = false;
+  std::atomic<int> begun{0};
+  std::atomic<bool> was_alone{false};
+  maker.on_lookup = [&](const std::string&) {
+    ++begun;
+    if (!eventually([&] { return begun > 1; })) was_alone = true;
   };
-  const auto client = make_client(
-      RD_KAFKA_PRODUCER, maker.conf({{"bootstrap.servers", "slow.invalid:" + std::to_string(brokers.port(1))}}));
-  REQUIRE(eventually([&] { return is_waiting.load(); }));
-  REQUIRE(rd_kafka_brokers_add(client.get(), brokers.bootstrap_servers().c_str()) == 2);
-  CHECK(reach(client.get(), 20'000) == no_error);
-  CHECK(is_waiting);
-  has_passed = true;
+  const auto client = make_client(RD_KAFKA_PRODUCER, maker.conf({{"bootstrap.servers", brokers.bootstrap_servers()}}));
+  CHECK(reach(client.get()) == no_error);  // over a connection of its own
+  CHECK(!was_alone);
 }
 
 TEST_CASE("with client.dns.lookup, a bootstrap server is replaced by the canonical name of its address") {
