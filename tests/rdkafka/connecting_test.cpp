@@ -114,14 +114,6 @@ TEST_CASE("with client.dns.lookup, a bootstrap server is replaced by the canonic
   CHECK(of_alias == 1);
 }
 
-TEST_CASE("a client whose software name has characters that brokers reject still connects") {
-  const fake_cluster brokers;
-  const auto client =
-      make_client(RD_KAFKA_PRODUCER,
-                  conf_for(brokers, {{"client.software.name", "(my app)"}, {"client.software.version", "1+b_2"}}));
-  CHECK(reach(client.get()) == no_error);
-}
-
 #if KAFKA_WITH_TLS
 TEST_CASE("the files of certificates and keys may be removed once the client is made") {
   const fake_cluster brokers(

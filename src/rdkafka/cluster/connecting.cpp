@@ -4,8 +4,6 @@
 #include <netdb.h>
 #include <syslog.h>
 
-#include <algorithm>
-#include <cctype>
 #include <cstdlib>
 #include <string>
 #include <utility>
@@ -59,16 +57,6 @@ net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
     return {client_errc::authentication_failed,
             std::string("the application refuses the broker's certificate: ") + why};
   };
-}
-
-/// Brokers close the connection of a client whose name or version has other characters (KIP-511).
-void set_software_text(const std::string* given, std::string& to) {
-  if (!given) return;
-  std::string text = *given;
-  std::ranges::replace_if(
-      text, [](unsigned char one) { return one > 'z' || (std::isalnum(one) == 0 && one != '.'); }, '-');
-  const std::size_t first = text.find_first_not_of("-.");
-  if (first != std::string::npos) to = text.substr(first, text.find_last_not_of("-.") + 1 - first);
 }
 
 /// The name that a literal address has, or else the address.
@@ -139,8 +127,10 @@ std::vector<node> connector::bootstrap_names(const node& server) {
 void connector::prepare(net::connection_options& options) {
   rd_kafka_t& client = client_;
   const rd_kafka_conf_t& conf = *client.conf;
-  set_software_text(conf.texts.find_set("client.software.name"), options.session.software_name);
-  set_software_text(conf.texts.find_set("client.software.version"), options.session.software_version);
+  if (const std::string* const name = conf.texts.find_set("client.software.name"))
+    options.session.software_name = *name;
+  if (const std::string* const version = conf.texts.find_set("client.software.version"))
+    options.session.software_version = *version;
   if (tls_) options.tls = std::make_shared<net::tls_source>(tls_);
   // Unlike in librdkafka, it is on by default: it finds brokers that have vanished.
   if (conf.texts.is_set("socket.keepalive.enable"))
