@@ -13,6 +13,7 @@
 
 #include <kafka/types.hpp>
 
+#include "base/time.hpp"
 #include "net/resolve.hpp"
 
 namespace kafka::net {
