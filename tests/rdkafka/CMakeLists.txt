@@ -47,6 +47,14 @@ add_test(NAME rdkafka/the_page_of_properties_says_what_the_code_does
 set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
   rdkafka/the_page_of_properties_says_what_the_code_does PROPERTIES LABELS rdkafka)
 
+if(TARGET asio_kafka_audit AND KAFKA_INSTALL AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+  foreach(class IN ITEMS Replacing NothingElse Checking)
+    add_test(NAME rdkafka/launcher/${class}
+      COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/launcher/launcher_test.py" "${CMAKE_BINARY_DIR}" "${CMAKE_C_COMPILER}" ${class})
+    set_tests_properties(rdkafka/launcher/${class} PROPERTIES LABELS rdkafka TIMEOUT 600)
+  endforeach()
+endif()
+
 # Other people's programs cannot load a library that was built with a sanitizer.
 if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   function(outside_test name script)
