@@ -71,7 +71,10 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();
   const kafka::signals_blocked during_the_start;
   timer_ = std::thread([this] { keep_time(); });
-  log(LOG_DEBUG, "INIT", name + " initialized: asio-kafka as librdkafka v" + rd_kafka_version_str());
+  log(LOG_DEBUG, "INIT",
+      "asio-kafka as librdkafka v" + std::string(rd_kafka_version_str()) + ": " + name +
+          " initialized (builtin.features " + conf->texts.get("builtin.features") + ", debug " +
+          conf->texts.get("debug") + ")");
 }
 
 client_instance::~client_instance() {

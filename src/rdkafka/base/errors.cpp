@@ -232,11 +232,9 @@ struct error_table {
 
   error_table() {
     texts.reserve(std::size(error_rows));  // the slots point into them
-    for (std::size_t index = 0; index < size; ++index) {
-      slots[index].code = static_cast<rd_kafka_resp_err_t>(first + static_cast<int>(index));
-    }
     for (const error_row& row : error_rows) {
       rd_kafka_err_desc& slot = slots[static_cast<std::size_t>(row.code - first)];
+      slot.code = row.code;
       slot.name = row.name;
       slot.desc = texts.emplace_back(text_of(row)).c_str();
     }
@@ -246,6 +244,9 @@ struct error_table {
     if (row.code == RD_KAFKA_RESP_ERR__PARTITION_EOF) return std::string("Broker: ") + row.text;
     if (row.text) return std::string("Local: ") + row.text;
     if (row.code == RD_KAFKA_RESP_ERR_UNKNOWN) return "Unknown broker error";
+    if (row.code == RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION) return "Broker: Invalid topic";
+    if (row.code == RD_KAFKA_RESP_ERR_INVALID_REQUIRED_ACKS) return "Broker: Invalid required acks value";
+    if (row.code == RD_KAFKA_RESP_ERR_INVALID_CONFIG) return "Broker: Configuration is invalid";
     // Programs and their alerts search for these words: "Broker: Unknown topic or partition".
     std::string out = "Broker:";
     for (std::string word : words_of(row.name, "_")) {
