@@ -30,9 +30,9 @@ struct buffer_pool::state {
   state(std::size_t idle_max, std::size_t all_max) noexcept : retained_max(idle_max), held_max(all_max) {}
 
   [[nodiscard]] base::block* lend(std::size_t capacity);
-  /// Removes idle blocks if they exceed `held_max` together with the lent blocks. Called under the lock; the caller
+  /// Removes idle blocks if they exceed `limit` together with the lent blocks. Called under the lock; the caller
   /// frees the blocks outside of it.
-  [[nodiscard]] base::block* trim() noexcept;
+  [[nodiscard]] base::block* trim(std::size_t limit) noexcept;
   static void take_back(base::block* block) noexcept;
   void close() noexcept;
 
@@ -62,7 +62,7 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
       block->references.store(1, std::memory_order_relaxed);
       return block;
     }
-    surplus = trim();
+    surplus = trim(held_max);
     free_it = free;
   }
   base::block* made = nullptr;
@@ -81,10 +81,10 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
   return made;
 }
 
-base::block* buffer_pool::state::trim() noexcept {
+base::block* buffer_pool::state::trim(std::size_t limit) noexcept {
   base::block* out = nullptr;
   for (base::block*& list : idle) {
-    while (list && retained + lent > held_max) {
+    while (list && retained + lent > limit) {
       base::block* block = std::exchange(list, static_cast<base::block*>(list->owner));
       retained -= block->capacity;
       block->owner = std::exchange(out, block);
@@ -148,6 +148,14 @@ std::size_t buffer_pool::capacity_of(std::size_t capacity) noexcept {
 unique_buffer buffer_pool::take(std::size_t capacity) {
   if (capacity > largest) throw std::bad_alloc();
   return unique_buffer(state_->lend(capacity_of(capacity)));
+}
+
+void buffer_pool::free_idle() noexcept {
+  std::unique_lock lock(state_->mutex);
+  base::block* surplus = state_->trim(0);
+  const auto free_it = state_->free;
+  lock.unlock();
+  while (surplus) free_it(std::exchange(surplus, static_cast<base::block*>(surplus->owner)));
 }
 
 std::size_t buffer_pool::retained_bytes() const {

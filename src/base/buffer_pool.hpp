@@ -29,6 +29,8 @@ class buffer_pool {
 
   /// Bytes of idle blocks that the pool holds.
   [[nodiscard]] std::size_t retained_bytes() const;
+  /// Frees these blocks.
+  void free_idle() noexcept;
 
  private:
   struct state;

@@ -15,6 +15,7 @@ target_sources(asio_kafka_client PRIVATE
   core_events.cpp
   engine/wakeup_pipe.cpp
   engine/consumer_engine.cpp
+  engine/consumer_reader.cpp
   engine/fetched_queue.cpp
   engine/producer_engine.cpp
   engine/producer_engine_topics.cpp
@@ -111,7 +112,8 @@ target_sources(asio_kafka_compact PRIVATE
   engine/client_base.cpp
   engine/consumer_arguments.cpp
   engine/consumer_engine_group.cpp
-  engine/consumer_engine_offers.cpp
+  engine/consumer_reader_calls.cpp
+  engine/offering_engine.cpp
   facade/admin.cpp
   facade/async_admin.cpp
   facade/async_consumer.cpp

@@ -49,9 +49,9 @@ void core::make_producer(const producer_config& config, accumulator& records, bu
 }
 
 void core::add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
-                        std::vector<std::shared_ptr<assignor>> assignors) {
-  fetcher_.emplace(config, std::move(budget), config_.wall_clock, config_.seed + 4);
-  if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), config_.seed + 6);
+                        std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules) {
+  fetcher_.emplace(config, std::move(budget), config_.wall_clock, config_.seed + 4, rules);
+  if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), config_.seed + 6, rules);
 }
 
 void core::on_user_call(steady_time now) {
@@ -154,10 +154,14 @@ void core::take(event::partitions_added& event, steady_time now) {
 
 void core::take(event::partitions_given_up& event, steady_time now) {
   looked_at_ = 0;
-  if (fetcher_ && !event.only_for_group) fetcher_->remove(event.partitions);
+  if (fetcher_) fetcher_->remove(event.partitions);
   if (!group_ || !event.asked_for) return;
   if (!event.last.what.empty()) take(event.last, now);
   group_->give_up(std::move(event.partitions), event.until);
+}
+
+void core::take(event::revocation_confirmed& event, steady_time) {
+  if (group_) group_->give_up(std::move(event.partitions), event.until);
 }
 
 void core::take(event::topics_subscribed& event, steady_time now) {

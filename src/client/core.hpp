@@ -125,8 +125,11 @@ struct partitions_given_up {
   bool asked_for = false;
   commit_requested last = {};
   steady_time until = never;
-  /// Nothing changes of what is fetched.
-  bool only_for_group = false;
+};
+/// The same for a consumer that chooses by itself what it reads: nothing changes of what is fetched.
+struct revocation_confirmed {
+  std::vector<topic_partition> partitions;
+  steady_time until = never;
 };
 struct stored_offsets_wanted {
   operation_id operation = 0;
@@ -160,7 +163,8 @@ using event_types =
            event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
            event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
            event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
-           event::partition_stopped, event::transaction_cancelled, event::record_rejected, event::closed>;
+           event::revocation_confirmed, event::partition_stopped, event::transaction_cancelled, event::record_rejected,
+           event::closed>;
 
 namespace action {
 /// The metadata of topics changed; for the threads that send. The view belongs to the core: whoever handles the action
@@ -278,15 +282,10 @@ class core {
   void add_producer(const producer_config& config, accumulator& records, buffer_pool& pool);
   /// `assignors`: only for a group member.
   void add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
-                    std::vector<std::shared_ptr<assignor>> assignors = {});
+                    std::vector<std::shared_ptr<assignor>> assignors = {}, const consumer_rules& rules = {});
 
   /// Before the first event. The machine must live until the core is closed.
   void attach(attached_machine& machine) noexcept { attached_ = &machine; }
-
-  /// See group_session::make_offers. Before the first event.
-  void make_offers() {
-    if (group_) group_->make_offers();
-  }
 
   /// Lets records that were never sent be told apart from those that may have been written. Without this function, all
   /// that a connection was given counts as sent.
@@ -308,6 +307,9 @@ class core {
   [[nodiscard]] produce_status describe_producer() const { return producer_->status(metadata_, router_); }
   /// See fetch_machine::looks; 0 without a consumer.
   [[nodiscard]] std::uint64_t fetch_looks() const noexcept { return fetcher_ ? fetcher_->looks() : 0; }
+  /// Null without a consumer, or without a group.
+  [[nodiscard]] const fetch_machine* fetcher() const noexcept { return fetcher_ ? &*fetcher_ : nullptr; }
+  [[nodiscard]] const group_session* group() const noexcept { return group_ ? &*group_ : nullptr; }
 
  private:
   struct flush {
@@ -333,6 +335,7 @@ class core {
   void take(event::whole_topics_assigned& event, steady_time now);
   void take(event::partitions_added& event, steady_time now);
   void take(event::partitions_given_up& event, steady_time now);
+  void take(event::revocation_confirmed& event, steady_time now);
   void take(event::topics_subscribed& event, steady_time now);
   void take(event::user_polled& event, steady_time now);
   void take(event::commit_requested& event, steady_time now);

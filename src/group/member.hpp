@@ -65,6 +65,7 @@ class member final : public member_base {
   /// consecutive failure.
   void join_anew(steady_time now);
   void update_wanted();
+  void schedule_heartbeat(steady_time now);
   [[nodiscard]] bool is_member() const noexcept { return !member_id_.empty() && generation_ >= 0; }
   [[nodiscard]] bool topics_changed() const;
 
@@ -115,6 +116,8 @@ class member final : public member_base {
   bool rejoin_wanted_ = false;
   bool leaving_for_good_ = false;
   steady_time seen_{};
+  std::chrono::milliseconds heartbeat_pause_ =
+      settings_.first_heartbeat.count() > 0 ? settings_.first_heartbeat : settings_.heartbeat_interval;
 };
 
 }  // namespace kafka::group

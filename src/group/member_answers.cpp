@@ -61,6 +61,12 @@ void member::on_error(broker_errc code, error why, bool& coordinator_moved, stea
   retry(now);
 }
 
+void member::schedule_heartbeat(steady_time now) {
+  heartbeat_pause_ = std::min(heartbeat_pause_, settings_.heartbeat_interval);
+  next_heartbeat_ = now + heartbeat_pause_;
+  heartbeat_pause_ *= 2;
+}
+
 bool member::on_join(const protocol::join_group_response& answer, const std::string& broker, steady_time now) {
   const auto code = static_cast<broker_errc>(answer.error_code);
   bool moved = false;
@@ -151,7 +157,7 @@ bool member::on_sync(const protocol::sync_group_response& answer, const std::str
   for (const auto& one : settings_.assignors) {
     if (one->name() == protocol_name_) one->on_assignment(got, generation_);
   }
-  next_heartbeat_ = now + settings_.heartbeat_interval;
+  schedule_heartbeat(now);
   adopt({got.partitions.begin(), got.partitions.end()}, now);
   return false;
 }
@@ -205,7 +211,7 @@ void member::adopt(std::set<topic_partition> target, steady_time now) {
 
 bool member::on_heartbeat(const protocol::heartbeat_response& answer, const std::string& broker, steady_time now) {
   const auto code = static_cast<broker_errc>(answer.error_code);
-  next_heartbeat_ = now + settings_.heartbeat_interval;
+  schedule_heartbeat(now);
   bool moved = false;
   if (code == broker_errc::none) {
     failures_ = vain_joins_ = 0;

@@ -20,21 +20,11 @@ class member_base : public membership {
   void expire(steady_time now) final;
   [[nodiscard]] steady_time expiry() const final;
   [[nodiscard]] std::vector<membership_news> take_news() final { return std::exchange(news_, {}); }
+  [[nodiscard]] state current_state() const noexcept final { return state_; }
   [[nodiscard]] standing stands() const noexcept final;
   [[nodiscard]] const member_settings& settings() const noexcept final { return settings_; }
 
  protected:
-  enum class state : std::uint8_t {
-    idle,       ///< Not in the group and not joining.
-    joining,    ///< The request to join is due or in flight.
-    assigning,  ///< Classic leader: waits until all topics are known.
-    syncing,    ///< Classic: SyncGroup is due or in flight.
-    stable,     ///< Sends heartbeats.
-    revoking,   ///< Sends heartbeats while the user gives up partitions.
-    leaving,    ///< The request to leave is due or in flight.
-    gone,       ///< Ended for good.
-  };
-
   member_base(member_settings settings, std::uint64_t seed) : settings_(std::move(settings)), random_(seed) {}
 
   /// Starts to join if there is a subscription and the user polls. Called in the state `idle`.

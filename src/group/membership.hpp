@@ -41,6 +41,9 @@ struct member_settings {
   /// For classic groups: partitions are lost when no heartbeat has succeeded for a session timeout, before the
   /// coordinator can say so.
   bool times_own_session = false;
+  /// For classic groups: the time from the member's first assignment to its next heartbeat. It doubles with each
+  /// heartbeat, up to heartbeat_interval, so that members that start together find each other soon. 0: no early ones.
+  std::chrono::milliseconds first_heartbeat{0};
 };
 
 /// The minimum of membership::patience(). A broker that is only slow, because of garbage collection or a distant
@@ -138,6 +141,18 @@ class membership {
   /// Whether requests for stored offsets contain the member's id and epoch (KIP-848).
   [[nodiscard]] virtual bool names_itself_to_fetch() const noexcept { return false; }
   [[nodiscard]] virtual const member_settings& settings() const noexcept = 0;
+
+  enum class state : std::uint8_t {
+    idle,       ///< Not in the group and not joining.
+    joining,    ///< The request to join is due or in flight.
+    assigning,  ///< Classic leader: waits until all topics are known.
+    syncing,    ///< Classic: SyncGroup is due or in flight.
+    stable,     ///< Sends heartbeats.
+    revoking,   ///< Sends heartbeats while the user gives up partitions.
+    leaving,    ///< The request to leave is due or in flight.
+    gone,       ///< Ended for good.
+  };
+  [[nodiscard]] virtual state current_state() const noexcept = 0;
 
   enum class standing : std::uint8_t {
     outside,  ///< It does not try to join now, or leaves.

@@ -36,10 +36,6 @@ bool is_unknown(const error& why) noexcept {
          why == client_errc::malformed_response;
 }
 
-/// A coordinator may learn of a new topic late. After this many responses without the topic, which take five seconds,
-/// the topic counts as deleted. A group that revokes its partitions must not be kept waiting.
-constexpr unsigned unknown_max = 8;
-
 /// Replaces `done` of a commit that has timed out. Its offsets are still sent, so it stays open, with nobody to report
 /// to.
 constexpr std::uint64_t timed_out_caller = UINT64_MAX;
@@ -249,9 +245,10 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
       if (is_for_metadata) own_metadata_bytes_max_ = std::min(own_metadata_bytes_max_, rejected_bytes / 2);
       // A rebalance and an outdated epoch are temporary. Offsets of partitions that are still owned can be stored
       // afterwards.
-      const bool passes = of_membership ? !still_member || code == broker_errc::rebalance_in_progress ||
-                                              code == broker_errc::stale_member_epoch
-                                        : is_retriable(code) || is_for_metadata;
+      const bool is_overtaken = !still_member || code == broker_errc::rebalance_in_progress;
+      const bool passes = of_membership
+                              ? code == broker_errc::stale_member_epoch || (is_overtaken && retries_.across_rebalances)
+                              : is_retriable(code) || is_for_metadata;
       refuse(said, where, std::move(why), passes);
     }
   }
@@ -271,7 +268,7 @@ void offsets::refuse(verdicts& said, const topic_partition& where, error why, bo
     said.gone.emplace(where, std::move(why));
     return;
   }
-  if (passes && is_unknown(why)) passes = ++sent->second.unknown < unknown_max;
+  if (passes && is_unknown(why)) passes = ++sent->second.unknown < retries_.unknown_topic_attempts;
   if (passes) {
     said.again.insert(where);
   } else {

@@ -53,6 +53,15 @@ struct versioned {
   std::int16_t version_max = protocol::no_version;
 };
 
+/// Which rejected commits are sent again.
+struct commit_retries {
+  /// A coordinator may learn of a new topic late. After this many responses without the topic it counts as deleted, so
+  /// that a group that revokes its partitions is not kept waiting. Eight take five seconds.
+  unsigned unknown_topic_attempts = 8;
+  /// Whether a commit that a rebalance has overtaken is sent again in the next generation.
+  bool across_rebalances = true;
+};
+
 /// The offsets of one group: those to store, and those that are stored. Pure.
 ///
 /// Only one commit is in flight at a time. The next one contains everything that was requested meanwhile, with the
@@ -61,8 +70,9 @@ class offsets {
  public:
   using positions = std::map<topic_partition, stored_offset>;
 
-  offsets(std::chrono::milliseconds retry_backoff, std::chrono::milliseconds retry_backoff_max, std::uint64_t seed)
-      : pause_{retry_backoff, retry_backoff_max}, random_(seed) {}
+  offsets(std::chrono::milliseconds retry_backoff, std::chrono::milliseconds retry_backoff_max, std::uint64_t seed,
+          commit_retries retries = {})
+      : pause_{retry_backoff, retry_backoff_max}, random_(seed), retries_(retries) {}
 
   /// Stores these offsets. `ids` has the topic ids for offsets without one. An offset is never stored for another topic
   /// of the same name, with one exception: brokers before 4.1 store offsets by topic name, so a commit that is in
@@ -204,6 +214,7 @@ class offsets {
 
   backoff pause_;
   random_source random_;
+  commit_retries retries_;
   std::map<topic_partition, position> pending_;
   std::vector<waiting> waiting_;  // for pending_
   std::map<topic_partition, position> sent_;

@@ -24,16 +24,19 @@ add_library(asio_kafka_rdkafka SHARED
   config/certificates.cpp
   config/conf.cpp
   config/property_rows.cpp
+  consume/assignment.cpp
+  consume/committer.cpp
+  consume/consumer_context.cpp
   consume/consumer_functions.cpp
-  consume/consumer_statistics.cpp
-  consume/fetched.cpp
+  consume/consumer_monitor.cpp
+  consume/consumer_role.cpp
+  consume/feeder.cpp
   consume/group_metadata.cpp
   consume/offset_file.cpp
-  consume/reading.cpp
-  consume/reading_group.cpp
-  consume/reading_offsets.cpp
-  consume/reading_simple.cpp
-  consume/reading_subscription.cpp
+  consume/partition_buffer.cpp
+  consume/poll_watch.cpp
+  consume/rebalancer.cpp
+  consume/subscription.cpp
   dump.cpp
   events.cpp
   handle/handle.cpp

@@ -13,7 +13,7 @@
 #include "base/signals.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/settings.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/mock/mock.hpp"
 #include "rdkafka/produce/producer.hpp"
 #include "rdkafka/statistics.hpp"
@@ -65,7 +65,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   if (type == RD_KAFKA_PRODUCER) {
     role = std::make_unique<producer>(*this);
   } else if (!shares) {
-    role = std::make_unique<reading>(*this);
+    role = std::make_unique<consumer_role>(*this);
   }
   role->start();
   if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();

@@ -10,7 +10,7 @@
 
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 
 using namespace kafka::rdkafka;
 

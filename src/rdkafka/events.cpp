@@ -7,7 +7,7 @@
 
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -132,9 +132,10 @@ rd_kafka_event_t* rd_kafka_queue_poll(rd_kafka_queue_t* queue, int timeout_ms) {
     rd_kafka_message_t* message = nullptr;
     op_ptr other;
     if (queue->to->take(&message, 1, wait, other) == 1) {
-      reading* const from = consumer_of(*queue->client);
-      if (!from || from->hand_over(&message, 1) == 1) return new message_op(*queue->client, message);
-    } else if (other && other->type() == RD_KAFKA_EVENT_NONE) {
+      queue->client->role->on_messages({&message, 1});
+      return new message_op(*queue->client, message);
+    }
+    if (other && other->type() == RD_KAFKA_EVENT_NONE) {
       yields = false;
       other->serve();  // a callback for which there is no event
       if (yields) return nullptr;

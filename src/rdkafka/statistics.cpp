@@ -82,14 +82,19 @@ void write_window(object&& out, window from) {
 
 using described_topics = std::map<std::string, topic_statistics>;
 
-void write_broker(object&& out, const broker_state& from, const role_statistics& role) {
+/// The entry of the group's coordinator has this name, and no id.
+constexpr const char* coordinator_name = "GroupCoordinator";
+
+void write_broker(object&& out, const broker_state& from, const role_statistics& role, bool is_coordinator = false) {
   const auto found = role.brokers.find(from.address.id);
   const broker_sending_statistics sending = found == role.brokers.end() ? broker_sending_statistics() : found->second;
   const auto idle = [](steady_time since) { return since == steady_time{} ? -1 : microseconds_since(since); };
-  out.text("name", from.name())
+  out.text("name", is_coordinator ? coordinator_name : from.name())
       .number("nodeid", from.address.id)
-      .text("nodename", from.endpoint())
-      .text("source", from.is_learned ? "learned" : "configured")
+      .text("nodename", from.address.host.empty() ? "" : from.endpoint())
+      .text("source", is_coordinator    ? "logical"
+                      : from.is_learned ? "learned"
+                                        : "configured")
       .text("state", from.state)
       .number("stateage", microseconds_since(from.changed_at))
       .number("outbuf_cnt", from.unwritten)
@@ -170,6 +175,8 @@ void write_partition(object&& out, const partition_statistics& from, bool is_sen
 
 void write_brokers(object& out, rd_kafka_t& client, const role_statistics& role) {
   broker_state sum;
+  broker_state coordinator;  // without counters: its requests count for its broker
+  coordinator.address.id = -1;
   {
     object all = out.nested("brokers");
     for (const broker_state& one : brokers_of(client).all(true)) {
@@ -178,7 +185,13 @@ void write_brokers(object& out, rd_kafka_t& client, const role_statistics& role)
       sum.sent_bytes += one.sent_bytes;
       sum.received += one.received;
       sum.received_bytes += one.received_bytes;
+      if (!role.group || !one.is_learned || one.address.id != role.group->coordinator) continue;
+      coordinator.address = {.id = -1, .host = one.address.host, .port = one.address.port};
+      coordinator.state = one.state;
+      coordinator.changed_at = one.changed_at;
+      coordinator.round_trip_us = one.round_trip_us;
     }
+    if (role.group) write_broker(all.nested(coordinator_name), coordinator, role, true);
   }
   out.number("tx", sum.sent)
       .number("tx_bytes", sum.sent_bytes)
@@ -239,7 +252,7 @@ void write_idempotence(object&& out, const idempotence_statistics& from) {
 
 void write_group(object&& out, const group_statistics& from) {
   out.text("state", from.state)
-      .number("stateage", 0)
+      .number("stateage", microseconds_since(from.state_since) / 1000)
       .text("join_state", from.join_state)
       .number("rebalance_age", from.rebalances == 0 ? 0 : microseconds_since(from.rebalanced_at) / 1000)
       .number("rebalance_cnt", from.rebalances)

@@ -6,16 +6,21 @@ endif()
 enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
     committing_test.cpp
+    consumer_statistics_test.cpp
     consuming_test.cpp
     broker_statistics_test.cpp
     lifetime_test.cpp
     offset_file_test.cpp
+    position_test.cpp
     producing_calls_test.cpp
     producing_errors_test.cpp
     producing_statistics_test.cpp
     producing_test.cpp
     producing_topics_test.cpp
+    queue_test.cpp
+    rebalance_test.cpp
     settings_test.cpp
+    simple_consumer_test.cpp
   LIBS asio_kafka_rdkafka)
 if(NOT KAFKA_SANITIZE)
   target_sources(rdkafka_programs PRIVATE fork_test.cpp)

@@ -2,16 +2,10 @@
 #include <cstring>
 #include <vector>
 
-#include "session.hpp"
+#include "consumer_session.hpp"
 
 namespace kafka::rdkafka_tests {
 namespace {
-
-std::int64_t committed_in(const cluster& brokers) {
-  const auto asked = list_of({{0, 0}});
-  REQUIRE(rd_kafka_committed(brokers.consumer().get(), asked.get(), 30'000) == 0);
-  return asked->elems->offset;
-}
 
 TEST_CASE("what is stored is committed after a seek, too") {
   const cluster brokers;
@@ -22,7 +16,59 @@ TEST_CASE("what is stored is committed after a seek, too") {
   REQUIRE(rd_kafka_offsets_store(client.get(), list_of({{0, 7}}).get()) == 0);
   REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 7}}).get(), 30'000) == nullptr);
   REQUIRE(rd_kafka_consumer_close(client.get()) == 0);
-  REQUIRE(committed_in(brokers) == 7);
+  REQUIRE(committed_offset(brokers) == 7);
+}
+
+TEST_CASE("after a seek back, the last commit of a partition is the lower offset") {
+  const bool closes = GENERATE(true, false);
+  const cluster brokers;
+  brokers.fill(10);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 8}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 8);
+  REQUIRE(rd_kafka_commit(client.get(), nullptr, 0) == 0);
+  REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 2}}).get(), 30'000) == nullptr);
+  REQUIRE(next_message(client.get())->offset == 2);
+  if (closes) {
+    REQUIRE(rd_kafka_consumer_close(client.get()) == 0);
+    CHECK(committed_offset(brokers) == 3);
+  } else {
+    REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_STORED}}).get()) == 0);
+    CHECK(next_message(client.get())->offset == 3);
+  }
+}
+
+TEST_CASE("storing a message stores the offset after it, while its partition is assigned") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.offset.store", "false"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  const auto message = next_message(client.get());
+  REQUIRE(rd_kafka_offset_store_message(message.get()) == nullptr);
+  REQUIRE(rd_kafka_commit(client.get(), nullptr, 0) == 0);
+  CHECK(committed_offset(brokers) == 1);
+  REQUIRE(rd_kafka_assign(client.get(), nullptr) == 0);
+  CHECK(code_in(rd_kafka_offset_store_message(message.get())) == RD_KAFKA_RESP_ERR__STATE);
+}
+
+TEST_CASE("a commit for a partition that does not exist fails after three requests") {
+  const cluster brokers;
+  const auto client = quiet_consumer(brokers);
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  CHECK(rd_kafka_commit(client.get(), list_of({{9, 1}}).get(), 0) == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+  CHECK(request_times(brokers, offset_commit_api).size() == 3);
+}
+
+TEST_CASE("a commit that meets a rebalance fails, and is not sent in the next generation") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.commit", "false"}});
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), offset_commit_api, 1,
+                                    RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
+  CHECK(rd_kafka_commit(client.get(), nullptr, 0) == RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS);
+  CHECK(next_message(client.get())->offset == 0);
 }
 
 TEST_CASE("the progress of run_parallel is removed before the first message is returned") {
@@ -59,7 +105,7 @@ TEST_CASE("a member that polled too late does not move the offsets of its empty 
     for (int offset = 0; offset < 5; ++offset) REQUIRE(next_message(next.get())->offset == offset);
   }
   CHECK(rd_kafka_commit(late.get(), list_of({{0, 1}}).get(), 0) == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
-  REQUIRE(committed_in(brokers) == 5);
+  REQUIRE(committed_offset(brokers) == 5);
 }
 
 TEST_CASE("closing reports a commit if something is stored, and only then") {

@@ -24,6 +24,7 @@ TEST_CASE("a child destroys inherited handles, and the parent's clients continue
   std::jthread waiter([&] { rd_kafka_event_destroy(rd_kafka_queue_poll(queue.get(), 120'000)); });
 
   const std::string result = result_in_child([&] {
+    if (rd_kafka_consumer_close(consumer.get()) != RD_KAFKA_RESP_ERR__STATE) return false;
     message.reset();
     topic.reset();
     queue.reset();

@@ -19,8 +19,9 @@ constexpr unsigned patience_doublings = 5;
 /// is then requested at the usual pace. For all others this pause is short enough.
 constexpr auto leaderless_pause_max = std::chrono::seconds(15);
 
-bool is_there(const protocol::metadata_response::topic& topic) noexcept {
-  return !topic.is_internal && static_cast<broker_errc>(topic.error_code) != broker_errc::unknown_topic_or_partition;
+bool is_there(const protocol::metadata_response::topic& topic, bool with_internal) noexcept {
+  return (with_internal || !topic.is_internal) &&
+         static_cast<broker_errc>(topic.error_code) != broker_errc::unknown_topic_or_partition;
 }
 
 }  // namespace
@@ -107,7 +108,8 @@ void metadata::want_ids(std::set<uuid> ids, steady_time now) {
   if (more && failures_ == 0) not_before_ = now;
 }
 
-void metadata::want_matching(std::function<bool(std::string_view)> matches, steady_time now) {
+void metadata::want_matching(std::function<bool(std::string_view)> matches, steady_time now, bool with_internal) {
+  matches_internal_ = with_internal;
   matches_ = std::move(matches);
   matching_.reset();
   only_new_ = false;
@@ -263,7 +265,8 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   if (asked_ == question::ids) {
     ids_.erase(topic.topic_id);
     asked = interests_.try_emplace(*topic.name).first;
-  } else if (asked_ == question::everything && matches_ && is_there(topic) && matches_(*topic.name)) {
+  } else if (asked_ == question::everything && matches_ && is_there(topic, matches_internal_) &&
+             matches_(*topic.name)) {
     matching_->insert(*topic.name);
     asked = interests_.try_emplace(*topic.name).first;
   }

@@ -48,8 +48,8 @@ class metadata {
   /// Sets the topic ids whose names are needed; replaces those of the previous call. Their topics are kept fresh once
   /// they are known. Brokers that cannot look up topics by id (before 2.8) never send ids either.
   void want_ids(std::set<uuid> ids, steady_time now);
-  /// Requests all topics that match, including future ones but never internal ones. Null ends this.
-  void want_matching(std::function<bool(std::string_view topic)> matches, steady_time now);
+  /// Requests all topics that match, including future ones. Null ends this.
+  void want_matching(std::function<bool(std::string_view topic)> matches, steady_time now, bool with_internal = false);
   /// The names of the matching topics; nothing until the first response.
   [[nodiscard]] const std::optional<std::set<std::string>>& matching() const noexcept { return matching_; }
   /// A broker's response showed that the metadata is wrong: request it again soon.
@@ -143,6 +143,7 @@ class metadata {
   std::map<std::int32_t, std::string> racks_;  // by node
   std::set<uuid> ids_;
   std::function<bool(std::string_view)> matches_;
+  bool matches_internal_ = false;
   std::optional<std::set<std::string>> matching_;
   /// What the request in flight asks for.
   enum class question : std::uint8_t { names, awaited, ids, everything };

@@ -24,6 +24,7 @@ class coordinator_finder {
       : pause_{config.retry_backoff, config.retry_backoff_max}, random_(seed) {}
 
   [[nodiscard]] bool is_known() const noexcept { return node_id_ >= 0; }
+  [[nodiscard]] bool is_asking() const noexcept { return is_in_flight_; }
   /// -1 while it is not known.
   [[nodiscard]] std::int32_t node_id() const noexcept { return node_id_; }
   /// Why it is not known; no error if it is, or if nothing has failed.

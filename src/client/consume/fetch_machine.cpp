@@ -17,8 +17,9 @@ constexpr auto farewell = std::chrono::milliseconds(200);
 }  // namespace
 
 fetch_machine::fetch_machine(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
-                             std::function<timestamp_ms()> wall_clock, std::uint64_t seed)
+                             std::function<timestamp_ms()> wall_clock, std::uint64_t seed, const consumer_rules& rules)
     : config_(config),
+      rules_(rules),
       budget_(std::move(budget)),
       wall_clock_(wall_clock ? std::move(wall_clock) : [] { return timestamp_ms{0}; }),
       pause_{config.connection.retry_backoff, config.connection.retry_backoff_max},
@@ -231,6 +232,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   }
   changed_ = false;
   due_ = never;
+  ++plans_;
   looks_ += states_.size();
   by_node lookups;
   by_node checks;

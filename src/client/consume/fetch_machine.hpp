@@ -24,6 +24,7 @@
 #include "client/cluster/outage_reporter.hpp"
 #include "client/cluster/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/consume/consumer_rules.hpp"
 #include "client/consume/fetch_budget.hpp"
 #include "client/consume/fetch_session.hpp"
 #include "group/offsets.hpp"
@@ -70,7 +71,7 @@ class fetch_machine {
  public:
   /// `wall_clock` is called when a position is reset to a time before now. It returns milliseconds since 1970.
   fetch_machine(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
-                std::function<timestamp_ms()> wall_clock, std::uint64_t seed);
+                std::function<timestamp_ms()> wall_clock, std::uint64_t seed, const consumer_rules& rules = {});
 
   /// A partition, and the version that its results carry from now on.
   struct assigned {
@@ -129,12 +130,6 @@ class fetch_machine {
   void check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                     steady_time::duration step, std::vector<found_stall>& out);
 
- private:
-  [[nodiscard]] offset_reset reset_of(const topic_partition& where) const {
-    const auto own = own_resets_.find(where.topic);
-    return own == own_resets_.end() ? config_.offset_reset : own->second;
-  }
-
   enum class phase : std::uint8_t {
     placing,     ///< The group looks up the stored offset.
     looking_up,  ///< The position must be resolved to an offset.
@@ -142,6 +137,20 @@ class fetch_machine {
     fetching,
     stopped,  ///< A bad batch is in the way, or there is no position to continue from; only seek or assign helps.
   };
+  /// Nothing if the partition is not read.
+  [[nodiscard]] std::optional<phase> phase_of(const topic_partition& partition) const {
+    const auto found = states_.find(partition);
+    return found == states_.end() ? std::nullopt : std::optional(found->second.now);
+  }
+  /// Counts the steps that have looked at all partitions. One follows each change of a phase.
+  [[nodiscard]] std::uint64_t plans() const noexcept { return plans_; }
+
+ private:
+  [[nodiscard]] offset_reset reset_of(const topic_partition& where) const {
+    const auto own = own_resets_.find(where.topic);
+    return own == own_resets_.end() ? config_.offset_reset : own->second;
+  }
+
   /// What all partitions of a response have in common.
   struct answer_origin {
     std::string broker;
@@ -364,6 +373,7 @@ class fetch_machine {
                                   steady_time now) const;
 
   consumer_config config_;
+  consumer_rules rules_;
   std::shared_ptr<fetch_budget> budget_;
   std::function<timestamp_ms()> wall_clock_;
   backoff pause_;
@@ -404,6 +414,7 @@ class fetch_machine {
   steady_time closed_at_ = never;
   std::uint64_t turn_ = 0;
   std::uint64_t looks_ = 0;
+  std::uint64_t plans_ = 0;
   std::vector<topic_partition> without_position_;
   std::vector<fetched> fetched_;
   std::map<std::string, offset_reset> own_resets_;

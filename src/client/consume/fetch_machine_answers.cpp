@@ -373,6 +373,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   if (!set.empty()) state.served = turn_;
   protocol::read_limits limits;
   limits.decompressed_bytes_max = config_.decompressed_batch_bytes_max;
+  limits.checks_crc = rules_.checks_crcs;
   protocol::record_batch_reader reader(set, limits);
   compact_vector<protocol::fetch_response::aborted_transaction> aborted;
   if (config_.read_committed && response.aborted_transactions) aborted = std::move(*response.aborted_transactions);
@@ -460,9 +461,13 @@ void fetch_machine::on_error(entry& partition, const error& why, metadata& clust
   if (state.preferred >= 0) leave_follower(state, now);
   cluster.invalidate();
   const bool is_new = std::exchange(state.last_error, why).code() != why.code();
+  if (rules_.fetch_error_backoff) state.retry_at = now + *rules_.fetch_error_backoff;
   if (why.retriable()) return;
   // An outside change may fix it (an ACL, a recreated topic). So it is reported once, and retried at the slowest pace.
-  state.retry_at = now + config_.connection.retry_backoff_max;
+  if (!rules_.fetch_error_backoff || needs_help(why)) {
+    state.retry_at = now + std::max(config_.connection.retry_backoff_max,
+                                    rules_.fetch_error_backoff.value_or(std::chrono::milliseconds(0)));
+  }
   if (why.code().category() == broker_category() && !needs_help(why)) {
     // Such as UNKNOWN_SERVER_ERROR. The next response may be good; otherwise the partition is reported as stalled.
     const std::string line = "fetch of " + to_string(partition.first) + " is tried again: " + why.message();

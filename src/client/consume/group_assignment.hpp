@@ -29,11 +29,10 @@ namespace kafka::client {
 /// - The group learns that partitions are released only when their commits have completed, or when time is up.
 class group_assignment {
  public:
-  group_assignment(group::offsets& offsets, offset_lookups& lookups, topic_history& history)
-      : offsets_(offsets), lookups_(lookups), history_(history) {}
-
-  /// From now on, assignments are reported at once and whole, without committed offsets.
-  void report_without_offsets() noexcept { looks_up_offsets_ = false; }
+  /// Without `looks_up_offsets`, assignments are reported at once and whole, without committed offsets.
+  group_assignment(group::offsets& offsets, offset_lookups& lookups, topic_history& history,
+                   bool looks_up_offsets = true)
+      : offsets_(offsets), lookups_(lookups), history_(history), looks_up_offsets_(looks_up_offsets) {}
 
   /// Takes over what has changed of the member's partitions.
   void update(group::membership& member, const cluster_view& view);
@@ -76,7 +75,7 @@ class group_assignment {
   group::offsets& offsets_;
   offset_lookups& lookups_;
   topic_history& history_;
-  bool looks_up_offsets_ = true;
+  bool looks_up_offsets_;
 
   tenures tenures_;
   std::uint64_t last_tenure_ = 0;

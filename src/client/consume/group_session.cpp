@@ -18,7 +18,8 @@ constexpr std::chrono::milliseconds join_slack{5000};
 constexpr std::int16_t one_key_at_a_time = 3;     // FindCoordinator
 constexpr std::int16_t one_member_at_a_time = 2;  // LeaveGroup
 
-group::member_settings settings_of(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors) {
+group::member_settings settings_of(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors,
+                                   const consumer_rules& rules) {
   group::member_settings out;
   out.group_id = config.group_id;
   if (!config.group_instance_id.empty()) out.instance_id = config.group_instance_id;
@@ -30,6 +31,8 @@ group::member_settings settings_of(const consumer_config& config, std::vector<st
   out.retry_backoff_max = config.connection.retry_backoff_max;
   out.assignors = std::move(assignors);
   if (!config.remote_assignor.empty()) out.remote_assignor = config.remote_assignor;
+  out.times_own_session = rules.times_own_session;
+  out.first_heartbeat = rules.first_heartbeat;
   return out;
 }
 
@@ -42,15 +45,17 @@ std::unique_ptr<group::membership> make_member(group_protocol protocol, const gr
 }  // namespace
 
 group_session::group_session(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors,
-                             std::uint64_t seed)
+                             std::uint64_t seed, const consumer_rules& rules)
     : config_(config),
-      settings_(settings_of(config, std::move(assignors))),
+      settings_(settings_of(config, std::move(assignors), rules)),
       seed_(seed),
       member_(make_member(config.group_protocol, settings_, seed)),
       protocol_(config.group_protocol == group_protocol::consumer ? group_protocol::consumer : group_protocol::classic),
       protocol_chosen_(config.group_protocol != group_protocol::automatic),
       coordinator_(config.connection, seed + 2),
-      offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1) {}
+      subscription_(rules),
+      offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
+      assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
 
@@ -73,13 +78,6 @@ void group_session::resubscribe(metadata& cluster, steady_time now) {
   member_is_new_ = !protocol_chosen_;
   if (member_is_new_) return;
   if (error failure = subscription_.pass_to(*member_, cluster, now)) assignment_.fail(std::move(failure));
-}
-
-void group_session::make_offers() {
-  assignment_.report_without_offsets();
-  subscription_.omit_deleted_topics();
-  settings_.times_own_session = true;
-  member_ = make_member(protocol_, settings_, seed_);
 }
 
 void group_session::polled(steady_time now) {

@@ -20,6 +20,7 @@
 #include "client/cluster/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
+#include "client/consume/consumer_rules.hpp"
 #include "client/consume/coordinator_finder.hpp"
 #include "client/consume/group_assignment.hpp"
 #include "client/consume/group_stalls.hpp"
@@ -36,7 +37,8 @@ namespace kafka::client {
 /// back. Pure.
 class group_session {
  public:
-  group_session(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors, std::uint64_t seed);
+  group_session(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors, std::uint64_t seed,
+                const consumer_rules& rules = {});
   group_session(const group_session&) = delete;
   group_session& operator=(const group_session&) = delete;
   ~group_session() = default;
@@ -46,10 +48,6 @@ class group_session {
   /// std::regex that must match the whole name of a topic.
   void subscribe_matching(const std::string& pattern, metadata& cluster, steady_time now, topic_matcher own = {});
   void polled(steady_time now);
-  /// For a user who applies assignments, and has to hear all that bears on them. They are reported at once and whole,
-  /// without their stored offsets. Partitions of deleted topics are revoked, and all are lost when the coordinator has
-  /// confirmed nothing for a session timeout.
-  void make_offers();
   /// Gives up partitions that were announced as revoking. The group is informed once all pending offsets are stored, at
   /// `until` at the latest. No offset of these partitions is stored after that.
   void give_up(std::vector<topic_partition> partitions, steady_time until) {
@@ -109,6 +107,7 @@ class group_session {
   /// The subscribed topics; empty while a pattern selects them.
   [[nodiscard]] const std::set<std::string>& topics() const noexcept { return subscription_.topics(); }
   [[nodiscard]] const group::membership& membership() const noexcept { return *member_; }
+  [[nodiscard]] const coordinator_finder& coordinator() const noexcept { return coordinator_; }
 
  private:
   enum class asked : std::uint8_t { coordinator, member, commit, fetch, status };
@@ -169,7 +168,7 @@ class group_session {
   group::offsets offsets_;
   offset_lookups lookups_{offsets_};
   topic_history history_;
-  group_assignment assignment_{offsets_, lookups_, history_};
+  group_assignment assignment_;
   group_stalls stalls_;
 
   std::map<request_id, sent_request> in_flight_;

@@ -38,7 +38,7 @@ error group_subscription::match_in_client(metadata& cluster, steady_time now) {
     return {client_errc::invalid_argument,
             "the coordinator cannot match patterns, and " + pattern_ + " is none of this client: " + problem};
   }
-  cluster.want_matching(std::move(matcher), now);
+  cluster.want_matching(std::move(matcher), now, matches_internal_);
   passed_version_ = 0;
   return {};
 }

@@ -9,6 +9,7 @@
 
 #include "base/time.hpp"
 #include "client/cluster/metadata.hpp"
+#include "client/consume/consumer_rules.hpp"
 #include "client/consume/topic_pattern.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
@@ -21,14 +22,15 @@ namespace kafka::client {
 /// support that; from then on the client does.
 class group_subscription {
  public:
+  explicit group_subscription(const consumer_rules& rules = {})
+      : omits_deleted_(rules.revokes_deleted_topics), matches_internal_(rules.patterns_match_internal_topics) {}
+
   void set_topics(std::set<std::string> topics, metadata& cluster, steady_time now);
   /// `own` may be null. Otherwise it replaces the pattern where the client matches.
   void set_pattern(std::string pattern, topic_matcher own);
   void on_pattern_unsupported() noexcept { coordinator_can_match_ = coordinator_can_match_ && pattern_.empty(); }
   /// The coordinator does not know a topic id: the topic may have been recreated.
   void on_unknown_topic_id() noexcept { is_metadata_stale_ = true; }
-  /// From now on the member is told that a deleted topic has no partitions, so that they are revoked.
-  void omit_deleted_topics() noexcept { omits_deleted_ = true; }
 
   /// Subscribes the member. Returns an error if the client has to match the pattern and cannot.
   [[nodiscard]] error pass_to(group::membership& member, metadata& cluster, steady_time now);
@@ -55,7 +57,8 @@ class group_subscription {
   bool client_matches_ = false;
   bool coordinator_can_match_ = true;
 
-  bool omits_deleted_ = false;
+  bool omits_deleted_;  // the member is told that a deleted topic has no partitions
+  bool matches_internal_;
   bool is_metadata_stale_ = false;
   /// The version of the view, and what the member wanted of it, when metadata was last passed.
   std::uint64_t passed_version_ = 0;

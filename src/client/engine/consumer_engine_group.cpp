@@ -11,16 +11,12 @@ namespace kafka::client {
 
 namespace {
 
-/// How much of the time of a close is kept for leaving the group, which takes one request.
-constexpr steady_time::duration leaving_time = std::chrono::seconds(1);
-
 using kind = group::membership_news::kind;
 
 }  // namespace
 
 void consumer_engine::take_decision(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
-  if (on_offer_) return locked([&] { offers_.add(std::move(changed)); });
   {
     const auto guard = lock();
     if (changed.news.what == kind::lost) partitions_.mark_lost(changed.news.partitions);
@@ -29,24 +25,13 @@ void consumer_engine::take_decision(action::change_group& changed) {
   wake_waiter();
 }
 
-void consumer_engine::take_stored(group::offsets::committed& done) {
-  if (!done.failure) locked([&] { partitions_.on_committed(done.what); });
-  if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
-}
-
 error consumer_engine::end_of_membership() const {
   const auto guard = lock();
   return inbox_.has_ended() && !partitions_.is_chosen_by_application() ? inbox_.refusal() : error();
 }
 
 group_metadata consumer_engine::metadata_of_group() const {
-  const auto guard = lock();
-  group_metadata out;
-  out.group_id = config_.group_id;
-  out.generation_id = inbox_.generation();
-  out.member_id = inbox_.member_id();
-  if (!config_.group_instance_id.empty()) out.group_instance_id = config_.group_instance_id;
-  return out;
+  return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
 }
 
 // --- offsets
@@ -59,79 +44,10 @@ void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   }
 }
 
-operation_id consumer_engine::commit(group::offsets::positions what, steady_time deadline,
-                                     std::function<void(error)> done, const std::stop_token& stop) {
-  group::offsets::positions replaced;
-  tenures heard = locked([&] {
-    tenures out = partitions_.tenures_of(what);
-    replaced = partitions_.on_commit_requested(what);
-    if (!on_offer_) return out;
-    for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
-    return out;
-  });
-  if (!replaced.empty() && stop.stop_possible()) {
-    // Otherwise the removal of run_parallel's progress would commit the cancelled offsets.
-    done = [this, what, replaced = std::move(replaced), done = std::move(done)](error failure) {
-      if (failure == client_errc::cancelled) locked([&] { partitions_.on_commit_cancelled(what, replaced); });
-      done(std::move(failure));
-    };
-  }
-  return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
-}
-
-operation_id consumer_engine::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
-                                             std::function<void(error)> done, const std::stop_token& stop) {
-  if (!is_closed()) {
-    event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
-    const operation_id id = request.operation;
-    runtime_->post(std::move(request), stop);
-    return id;
-  }
-  const auto self = shared_from_this();  // the callback may destroy the consumer
-  if (done) guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
-  return 0;
-}
-
-event::commit_requested consumer_engine::commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
-                                                   std::function<void(error)> done) {
-  const bool counts = !what.empty();
-  const steady_time begun = std::chrono::steady_clock::now();
-  const operation_id id = commits_.add([this, counts, begun, done = std::move(done)](error failure) {
-    if (counts) metrics_.count_commit(std::chrono::steady_clock::now() - begun, static_cast<bool>(failure));
-    if (done) guarded(config_.log, "a commit callback", [&] { done(std::move(failure)); });
-  });
-  return {id, std::move(what), deadline, std::move(heard)};
-}
-
-operation_id consumer_engine::look_up(std::set<topic_partition> partitions, steady_time deadline,
-                                      std::function<void(error, group::offsets::positions)> done,
-                                      const std::stop_token& stop) {
-  if (is_closed()) return done(end_of_use(), {}), 0;
-  const operation_id id = look_ups_.add(std::move(done));
-  runtime_->post(event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
-  return id;
-}
-
 void consumer_engine::store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done) {
   auto what = locked([&] { return partitions_.processed(partitions); });
   if (!what.empty())
     commit(std::move(what), std::chrono::steady_clock::now() + config_.session_timeout, std::move(done));
-}
-
-void consumer_engine::remove_ranges(group::offsets::positions what) {
-  std::vector<topic_partition> waiting;
-  waiting.reserve(what.size());
-  for (const auto& [where, offset] : what) waiting.push_back(where);
-  // Without a deadline: a commit that has timed out is still sent, and would arrive after records were returned.
-  commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {
-    {
-      const auto guard = lock();
-      for (const topic_partition& where : waiting) partitions_.end_removal(where);
-      fetched_.look_again();
-    }
-    open_ahead();
-    wake_waiter();
-  });
 }
 
 void consumer_engine::on_automatic_commit(const error& failure) {
@@ -153,7 +69,7 @@ void consumer_engine::keep_alive() {
 }
 
 void consumer_engine::serve_group(steady_time now, bool is_processed) {
-  if (config_.group_id.empty() || on_offer_) return;
+  if (config_.group_id.empty()) return;
   std::vector<action::change_group> decisions;
   {
     const auto guard = lock();
@@ -299,11 +215,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   }
   notify(config_.on_rebalance.on_revoked, given);
   leaving_ = false;
-  // The member also leaves only after commits that the user requested without waiting: later they would be refused.
-  // Some time stays for leaving itself. A group whose leader died stores no offsets until it notices, but members may
-  // leave, and the others need not wait for them then.
-  const steady_time::duration in_all = deadline - after({});
-  const steady_time stored_by = deadline == never ? never : deadline - std::min(in_all / 2, leaving_time);
+  const steady_time stored_by = commits_deadline(deadline);
   event::commit_requested last = remove(all, true, stored_by);
   runtime_->post(event::group_left{std::move(last), stored_by});
 }

@@ -63,7 +63,7 @@ class fetched_set {
 };
 
 /// The fetched sets that wait for polls. A partition's records keep the order of its sets, whoever opens them. Guarded
-/// by the lock of its consumer_engine, as the table is.
+/// by the lock of its consumer_reader, as the table is.
 class fetched_queue {
  public:
   /// `by`: opens batches ahead of the polls; null: the polls open all batches.

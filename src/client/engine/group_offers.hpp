@@ -11,7 +11,7 @@
 namespace kafka::client {
 
 /// The group's decisions for an application that follows them itself, one at a time and whenever it likes. Guarded by
-/// the lock of its consumer_engine.
+/// the lock of its offering_engine.
 class group_offers {
  public:
   using kind = group::membership_news::kind;
@@ -50,6 +50,8 @@ class group_offers {
     const auto found = granted_.find(where);
     return found == granted_.end() ? any_tenure : found->second;
   }
+  /// The partitions of the member, as far as decisions were opened.
+  [[nodiscard]] const tenures& granted() const noexcept { return granted_; }
 
  private:
   std::deque<action::change_group> waiting_;

@@ -271,6 +271,7 @@ std::optional<std::int64_t> partition_table::lag_of(const partition_state& one) 
 
 bool partition_table::pass(partition_state& one, const fetched& empty) {
   move(one, empty.next_offset, empty.next_epoch);
+  one.has_passed_offsets = one.has_passed_offsets || empty.next_offset > empty.from_offset;
   const bool is_new = config_.on_partition_end && is_at_new_end(one);
   has_new_end_ = has_new_end_ || is_new;
   return is_new;

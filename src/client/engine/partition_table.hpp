@@ -33,6 +33,8 @@ struct partition_state {
   std::optional<std::int64_t> stable_end;
   /// The end that was last reported to on_partition_end.
   std::int64_t reported_end = -1;
+  /// Offsets without a record were passed: markers of transactions, or aborted records.
+  bool has_passed_offsets = false;
   bool paused = false;
   bool held = false;  // see partition_table::set_held
   /// The version under which the position was last set from outside, and the same when records were last returned.
@@ -73,7 +75,7 @@ struct partition_state {
 };
 
 /// The partitions that a consumer reads: who chose them, how far polls have read them, and what is stored of that.
-/// Guarded by the lock of its consumer_engine, except for choices().
+/// Guarded by the lock of its consumer_reader, except for choices().
 class partition_table {
  public:
   /// What the user has decided about a partition since a poll last returned records of it. `held`: no more of them now,

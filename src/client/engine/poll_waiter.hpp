@@ -14,7 +14,7 @@
 namespace kafka::client {
 
 /// Waits for something to poll, and wakes who waits: one thread in wait(), or a callback of on_ready(). Has the lock of
-/// its consumer_engine. Who waits calls has_ready() and registers under that lock; who has added something under it
+/// its consumer_reader. Who waits calls has_ready() and registers under that lock; who has added something under it
 /// calls wake_waiter() afterwards. So nobody misses anything, and no woken thread meets a lock that its waker still
 /// holds.
 class poll_waiter {

@@ -172,7 +172,7 @@ record_batch_reader::step record_batch_reader::next_batch(std::size_t size) {
   const bool next_is_known =
       !__builtin_add_overflow(header.base_offset, std::int64_t{header.last_offset_delta} + 1, &failure_.next_offset);
   if (!next_is_known) failure_.next_offset = -1;
-  if (batch_crc(bytes) != header.crc)
+  if (limits_.checks_crc && batch_crc(bytes) != header.crc)
     return fail(size, corrupt("the CRC of the batch at offset " + std::to_string(header.base_offset) + " is wrong"));
   if (const char* why = contradiction(header, limits_.lenient)) return fail(size, corrupt(why));
   position_ += size;

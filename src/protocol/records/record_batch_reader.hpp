@@ -21,6 +21,8 @@ struct read_limits {
   /// offsets, offsets beyond 64 bits (which wrap), bytes in a batch without records, an incomplete message inside a
   /// compressed one (which is dropped). For tools that must report the same as Kafka.
   bool lenient = false;
+  /// False: the CRC of a format 2 batch is taken to be right.
+  bool checks_crc = true;
 };
 
 /// The records of one batch, decompressed. Owns its bytes (shares them with the fetched set when they were not

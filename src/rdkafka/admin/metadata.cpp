@@ -16,7 +16,7 @@
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/produce/producer.hpp"
 
 using namespace kafka::rdkafka;

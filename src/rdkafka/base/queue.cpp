@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <thread>
 #include <utility>
 
 #include "base/deadline.hpp"
+#include "rdkafka/base/deferred_calls.hpp"
 
 namespace kafka::rdkafka {
 
@@ -17,6 +19,43 @@ steady_time until(int timeout_ms) noexcept {
   if (timeout_ms == 0) return {};
   return deadline_after(std::chrono::steady_clock::now(), std::chrono::milliseconds(timeout_ms));
 }
+
+/// The callback of rd_kafka_queue_cb_event_enable().
+class queue::listener {
+ public:
+  listener(callback call, rd_kafka_t* client, void* opaque) noexcept : call_(call), client_(client), opaque_(opaque) {}
+
+  /// If another thread is in the callback, that one calls it again.
+  void notify() {
+    std::unique_lock lock(mutex_);
+    is_due_ = true;
+    if (caller_ != std::thread::id()) return;
+    caller_ = std::this_thread::get_id();
+    while (std::exchange(is_due_, false) && !is_off_) {
+      lock.unlock();
+      call_(client_, opaque_);
+      lock.lock();
+    }
+    caller_ = {};
+    returned_.notify_all();
+  }
+  /// Waits for a call on another thread: the application may free `opaque` next.
+  void switch_off() {
+    std::unique_lock lock(mutex_);
+    is_off_ = true;
+    returned_.wait(lock, [this] { return caller_ == std::thread::id() || caller_ == std::this_thread::get_id(); });
+  }
+
+ private:
+  const callback call_;
+  rd_kafka_t* const client_;
+  void* const opaque_;
+  std::mutex mutex_;
+  std::condition_variable returned_;
+  std::thread::id caller_;
+  bool is_due_ = false;
+  bool is_off_ = false;
+};
 
 queue::target::target(queue& first) : at(&first), lock(first.mutex_) {
   follow();
@@ -32,65 +71,87 @@ void queue::target::follow() {
   }
 }
 
-void queue::insert(op_ptr what) {
-  const auto keeps_place = [](const op_ptr& one) { return one->keeps_its_place(); };
-  const bool overtakes = !keeps_place(what) && !ops_.empty() && keeps_place(ops_.back());
-  const auto place = overtakes ? std::ranges::find_if(ops_, keeps_place) : ops_.end();
+void queue::insert(const iterator& place, op_ptr what) {
   weight_ += what->weight();
+  what->has_messages() ? messages_ += what->message_count() : ++others_;
   ops_.insert(place, std::move(what));
   may_have_some_.store(true, std::memory_order_release);
-  // Under the lock, so that nothing is signalled once the application has switched that off and closed its descriptor.
-  if (ops_.size() == 1 && signal_) signal_();
 }
 
-op_ptr queue::remove(const std::deque<op_ptr>::iterator& which) {
+op_ptr queue::remove(const iterator& which) {
   op_ptr out = std::move(*which);
   ops_.erase(which);
   weight_ -= out->weight();
-  if (ops_.empty()) may_have_some_.store(false, std::memory_order_release);
-  if (on_room_ && weight_ <= room_below_) std::exchange(on_room_, nullptr)();
+  out->has_messages() ? messages_ -= out->message_count() : --others_;
+  if (ops_.empty() && !interrupted_) may_have_some_.store(false, std::memory_order_release);
+  check_room();
   return out;
+}
+
+void queue::report_room() {
+  room_.weight = room_.messages = 0;
+  for (const room_callback& call : room_.callbacks) (*call)();
+  room_.callbacks.clear();
 }
 
 void queue::push(op_ptr what) {
   target at(*this);
   if (at->is_closed_) return;
-  at->insert(std::move(what));
-  const bool has_waiter = at->waiting_ > 0;
+  std::deque<op_ptr>& all = at->ops_;
+  const bool was_empty = all.empty();
+  const auto keeps_place = [](const op_ptr& one) { return one->keeps_its_place(); };
+  const auto place =
+      !keeps_place(what) && !was_empty && keeps_place(all.back()) ? std::ranges::find_if(all, keeps_place) : all.end();
+  at->insert(place, std::move(what));
+  // Under the lock, so that nothing is written once the application has switched that off and closed its descriptor.
+  if (was_empty && at->write_signal_) at->write_signal_();
+  const std::shared_ptr<listener> call = was_empty ? at->listener_ : nullptr;
+  const bool wakes = at->waiting_ > 1 || (at->waiting_ == 1 && (at->messages_ >= at->wanted_ || at->others_ > 0));
   at.lock.unlock();
-  if (has_waiter) at->filled_.notify_all();
+  if (wakes) at->filled_.notify_all();
+  if (call) outside_locks([call] { call->notify(); });
 }
 
 void queue::put_back(op_ptr what) {
   const target at(*this);
-  if (at->is_closed_) return;
-  at->ops_.push_front(std::move(what));
-  at->may_have_some_.store(true, std::memory_order_release);
+  if (!at->is_closed_) at->insert(at->ops_.begin(), std::move(what));
 }
 
-std::size_t queue::take_now(rd_kafka_message_t** to, std::size_t max, op_ptr& other) {
+op_ptr queue::take_other() {
+  while (others_ > 0) {
+    op_ptr out = remove(std::ranges::find_if(ops_, [](const op_ptr& one) { return !one->has_messages(); }));
+    if (!out->is_outdated() && out->claim()) return out;
+  }
+  return nullptr;
+}
+
+std::size_t queue::take_messages(rd_kafka_message_t** to, std::size_t max) {
   std::size_t count = 0;
-  while (!ops_.empty() && !other) {
+  do {
     rd_kafka_op_s& first = *ops_.front();
-    if (first.is_outdated()) {
+    const std::size_t taken = first.take_messages(to + count, max - count);
+    count += taken;
+    messages_ -= taken;
+    if (count < max || first.message_count() == 0) (void)remove(ops_.begin());
+  } while (count < max && !ops_.empty() && ops_.front()->has_messages());
+  check_room();
+  return count;
+}
+
+std::size_t queue::take_now(rd_kafka_message_t** to, std::size_t max, bool takes_fewer, op_ptr& other) {
+  while (!ops_.empty()) {
+    const bool begins_with_messages = others_ == 0 || ops_.front()->has_messages();
+    if (begins_with_messages && max > 0 && (messages_ >= max || takes_fewer)) {
+      if (const std::size_t count = take_messages(to, max); count > 0) return count;
+    } else if (ops_.front()->is_outdated()) {
       (void)remove(ops_.begin());
-    } else if (!first.has_messages()) {
-      if (count > 0) break;
-      other = remove(ops_.begin());
-    } else if (max == 0 && to && first.error_code() != RD_KAFKA_RESP_ERR_NO_ERROR) {
-      *to = remove(ops_.begin())->next_message();
-      return 1;
-    } else if (max == 0) {
-      const auto behind = std::ranges::find_if(ops_, [](const op_ptr& one) { return !one->has_messages(); });
-      if (behind == ops_.end()) break;
-      other = remove(behind);
-    } else {
-      while (count < max && (to[count] = first.next_message())) ++count;
-      if (first.message_count() == 0) (void)remove(ops_.begin());
-      if (count == max) break;
+    } else if (begins_with_messages && max == 0 && to && ops_.front()->error_code() != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      return take_messages(to, 1);
+    } else if ((other = take_other()) || begins_with_messages) {
+      break;
     }
   }
-  return count;
+  return 0;
 }
 
 std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other) {
@@ -99,14 +160,19 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, patience& wait
   target at(*this);
   for (bool is_late = wait.is_none();; at.follow()) {
     at->was_polled_.store(true, std::memory_order_relaxed);
-    const std::size_t count = at->take_now(to, max, other);
-    if (count > 0 || other || std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
+    const bool ends_early = at->interrupted_ && at->messages_ < max;
+    const std::size_t count = at->take_now(to, max, is_late || ends_early, other);
+    if (other || (count > 0 && !ends_early)) return count;
+    if (std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
     ++at->waiting_;
+    at->wanted_ += max;
+    if (max > 0) at->report_room();
     if (wait.end() == never) {
       at->filled_.wait(at.lock);
     } else {
       is_late = at->filled_.wait_until(at.lock, wait.end()) == std::cv_status::timeout;
     }
+    at->wanted_ -= max;
     --at->waiting_;
   }
 }
@@ -125,12 +191,14 @@ void queue::interrupt() {
 }
 
 void queue::forward(const std::shared_ptr<queue>& to) {
+  deferred_calls signals;
+
   struct links : std::mutex {};  // of all queues: only its owner changes one, or holds two locks
   const std::lock_guard alone(per_process<links>());
   for (const queue* each = to.get(); each; each = each->forward_.get()) {
     if (each == this) return;
   }
-  if (const target before(*this); before->on_room_) std::exchange(before->on_room_, nullptr)();
+  target(*this)->report_room();
   const std::lock_guard lock(mutex_);
   forward_ = to;
   while (to && !ops_.empty()) to->push(remove(ops_.begin()));
@@ -140,9 +208,7 @@ void queue::forward(const std::shared_ptr<queue>& to) {
 
 std::size_t queue::size() {
   const target at(*this);
-  std::size_t out = 0;
-  for (const op_ptr& one : at->ops_) out += one->has_messages() ? one->message_count() : 1;
-  return out;
+  return at->messages_ + at->others_;
 }
 
 void queue::drop_outdated() {
@@ -154,40 +220,67 @@ void queue::drop_outdated() {
 
 void queue::close() {
   forward(nullptr);
+  set_signal(nullptr, nullptr);
   std::deque<op_ptr> dropped;
   const std::lock_guard lock(mutex_);
   dropped.swap(ops_);
+  weight_ = messages_ = others_ = 0;
   is_closed_ = true;
   filled_.notify_all();
 }
 
-bool queue::is_full(std::size_t weight_max, const std::function<void()>& on_room) {
+queue::fill queue::fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room) {
   const target at(*this);
-  if (at->weight_ < weight_max && !at->is_closed_) return false;
-  at->on_room_ = on_room;
-  at->room_below_ = weight_max / 2;
-  return true;
+  if (at->messages_ < at->wanted_) return {};
+  const bool is_full = at->weight_ >= weight_max || at->is_closed_;
+  const bool has_enough = at->messages_ >= messages_max;
+  auto& room = at->room_;
+  if (is_full) room.weight = std::max(room.weight, weight_max / 2 + 1);
+  if (has_enough) room.messages = std::max(room.messages, messages_max);
+  if ((is_full || has_enough) && std::ranges::find(room.callbacks, on_room) == room.callbacks.end())
+    room.callbacks.push_back(on_room);
+  return {is_full, at->messages_};
 }
 
-bool queue::was_polled() {
+steady_time queue::last_polled(steady_time now) {
   const target at(*this);
-  return at->was_polled_.exchange(false, std::memory_order_relaxed) || at->waiting_ > 0;
+  const bool is_polled = at->waiting_ > 0 || at->polls_in_callbacks_ > 0;
+  if (at->was_polled_.exchange(false) || is_polled) at->polled_at_ = std::max(at->polled_at_, now);
+  return at->polled_at_;
+}
+
+queue::in_poll::in_poll(queue& of, int timeout_ms) {
+  if (timeout_ms == 0) return;
+  at_ = target(of)->shared_from_this();
+  ++at_->polls_in_callbacks_;
+}
+
+queue::in_poll::~in_poll() {
+  if (!at_) return;
+  at_->was_polled_ = true;
+  --at_->polls_in_callbacks_;
+}
+
+void queue::set_signal(std::function<void()> write, std::shared_ptr<listener> call) {
+  {
+    const std::lock_guard lock(mutex_);
+    write_signal_ = std::move(write);
+    listener_.swap(call);
+  }
+  if (call) call->switch_off();
 }
 
 void queue::signal_with(int descriptor, std::string payload) {
-  const std::lock_guard lock(mutex_);
-  signal_ = nullptr;
-  if (descriptor < 0) return;
+  if (descriptor < 0) return set_signal(nullptr, nullptr);
   // A full pipe has enough in it to wake its reader.
-  signal_ = [descriptor, payload = std::move(payload)] {
+  const auto write_payload = [descriptor, payload = std::move(payload)] {
     [[maybe_unused]] const auto written = write(descriptor, payload.data(), payload.size());
   };
+  set_signal(write_payload, nullptr);
 }
 
 void queue::signal_with(callback call, void* opaque) {
-  const std::lock_guard lock(mutex_);
-  signal_ = nullptr;
-  if (call) signal_ = [call, opaque, client = client_] { call(client, opaque); };
+  set_signal(nullptr, call ? std::make_shared<listener>(call, client_, opaque) : nullptr);
 }
 
 }  // namespace kafka::rdkafka

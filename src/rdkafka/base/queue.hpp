@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <vector>
 
 #include <librdkafka/rdkafka.h>
 
@@ -36,10 +37,14 @@ struct rd_kafka_op_s {
   [[nodiscard]] virtual bool keeps_its_place() const noexcept { return has_messages(); }
   /// Whether the application must not get it any more.
   [[nodiscard]] virtual bool is_outdated() const noexcept { return false; }
+  /// Called under the lock of its queue when it is taken. False: it has just become outdated.
+  [[nodiscard]] virtual bool claim() noexcept { return true; }
   /// The bytes of fetched records that it keeps; never changes.
   [[nodiscard]] virtual std::size_t weight() const noexcept { return 0; }
-  /// The next message, which the caller owns. Null: there is none any more. Called under the lock of its queue.
+  /// The next message, which the caller owns. Null: there is none any more.
   [[nodiscard]] virtual rd_kafka_message_t* next_message() { return nullptr; }
+  /// Up to `max` messages for a poll, which returns them all. Called under the lock of its queue.
+  [[nodiscard]] virtual std::size_t take_messages(rd_kafka_message_t** /*to*/, std::size_t /*max*/) { return 0; }
   /// How many messages are left.
   [[nodiscard]] virtual std::size_t message_count() const noexcept { return 0; }
 
@@ -72,17 +77,16 @@ class patience {
 
 /// A forwarded queue stands for the one in which its elements end up, in all functions but forward(), signal_with() and
 /// close().
-class queue {
+class queue : public std::enable_shared_from_this<queue> {
  public:
   explicit queue(rd_kafka_t* client) noexcept : client_(client) {}
 
   void push(op_ptr what);
   /// What was taken, but not served to its end, comes first again.
   void put_back(op_ptr what);
-  /// Takes up to `max` messages, of which only the first is waited for. Stops at an element that is none: if it is the
-  /// first one, `other` gets it. With a `max` of 0, messages stay where they are. Takes nothing if interrupt() ends the
-  /// wait.
-  /// With `max` 0 and a `to`, an error about no partition is taken, too.
+  /// Waits until `max` messages are there, and takes them all at once; fewer when the time is over, or after
+  /// interrupt(). Returns no message if `other` gets an element that is none.
+  /// With `max` 0, messages stay where they are; only an error about no partition is taken, if there is a `to`.
   [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other);
   /// The oldest element that is no message; null: none came.
   [[nodiscard]] op_ptr pop_event(patience wait);
@@ -93,18 +97,37 @@ class queue {
   /// a circle.
   void forward(const std::shared_ptr<queue>& to);
   [[nodiscard]] std::size_t size();
-  /// When this returns, no thread is taking a message that was outdated before the call.
   void drop_outdated();
-  /// Drops what is here, and what comes later.
+  /// Drops what is here, and what comes later. Nothing is signalled afterwards.
   void close();
-  /// Whether records of at least `weight_max` bytes wait. Then `on_room` is called once, on any thread, when that may
-  /// have changed.
-  [[nodiscard]] bool is_full(std::size_t weight_max, const std::function<void()>& on_room);
-  /// Whether the application has asked for elements since the last call, or waits for some.
-  [[nodiscard]] bool was_polled();
+
+  /// Called on any thread, under the lock of a queue.
+  using room_callback = std::shared_ptr<const std::function<void()>>;
+  struct fill {
+    bool is_full = false;
+    std::size_t messages = 0;
+  };
+  /// Whether records of `weight_max` bytes wait, and how many messages. While a call waits for more messages than there
+  /// are, the queue counts as empty. If a limit is reached, `on_room` is called once when that may have changed.
+  [[nodiscard]] fill fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room);
+
+  /// When a poll of the application was last noticed. It is noticed by the first of these calls after it, at `now`.
+  [[nodiscard]] steady_time last_polled(steady_time now);
+  /// The time that callbacks take inside a poll that may wait counts as polling.
+  class in_poll {
+   public:
+    in_poll(queue& of, int timeout_ms);
+    in_poll(const in_poll&) = delete;
+    in_poll& operator=(const in_poll&) = delete;
+    ~in_poll();
+
+   private:
+    std::shared_ptr<queue> at_;
+  };
 
   using callback = void (*)(rd_kafka_t*, void*);
-  /// What happens when an element comes into the empty queue.
+  /// What happens when an element comes into the empty queue. The callback is called without a lock, and by one
+  /// thread at a time. When these return, the former one is not running any more.
   void signal_with(int descriptor, std::string payload);
   void signal_with(callback call, void* opaque);
 
@@ -119,24 +142,43 @@ class queue {
     queue* at;
     std::unique_lock<std::mutex> lock;
   };
+  class listener;
+  using iterator = std::deque<op_ptr>::iterator;
+
+  void set_signal(std::function<void()> write, std::shared_ptr<listener> call);
   // With the lock.
-  void insert(op_ptr what);
-  [[nodiscard]] op_ptr remove(const std::deque<op_ptr>::iterator& which);
-  [[nodiscard]] std::size_t take_now(rd_kafka_message_t** to, std::size_t max, op_ptr& other);
+  void insert(const iterator& place, op_ptr what);
+  [[nodiscard]] op_ptr remove(const iterator& which);
+  /// The first element that is no message; null: there is none.
+  [[nodiscard]] op_ptr take_other();
+  [[nodiscard]] std::size_t take_messages(rd_kafka_message_t** to, std::size_t max);
+  [[nodiscard]] std::size_t take_now(rd_kafka_message_t** to, std::size_t max, bool takes_fewer, op_ptr& other);
+  void check_room() {
+    if (weight_ < room_.weight || messages_ < room_.messages) report_room();
+  }
+  void report_room();
 
   rd_kafka_t* const client_;
   /// False if a poll that does not wait needs no lock.
   std::atomic<bool> may_have_some_{false};
   std::atomic<bool> was_polled_{false};
+  std::atomic<int> polls_in_callbacks_{0};
   std::mutex mutex_;
   std::condition_variable filled_;
   std::deque<op_ptr> ops_;
+  /// Sums over ops_.
+  std::size_t weight_ = 0, messages_ = 0, others_ = 0;
   std::shared_ptr<queue> forward_;
-  std::function<void()> signal_;
-  std::function<void()> on_room_;
-  std::size_t weight_ = 0;
-  std::size_t room_below_ = 0;
-  int waiting_ = 0;
+  std::function<void()> write_signal_;
+  std::shared_ptr<listener> listener_;
+  /// Who waits for room, and below which sums there is some.
+  struct {
+    std::vector<room_callback> callbacks;
+    std::size_t weight = 0, messages = 0;
+  } room_;
+  /// The calls that wait, and how many messages they want together.
+  std::size_t waiting_ = 0, wanted_ = 0;
+  steady_time polled_at_{};
   bool interrupted_ = false;
   bool is_closed_ = false;
 };

@@ -54,8 +54,10 @@ class broker_table {
   /// Adds bootstrap servers, and returns how many. Logs those that are no addresses.
   int add(std::string_view addresses);
   using step_handler = std::function<void(const client::actions& step, const client::core& machine)>;
-  /// A runtime whose connections count here. With `on_step`, it connects at once.
-  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step);
+  /// A runtime whose connections count here. With `on_step`, it connects at once. `responses`: the memory for
+  /// large responses; null: its own.
+  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step,
+                                                              std::shared_ptr<buffer_pool> responses = nullptr);
   /// Nothing calls the application afterwards, once the runtimes have ended.
   void end();
 

@@ -228,7 +228,7 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
   const std::int64_t queued =
       std::max(texts.number("queued.max.messages.kbytes") * 1024, texts.number("message.max.bytes"));
-  config.prefetch_bytes_max = static_cast<std::size_t>(queued);
+  config.prefetch_bytes_max = static_cast<std::size_t>(texts.number("queued.max.messages.kbytes")) << 10U;
   config.fetch_bytes_max = static_cast<std::int32_t>(
       std::min(texts.number("fetch.max.bytes"), texts.is_set("fetch.max.bytes") ? INT32_MAX : queued));
   return config;

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "rdkafka/base/errors.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/handle/handle.hpp"
 
 using namespace kafka::rdkafka;
@@ -15,33 +15,34 @@ namespace {
 constexpr rd_kafka_resp_err_t no_consumer = RD_KAFKA_RESP_ERR__UNKNOWN_GROUP;
 
 /// Null unless it is a consumer with a group.
-reading* member_of(const rd_kafka_t* client) {
+consumer_role* member_of(const rd_kafka_t* client) {
   return consumer_of(*client) && consumer_of(*client)->has_group() ? consumer_of(*client) : nullptr;
 }
 
-/// Takes messages until there are `max` of them or the time is over, and serves what comes between them. As in
-/// librdkafka, rd_kafka_yield() does not end the calls for batches.
-std::size_t take(reading& from, queue& queue, rd_kafka_message_t** to, std::size_t max, int timeout_ms,
+/// Waits for `max` messages until the time is over, and serves what comes meanwhile. As in librdkafka, rd_kafka_yield()
+/// does not end the calls for batches.
+std::size_t take(consumer_role& from, queue& queue, rd_kafka_message_t** to, std::size_t max, int timeout_ms,
                  bool is_batch = false) {
   patience wait(timeout_ms);
-  std::size_t count = 0;
-  rd_kafka_resp_err_t end = RD_KAFKA_RESP_ERR__TIMED_OUT;
-  while (count < max) {
+  while (max > 0) {
     op_ptr other;
-    const std::size_t more = queue.take(to + count, max - count, wait, other);
-    count += more;
-    if (count == max && (count = from.hand_over(to, count)) > 0) return count;
-    if (more > 0) continue;
+    if (const std::size_t count = queue.take(to, max, wait, other); count > 0) {
+      if (count < max) report(RD_KAFKA_RESP_ERR_NO_ERROR);
+      from.on_messages({to, count});
+      return count;
+    }
     if (!other) break;
     yields = false;
     const calling_back marked(from.owner());
+    const queue::in_poll polling(queue, timeout_ms);
     other->serve();
-    yields = yields && !is_batch;
-    if (yields) end = RD_KAFKA_RESP_ERR__INTR;
-    if (yields || (!wait.is_none() && wait.end() <= std::chrono::steady_clock::now())) break;
+    if (yields && !is_batch) return report(RD_KAFKA_RESP_ERR__INTR), 0;
+    yields = false;
+    // A batch may have fewer messages than it wants, which the next take() returns.
+    if (max == 1 && !wait.is_none() && wait.end() <= std::chrono::steady_clock::now()) break;
   }
-  report(count == 0 ? end : RD_KAFKA_RESP_ERR_NO_ERROR);
-  return from.hand_over(to, count);
+  report(RD_KAFKA_RESP_ERR__TIMED_OUT);
+  return 0;
 }
 
 kafka::group_offset offset_behind(const rd_kafka_message_t& message) {
@@ -57,13 +58,17 @@ int result_of(rd_kafka_resp_err_t code) {
   return report(code) == RD_KAFKA_RESP_ERR_NO_ERROR ? 0 : -1;
 }
 
-int call_for_each(reading& from, queue& queue, int timeout_ms, void (*call)(rd_kafka_message_t*, void*), void* opaque,
-                  std::int64_t max = 0) {
+int call_for_each(consumer_role& from, queue& queue, int timeout_ms, void (*call)(rd_kafka_message_t*, void*),
+                  void* opaque, std::int64_t max = 0) {
   int count = 0;
   std::size_t left = 1;  // what comes during the call is for the next one
   rd_kafka_message_t* message = nullptr;
+  std::optional<queue::in_poll> polling;
   while (left-- > 0 && take(from, queue, &message, 1, count == 0 ? timeout_ms : 0) == 1) {
-    if (count == 0) left = queue.size();
+    if (count == 0) {
+      left = queue.size();
+      polling.emplace(queue, timeout_ms);
+    }
     yields = false;
     call(message, opaque);
     rd_kafka_message_destroy(message);
@@ -87,7 +92,7 @@ rd_kafka_resp_err_t rd_kafka_unsubscribe(rd_kafka_t* client) {
 }
 rd_kafka_resp_err_t rd_kafka_subscription(rd_kafka_t* client, rd_kafka_topic_partition_list_t** topics) {
   if (!member_of(client)) return no_consumer;
-  *topics = consumer_of(*client)->subscription().release();
+  *topics = consumer_of(*client)->subscribed().release();
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_message_t* rd_kafka_consumer_poll(rd_kafka_t* client, int timeout_ms) {
@@ -119,20 +124,21 @@ int rd_kafka_consumer_closed(rd_kafka_t* client) {
 
 rd_kafka_resp_err_t rd_kafka_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!member_of(client)) return no_consumer;
-  const std::unique_ptr<rd_kafka_error_t> why(consumer_of(*client)->assign(partitions, reading::change::replace));
+  const std::unique_ptr<rd_kafka_error_t> why(consumer_of(*client)->assign(partitions, rebalancer::change::replace));
   return rd_kafka_error_code(why.get());
 }
 rd_kafka_error_t* rd_kafka_incremental_assign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
-  return member_of(client) ? consumer_of(*client)->assign(partitions, reading::change::add) : error_of(no_consumer);
+  return member_of(client) ? consumer_of(*client)->assign(partitions, rebalancer::change::add) : error_of(no_consumer);
 }
 rd_kafka_error_t* rd_kafka_incremental_unassign(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return error_of(RD_KAFKA_RESP_ERR__INVALID_ARG);
-  return member_of(client) ? consumer_of(*client)->assign(partitions, reading::change::remove) : error_of(no_consumer);
+  return member_of(client) ? consumer_of(*client)->assign(partitions, rebalancer::change::remove)
+                           : error_of(no_consumer);
 }
 rd_kafka_resp_err_t rd_kafka_assignment(rd_kafka_t* client, rd_kafka_topic_partition_list_t** partitions) {
   if (!member_of(client)) return no_consumer;
-  *partitions = consumer_of(*client)->assignment().release();
+  *partitions = consumer_of(*client)->assigned().release();
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 int rd_kafka_assignment_lost(rd_kafka_t* client) {
@@ -179,7 +185,7 @@ rd_kafka_resp_err_t rd_kafka_position(rd_kafka_t* client, rd_kafka_topic_partiti
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_offsets_store(rd_kafka_t* client, rd_kafka_topic_partition_list_t* offsets) {
-  if (!consumer_of(*client) || !offsets || consumer_of(*client)->stores_by_itself())
+  if (!consumer_of(*client) || !offsets || consumer_of(*client)->stores_offsets())
     return RD_KAFKA_RESP_ERR__INVALID_ARG;
   bool has_any = offsets->cnt == 0;
   for (rd_kafka_topic_partition_t& one : entries_of(offsets)) {
@@ -189,12 +195,12 @@ rd_kafka_resp_err_t rd_kafka_offsets_store(rd_kafka_t* client, rd_kafka_topic_pa
   return has_any ? RD_KAFKA_RESP_ERR_NO_ERROR : entries_of(offsets).back().err;
 }
 rd_kafka_error_t* rd_kafka_offset_store_message(rd_kafka_message_t* message) {
-  reading* const by =
+  consumer_role* const by =
       message && message->err == RD_KAFKA_RESP_ERR_NO_ERROR ? consumer_of(*message->rkt->client) : nullptr;
   return error_of(by ? by->store(offset_behind(*message)) : RD_KAFKA_RESP_ERR__INVALID_ARG);
 }
 rd_kafka_resp_err_t rd_kafka_offset_store(rd_kafka_topic_t* topic, int32_t partition, int64_t offset) {
-  reading* const by = consumer_of(*topic->client);
+  consumer_role* const by = consumer_of(*topic->client);
   return by ? by->store({{topic->name, partition}, offset + 1, -1, {}, {}}) : RD_KAFKA_RESP_ERR__INVALID_ARG;
 }
 rd_kafka_resp_err_t rd_kafka_pause_partitions(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
@@ -230,19 +236,19 @@ int rd_kafka_consume_start(rd_kafka_topic_t* topic, int32_t partition, int64_t o
   return rd_kafka_consume_start_queue(topic, partition, offset, nullptr);
 }
 int rd_kafka_consume_start_queue(rd_kafka_topic_t* topic, int32_t partition, int64_t offset, rd_kafka_queue_t* queue) {
-  reading* const by = consumer_of(*topic->client);
-  return result_of(by ? by->start(*topic, partition, offset, queue ? queue->to : nullptr)
+  consumer_role* const by = consumer_of(*topic->client);
+  return result_of(by ? by->start_simple(*topic, partition, offset, queue ? queue->to : nullptr)
                       : RD_KAFKA_RESP_ERR__INVALID_ARG);
 }
 int rd_kafka_consume_stop(rd_kafka_topic_t* topic, int32_t partition) {
-  return result_of(consumer_of(*topic->client) ? consumer_of(*topic->client)->stop({topic->name, partition})
+  return result_of(consumer_of(*topic->client) ? consumer_of(*topic->client)->stop_simple({topic->name, partition})
                                                : no_consumer);
 }
 ssize_t rd_kafka_consume_batch(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
                                rd_kafka_message_t** messages, size_t messages_max) {
-  reading* const in = consumer_of(*topic->client);
+  consumer_role* const in = consumer_of(*topic->client);
   if (!in) return result_of(no_consumer);
-  const queue_ptr from = in->started_queue(*topic, partition);
+  const queue_ptr from = in->existing_queue(*topic, partition);
   if (!from) return result_of(RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
   return static_cast<ssize_t>(take(*in, *from, messages, messages_max, timeout_ms));
 }
@@ -253,7 +259,7 @@ rd_kafka_message_t* rd_kafka_consume(rd_kafka_topic_t* topic, int32_t partition,
 }
 int rd_kafka_consume_callback(rd_kafka_topic_t* topic, int32_t partition, int timeout_ms,
                               void (*call)(rd_kafka_message_t*, void*), void* opaque) {
-  reading* const in = consumer_of(*topic->client);
+  consumer_role* const in = consumer_of(*topic->client);
   if (!in) return result_of(no_consumer);
   return call_for_each(*in, *in->queue_of({topic->name, partition}), timeout_ms, call, opaque,
                        topic->conf.texts.number("consume.callback.max.messages"));
@@ -265,7 +271,7 @@ ssize_t rd_kafka_consume_batch_queue(rd_kafka_queue_t* queue, int timeout_ms, rd
 }
 rd_kafka_message_t* rd_kafka_consume_queue(rd_kafka_queue_t* queue, int timeout_ms) {
   rd_kafka_message_t* out = nullptr;
-  reading* const in = consumer_of(*queue->client);
+  consumer_role* const in = consumer_of(*queue->client);
   if (!in) report(no_consumer);
   return in && take(*in, *queue->to, &out, 1, timeout_ms) == 1 ? out : nullptr;
 }

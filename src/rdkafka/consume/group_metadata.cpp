@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "rdkafka/base/errors.hpp"
-#include "rdkafka/consume/reading.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 
 using namespace kafka::rdkafka;
 

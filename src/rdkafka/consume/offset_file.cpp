@@ -28,15 +28,30 @@ std::string path_of(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& topic, 
 }  // namespace
 
 offset_file::offset_file(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& topic, std::int32_t partition)
-    : path_(path_of(conf, topic, partition)), syncs_(topic.conf.texts.number("offset.store.sync.interval.ms") >= 0) {
-  constexpr int flags = O_CREAT | O_RDWR | O_CLOEXEC;
-  constexpr mode_t mode = 0644;
-  file_ = conf.open_file ? conf.open_file(path_.c_str(), flags, mode, conf.opaque) : ::open(path_.c_str(), flags, mode);
-  if (file_ < 0) fail(errno, "cannot open");
-}
+    : conf_(conf),
+      path_(path_of(conf, topic, partition)),
+      syncs_(topic.conf.texts.number("offset.store.sync.interval.ms") >= 0) {}
 
 offset_file::~offset_file() {
-  ::close(file_);
+  if (file_ >= 0) ::close(file_);
+}
+
+void offset_file::open() noexcept {
+  if (file_ >= 0) return;
+  constexpr int flags = O_CREAT | O_RDWR | O_CLOEXEC;
+  constexpr mode_t mode = 0644;
+  const int made =
+      conf_.open_file ? conf_.open_file(path_.c_str(), flags, mode, conf_.opaque) : ::open(path_.c_str(), flags, mode);
+  if (made < 0) {
+    open_failure_ = errno;
+  } else if (int none = -1; !file_.compare_exchange_strong(none, made)) {
+    ::close(made);
+  }
+}
+
+int offset_file::descriptor() const {
+  if (file_ < 0) fail(open_failure_, "cannot open");
+  return file_;
 }
 
 void offset_file::fail(int code, const char* what) const {
@@ -45,7 +60,7 @@ void offset_file::fail(int code, const char* what) const {
 
 std::int64_t offset_file::read() const {
   std::array<char, 32> text{};
-  const ssize_t size = ::pread(file_, text.data(), text.size() - 1, 0);
+  const ssize_t size = ::pread(descriptor(), text.data(), text.size() - 1, 0);
   if (size < 0) fail(errno, "cannot read");
   if (size == 0) return RD_KAFKA_OFFSET_INVALID;
   char* end = nullptr;
@@ -58,8 +73,8 @@ std::int64_t offset_file::read() const {
 void offset_file::write(std::int64_t offset) const {
   const std::string text = std::to_string(offset) + "\n";
   errno = EIO;  // for a short write
-  if (::pwrite(file_, text.data(), text.size(), 0) != std::ssize(text) || ::ftruncate(file_, std::ssize(text)) != 0 ||
-      (syncs_ && ::fsync(file_) != 0))
+  if (::pwrite(descriptor(), text.data(), text.size(), 0) != std::ssize(text) ||
+      ::ftruncate(file_, std::ssize(text)) != 0 || (syncs_ && ::fsync(file_) != 0))
     fail(errno, "cannot write");
 }
 

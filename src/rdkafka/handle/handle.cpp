@@ -3,6 +3,7 @@
 
 #include <syslog.h>
 
+#include <optional>
 #include <utility>
 
 using namespace kafka::rdkafka;
@@ -96,6 +97,7 @@ int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
       client.role->what() == client_role::kind::consumer && client.conf->on_message ? 1 : 0;
   const bool has_listener = messages_max > 0 || client.conf->on_error;
   int count = 0;
+  std::optional<queue::in_poll> polling;
   yields = false;
   // What callbacks cause belongs to the next call, or this one might never end.
   for (std::size_t left = 1; left > 0 && !yields; --left, ++count) {
@@ -103,12 +105,16 @@ int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
     rd_kafka_message_t* message = nullptr;
     op_ptr next;
     if (from.take(has_listener ? &message : nullptr, messages_max, wait, next) == 0 && !next) break;
-    if (count == 0) left += from.size();
+    if (count == 0) {
+      left += from.size();
+      if (client.type == RD_KAFKA_CONSUMER) polling.emplace(from, timeout_ms);
+    }
     const calling_back marked(client);
     if (next) {
       next->serve();
       if (next->has_rest()) from.put_back(std::move(next));
-    } else if (client.role->hand_over(&message, 1) == 1) {
+    } else {
+      client.role->on_messages({&message, 1});
       serve_message(client, *message);
     }
   }

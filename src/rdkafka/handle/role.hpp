@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 
 #include <librdkafka/rdkafka.h>
@@ -44,9 +45,8 @@ class client_role {
   virtual bool report_fatal_error(const std::string& /*text*/) { return false; }
   /// Called once, after a fatal error was reported.
   virtual void on_fatal_error() {}
-  /// For messages that were taken from a queue, before the application gets them. Destroys outdated ones, and returns
-  /// how many are left.
-  virtual std::size_t hand_over(rd_kafka_message_t** /*messages*/, std::size_t count) noexcept { return count; }
+  /// For messages that were taken from one of its queues, before the application gets them.
+  virtual void on_messages(std::span<rd_kafka_message_t* const> /*messages*/) noexcept {}
 
  private:
   kind what_;

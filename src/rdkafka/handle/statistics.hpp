@@ -100,6 +100,9 @@ struct idempotence_statistics {
 /// `cgrp`
 struct group_statistics {
   const char* state = "init";
+  steady_time state_since{};
+  /// -1: it is not known.
+  std::int32_t coordinator = -1;
   const char* join_state = "init";
   std::uint64_t rebalances = 0;
   steady_time rebalanced_at{};

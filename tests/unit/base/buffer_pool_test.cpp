@@ -49,6 +49,17 @@ TEST_CASE("a block that was given back is lent again") {
   CHECK(other_class.data() != first);
 }
 
+TEST_CASE("freeing the idle blocks leaves the lent ones, and the pool keeps blocks again afterwards") {
+  kafka::buffer_pool pool;
+  kafka::shared_bytes lent = filled(pool, 1000, 1);
+  (void)filled(pool, 2000, 2);
+  REQUIRE(pool.retained_bytes() == 2048);
+  pool.free_idle();
+  CHECK(pool.retained_bytes() == 0);
+  lent = {};
+  CHECK(pool.retained_bytes() == 1024);
+}
+
 TEST_CASE("a block stays lent until its last slice lets go") {
   kafka::buffer_pool pool;
   kafka::shared_bytes bytes = filled(pool, 1000, 1);

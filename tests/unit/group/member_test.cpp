@@ -375,6 +375,25 @@ TEST_CASE("a leader that finds everything given, or may not look, leaves the gro
   }
 }
 
+TEST_CASE("early heartbeats double their pause up to the interval, and only after the first assignment") {
+  member_settings settings = settings_with("range");
+  settings.first_heartbeat = 500ms;
+  script group(settings);
+  group.join({});
+  for (const auto pause : {500ms, 1000ms, 2000ms, 3000ms, 3000ms}) {
+    REQUIRE(group.self.deadline() == group.now + pause);
+    group.now += pause;
+    group.expect<heartbeat_request>();
+    group.answer_heartbeat(broker_errc::none);
+  }
+  group.now += 3s;
+  group.expect<heartbeat_request>();
+  group.answer_heartbeat(broker_errc::rebalance_in_progress);
+  REQUIRE(group.self.current_state() == membership::state::joining);
+  group.join({});
+  REQUIRE(group.self.deadline() == group.now + 3s);
+}
+
 TEST_CASE("heartbeats keep the interval, and tell of a rebalance") {
   script group;
   group.join({0, 1});

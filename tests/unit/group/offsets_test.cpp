@@ -117,6 +117,19 @@ TEST_CASE_METHOD(fixture, "a commit that a rebalance overtook is made again in t
   REQUIRE_FALSE(self.take_committed().at(0).failure);
 }
 
+TEST_CASE_METHOD(fixture, "without retries across rebalances, an overtaken commit fails unless its epoch is stale") {
+  self = offsets(100ms, 1000ms, 1, {.across_rebalances = false});
+  still_member = GENERATE(true, false);
+  const broker_errc code = GENERATE(broker_errc::rebalance_in_progress, broker_errc::illegal_generation);
+  self.commit(1, {{zero, {10}}}, never);
+  answer(sent(), broker_errc::stale_member_epoch);
+  REQUIRE(self.take_committed().empty());
+  now = self.deadline();
+  answer(sent(), code);
+  REQUIRE(self.take_committed().at(0).failure == code);
+  REQUIRE(self.is_idle());
+}
+
 TEST_CASE_METHOD(fixture, "offsets that were given up while their commit failed are told as not stored") {
   self.commit(1, {{zero, {10}}}, never);
   const auto first = sent();

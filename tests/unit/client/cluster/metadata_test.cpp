@@ -63,6 +63,16 @@ TEST_CASE_METHOD(fixture, "no metadata is requested while no topic is wanted") {
   REQUIRE(known.deadline() == never);
 }
 
+TEST_CASE_METHOD(fixture, "a pattern matches an internal topic only on request") {
+  const bool with_internal = GENERATE(false, true);
+  known.want_matching([](std::string_view) { return true; }, now, with_internal);
+  auto internal = topic("__consumer_offsets", first_id, {{3, 0}});
+  internal.is_internal = true;
+  round(answer({internal}));
+  REQUIRE(known.matching());
+  REQUIRE(known.matching()->contains("__consumer_offsets") == with_internal);
+}
+
 TEST_CASE_METHOD(fixture, "a wanted topic is asked for at once and only once") {
   known.want("t", now + 1min, now);
   const auto request = known.next_request(1, now);

@@ -214,6 +214,13 @@ TEST_CASE("any changed byte that the CRC covers is noticed, and the batch behind
   }
 }
 
+TEST_CASE("a batch with a wrong CRC is read if the check is switched off") {
+  const shared_bytes good = batch_of(header_of(1), small_record(0));
+  const shared_bytes bad = patched(good, 17, std::string(1, static_cast<char>(good.text()[17] ^ 0x10)));
+  record_batch_reader reader(bad, {.checks_crc = false});
+  REQUIRE(reader.next() == batch_step::batch);
+}
+
 TEST_CASE("offsets beyond 64 bits are refused") {
   record_batch_header header = header_of(1);
   header.base_offset = int64_max - 5;

@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <optional>
+
+#include "group/offsets.hpp"
+
+namespace kafka::client {
+
+/// Settings of a consumer's machines that consumer_config does not offer. The defaults are those of kafka::consumer.
+struct consumer_rules {
+  /// False: an assignment is reported at once and whole, without the committed offsets.
+  bool looks_up_assigned_offsets = true;
+  bool revokes_deleted_topics = false;
+  bool patterns_match_internal_topics = false;
+  /// See group::member_settings.
+  bool times_own_session = false;
+  std::chrono::milliseconds first_heartbeat{0};
+  group::commit_retries commit_retries = {};
+  bool checks_crcs = true;
+  /// The pause after a failed fetch, instead of the growing retry back-off.
+  std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
+};
+
+}  // namespace kafka::client

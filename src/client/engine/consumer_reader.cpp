@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/engine/consumer_reader.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "client/engine/consumer_arguments.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// The assignors that the configuration names. validate() has checked that they exist.
+std::vector<std::shared_ptr<assignor>> assignors_of(const consumer_config& config) {
+  std::vector<std::shared_ptr<assignor>> out;
+  if (config.custom_assignor) out.push_back(config.custom_assignor);
+  for (const std::string& name : assignor_names(config)) {
+    if (auto made = make_assignor(name)) out.push_back(std::move(made));
+  }
+  return out;
+}
+
+std::chrono::milliseconds sign_interval_of(const consumer_config& config) {
+  if (config.group_id.empty()) return std::chrono::hours(24);
+  constexpr std::chrono::milliseconds least{10};
+  const auto interval = config.max_poll_interval / 3;
+  return std::max(least, config.auto_commit ? std::min(interval, config.auto_commit_interval) : interval);
+}
+
+}  // namespace
+
+consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime> running, bool helps)
+    : poll_waiter(sign_interval_of(config)),
+      config_(std::move(config)),
+      helps_(helps),
+      runtime_(std::move(running)),
+      budget_(std::make_shared<fetch_budget>(config_.prefetch_bytes_max)),
+      unpacker_(config_.unpack_on ? std::make_shared<unpacker>(config_.unpack_on, budget_,
+                                                               config_.prefetch_bytes_max / 2, config_.log)
+                                  : nullptr),
+      partitions_(config_),
+      fetched_(partitions_, unpacker_) {}
+
+void consumer_reader::start(const core_config& settings, const consumer_rules& rules) {
+  auto machine = std::make_unique<core>(settings);
+  machine->add_consumer(config_, budget_, assignors_of(config_), rules);
+  // Batches that the user's executor opens may outlive the consumer, so releasing them must not depend on it.
+  budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
+    if (const auto alive = running.lock()) alive->wake();
+  });
+  runtime_->start(std::move(machine), sink_of(weak_from_this()));
+}
+
+error consumer_reader::end_of_use() const {
+  return is_closed() ? error(client_errc::closed, "the consumer was closed") : error();
+}
+
+// --- what to read
+
+error consumer_reader::seek(const topic_partition& partition, position to, const handled_beyond* rest) {
+  if (error ended = end_of_use()) return ended;
+  if (error bad = check_position(partition, to)) return bad;
+  event::position_sought event{{partition, to, 0}};
+  {
+    const auto guard = lock();
+    const partition_state* const found = partitions_.seek(partition, to, rest);
+    if (!found)
+      return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
+    event.to.version = found->version;
+    event.to.topic_id = found->topic_id;
+    fetched_.drop(partition);
+  }
+  runtime_->post(std::move(event));
+  open_ahead();
+  return {};
+}
+
+void consumer_reader::set_held(const std::vector<topic_partition>& partitions, bool held) {
+  event::partitions_paused changed{{}, held};
+  {
+    const auto guard = lock();
+    changed.partitions = partitions_.set_held(partitions, held);
+    fetched_.look_again();
+  }
+  if (!changed.partitions.empty()) runtime_->post(std::move(changed));
+}
+
+void consumer_reader::set_paused(const std::vector<topic_partition>& partitions, bool paused) {
+  {
+    const auto guard = lock();
+    partitions_.set_paused(partitions, paused);
+    fetched_.look_again();
+  }
+  runtime_->post(event::partitions_paused{partitions, paused});
+  open_ahead();
+  wake_waiter();
+  drop_unwanted();
+}
+
+// --- what the core reports, on the strand
+
+void consumer_reader::take(actions& step) {
+  for (const observed_request& seen : step.requests) metrics_.count(seen);
+  for (const broker_condition& now : step.brokers) metrics_.update(now);
+  for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
+  if (!step.fetches.empty()) deliver(std::move(step.fetches));
+  take_group_news(step);
+  for (auto& stored : step.commits) take_stored(stored);
+  for (auto& [operation, what, failure] : step.look_ups) {
+    if (const auto done = look_ups_.take(operation)) done(std::move(failure), std::move(what));
+  }
+  for (completed_call& call : step.calls) {
+    if (const auto done = calls_.take(call.id)) done(std::move(call));
+  }
+  if (step.left_group && left_) std::exchange(left_, nullptr)();
+}
+
+void consumer_reader::deliver(std::vector<fetched>&& results) {
+  bool has_news = false;
+  group::offsets::positions first;
+  tenures heard;
+  {
+    const auto guard = lock();
+    for (fetched& result : results) {
+      partition_state* const where = partitions_.current(result);
+      if (!where) continue;
+      if (where->store_first && !result.failure) {
+        where->store_first = false;
+        first[result.partition] = {
+            result.from_offset, result.from_offset == result.next_offset ? result.next_epoch : -1, {}};
+        heard[result.partition] = where->tenure;
+      }
+      has_news = keep(result, *where) || has_news;
+    }
+  }
+  if (!first.empty()) request_commit(std::move(first), std::move(heard), never, nullptr);
+  if (!has_news) return;
+  open_ahead();
+  wake_waiter();
+  drop_unwanted();
+}
+
+bool consumer_reader::keep(fetched& result, partition_state& where) {
+  if (result.failure == client_errc::topic_recreated) {
+    fetched_.drop(result.partition);
+    partitions_.restart(where);
+  }
+  partitions_.learn(where, result);
+  if (fetched_.is_repeated(result)) return false;
+  const bool is_empty = result.batches.empty() && !result.failure;  // only control or compacted batches
+  if (is_empty && !fetched_.has_before(result)) return partitions_.pass(where, result);
+  fetched_.add(std::move(result), where);
+  return true;
+}
+
+// --- polls
+
+bool consumer_reader::has_ready() {
+  return partitions_.has_new_end() || fetched_.has_ready(helps_);
+}
+
+void consumer_reader::open_ahead() {
+  if (!unpacker_) return;
+  for (const auto& one : locked([&] { return fetched_.begin_ahead(); })) unpacker_->post(one);
+}
+
+void consumer_reader::report_ends() {
+  if (!config_.on_partition_end) return;
+  for (const auto& [where, end] : locked([&] { return partitions_.take_new_ends(); })) {
+    guarded(config_.log, "on_partition_end", [&] { config_.on_partition_end(where, end); });
+  }
+}
+
+void consumer_reader::drop_unwanted() {
+  if (!budget_->is_full()) return;
+  std::vector<fetch_machine::assigned> moved;
+  {
+    const auto guard = lock();
+    if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
+    moved = fetched_.drop_unwanted();
+  }
+  for (fetch_machine::assigned& one : moved) runtime_->post(event::position_sought{std::move(one)});
+}
+
+std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
+                                                       bool whole_batches) {
+  std::vector<record_chunk> out;
+  std::size_t room = std::min(records_max, config_.poll_records_max);
+  group::offsets::positions removals;
+  while (room > 0 && !failure) {
+    open_ahead();
+    auto next = locked([&] { return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals); });
+    if (!next) break;
+    const std::size_t first = out.size();
+    error unopened = next->open(pool_, helps_, room, out, whole_batches);
+    if (only_unhandled) room += locked([&] { return partitions_.skip_handled(next->what(), out, first); });
+    failure = finish(std::move(*next), std::move(unopened), !out.empty());
+  }
+  if (!removals.empty()) remove_ranges(std::move(removals));
+  if (out.empty() && !failure && !budget_->run_out()) drop_unwanted();
+  if (!out.empty()) metrics_.count(out, std::chrono::steady_clock::now());
+  return out;
+}
+
+error consumer_reader::finish(fetched_set&& opened, error failure, bool has_records) {
+  const fetched& set = opened.what();
+  const bool stops = failure && !opened.is_stopped();
+  const auto [offset, leader_epoch] = opened.reached();
+  event::partition_stopped stopped;
+  {
+    const auto guard = lock();
+    fetched_.end_opening();
+    partition_state* const where = partitions_.current(set);
+    if (where) {
+      if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
+      where->polled_course = where->course;
+      if (offset >= 0) partitions_.move(*where, offset, leader_epoch);
+    }
+    if (!failure && !opened.is_over()) {
+      if (where) fetched_.put_back(std::move(opened));
+      return {};
+    }
+    if (!failure) failure = set.failure;
+    if (!failure) return {};
+    if (stops) {
+      stopped = {set.partition, set.version};
+      fetched_.drop(set.partition);
+      if (where) partitions_.renew(*where);  // later batches that are still being fetched must not be returned either
+    }
+    // The records that were opened before come first.
+    const std::uint64_t version = where ? where->version : set.version;
+    if (has_records) fetched_.add_failure(set.partition, version, std::exchange(failure, {}), true);
+  }
+  if (stops) runtime_->post(std::move(stopped));
+  return failure;
+}
+
+void consumer_reader::put_back(error failure) {
+  const topic_partition where = failure.partition().value();
+  const auto guard = lock();
+  const partition_state* const state = partitions_.find(where);
+  if (state && state->course == state->polled_course)
+    fetched_.add_failure(where, state->version, std::move(failure), true);
+}
+
+void consumer_reader::shut_down(std::function<void()> done) {
+  {
+    const auto guard = lock();
+    close();
+    fetched_.clear();  // batches that nobody has started to open stay closed
+  }
+  if (unpacker_) unpacker_->on_opened(nullptr);
+  nudge();
+  wake_waiter();
+  runtime_->shut_down(end_of_use(), [self = shared_from_this(), done = std::move(done)]() mutable {
+    if (const auto left = self->locked([&] { return std::exchange(self->left_, nullptr); })) left();
+    keeping_alive(std::move(self), std::move(done))();
+  });
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests of a consumer besides fetches: subscriptions, queries and commits.
+#include <algorithm>
+#include <utility>
+
+#include "client/consume/topic_pattern.hpp"
+#include "client/engine/consumer_arguments.hpp"
+#include "client/engine/consumer_reader.hpp"
+
+namespace kafka::client {
+
+error consumer_reader::subscribe(const std::vector<std::string>& topics) {
+  if (topics.empty()) return unsubscribe(), error();
+  if (error bad = check_topics(topics)) return bad;
+  return join_group({{topics.begin(), topics.end()}});
+}
+
+error consumer_reader::subscribe_matching(std::string pattern, topic_matcher own) {
+  if (pattern.empty()) return {client_errc::invalid_argument, "an empty pattern matches no topic"};
+  std::string problem;
+  if (config_.group_protocol != group_protocol::consumer && !own && !matcher_of(pattern, problem)) {
+    return {client_errc::invalid_argument, "the pattern " + pattern + ": " + problem};
+  }
+  return join_group({{}, std::move(pattern), std::move(own)});
+}
+
+error consumer_reader::join_group(event::topics_subscribed wanted) {
+  if (error ended = end_of_use()) return ended;
+  if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing needs group.id"};
+  if (error refused = prepare_subscription(wanted.topics)) return refused;
+  runtime_->post(std::move(wanted));
+  return {};
+}
+
+group_metadata consumer_reader::metadata_of(std::int32_t generation, std::string member_id) const {
+  group_metadata out;
+  out.group_id = config_.group_id;
+  out.generation_id = generation;
+  out.member_id = std::move(member_id);
+  if (!config_.group_instance_id.empty()) out.group_instance_id = config_.group_instance_id;
+  return out;
+}
+
+operation_id consumer_reader::list_offsets(std::vector<assignment> queries, bool read_committed, steady_time deadline,
+                                           std::function<void(error, std::vector<offset_result>)> done,
+                                           const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  if (queries.empty()) return done({}, {}), 0;
+  const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
+    std::vector<offset_result> offsets = admin_call<std::vector<offset_result>>::take(call.result);
+    for (const offset_result& one : offsets) {
+      if (!call.failure) call.failure = one.failure;
+    }
+    done(std::move(call.failure), std::move(offsets));
+  });
+  auto call = admin_calls::list_offsets(std::move(queries), read_committed);
+  runtime_->post(event::admin_call_started{id, std::move(call.operation), deadline}, stop);
+  return id;
+}
+
+operation_id consumer_reader::list_partitions(std::string topic, steady_time deadline,
+                                              std::function<void(error, std::vector<topic_partition>)> done,
+                                              const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  if (error bad = check_topics({topic})) return done(std::move(bad), {}), 0;
+  const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
+    std::vector<topic_partition> out;
+    for (const topic_description& one : admin_call<std::vector<topic_description>>::take(call.result)) {
+      if (!call.failure) call.failure = one.failure;
+      for (const partition_description& each : one.partitions) out.push_back({one.name, each.partition});
+    }
+    done(std::move(call.failure), std::move(out));
+  });
+  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline},
+                 stop);
+  return id;
+}
+
+void consumer_reader::cancel(operation_id id) {
+  if (id == 0) return;  // the call had ended at once
+  runtime_->post(event::operation_cancelled{id});
+  if (const auto done = calls_.take(id)) done({id, nullptr, cancelled_by_user()});
+  if (const auto done = commits_.take(id)) done(cancelled_by_user().with_outcome(write_outcome::unknown));
+  if (const auto done = look_ups_.take(id)) done(cancelled_by_user(), {});
+}
+
+void consumer_reader::take_stored(group::offsets::committed& done) {
+  if (!done.failure) locked([&] { partitions_.on_committed(done.what); });
+  if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
+}
+
+operation_id consumer_reader::commit(group::offsets::positions what, steady_time deadline,
+                                     std::function<void(error)> done, const std::stop_token& stop) {
+  group::offsets::positions replaced;
+  tenures heard = locked([&] {
+    tenures out = tenures_of(what);
+    replaced = partitions_.on_commit_requested(what);
+    return out;
+  });
+  if (!replaced.empty() && stop.stop_possible()) {
+    // Otherwise the removal of run_parallel's progress would commit the cancelled offsets.
+    done = [this, what, replaced = std::move(replaced), done = std::move(done)](error failure) {
+      if (failure == client_errc::cancelled) locked([&] { partitions_.on_commit_cancelled(what, replaced); });
+      done(std::move(failure));
+    };
+  }
+  return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
+}
+
+operation_id consumer_reader::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
+                                             std::function<void(error)> done, const std::stop_token& stop) {
+  if (!is_closed()) {
+    event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
+    const operation_id id = request.operation;
+    runtime_->post(std::move(request), stop);
+    return id;
+  }
+  const auto self = shared_from_this();  // the callback may destroy the consumer
+  if (done) guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
+  return 0;
+}
+
+event::commit_requested consumer_reader::commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
+                                                   std::function<void(error)> done) {
+  const bool counts = !what.empty();
+  const steady_time begun = std::chrono::steady_clock::now();
+  const operation_id id = commits_.add([this, counts, begun, done = std::move(done)](error failure) {
+    if (counts) metrics_.count_commit(std::chrono::steady_clock::now() - begun, static_cast<bool>(failure));
+    if (done) guarded(config_.log, "a commit callback", [&] { done(std::move(failure)); });
+  });
+  return {id, std::move(what), deadline, std::move(heard)};
+}
+
+operation_id consumer_reader::look_up(std::set<topic_partition> partitions, steady_time deadline,
+                                      std::function<void(error, group::offsets::positions)> done,
+                                      const std::stop_token& stop) {
+  if (is_closed()) return done(end_of_use(), {}), 0;
+  const operation_id id = look_ups_.add(std::move(done));
+  runtime_->post(event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
+  return id;
+}
+
+steady_time consumer_reader::commits_deadline(steady_time closed_by) {
+  // Some time stays for leaving itself, which takes one request. A group whose leader died accepts no offsets until it
+  // notices, but members may leave, and the others need not wait for them then.
+  constexpr steady_time::duration leaving_time = std::chrono::seconds(1);
+  return closed_by == never ? never : closed_by - std::min((closed_by - after({})) / 2, leaving_time);
+}
+
+void consumer_reader::remove_ranges(group::offsets::positions what) {
+  std::vector<topic_partition> waiting;
+  waiting.reserve(what.size());
+  for (const auto& [where, offset] : what) waiting.push_back(where);
+  // Without a deadline: a commit that has timed out is still sent, and would arrive after records were returned.
+  commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {
+    {
+      const auto guard = lock();
+      for (const topic_partition& where : waiting) partitions_.end_removal(where);
+      fetched_.look_again();
+    }
+    open_ahead();
+    wake_waiter();
+  });
+}
+
+}  // namespace kafka::client

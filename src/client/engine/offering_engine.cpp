@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/engine/offering_engine.hpp"
+
+#include <utility>
+
+namespace kafka::client {
+
+std::shared_ptr<offering_engine> offering_engine::make(consumer_config config, consumer_rules rules,
+                                                       std::shared_ptr<runtime> running,
+                                                       std::function<void()> on_offer) {
+  const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
+  auto made = std::make_shared<offering_engine>(std::move(config), std::move(running), std::move(on_offer));
+  rules.looks_up_assigned_offsets = false;  // the application says where each partition starts
+  made->start(settings, rules);
+  return made;
+}
+
+// --- the group
+
+void offering_engine::take_group_news(actions& step) {
+  if (step.group_changes.empty()) return;
+  locked([&] {
+    for (action::change_group& changed : step.group_changes) offers_.add(std::move(changed));
+  });
+  on_offer_();
+}
+
+std::optional<assignment_change> offering_engine::next_offer() {
+  const auto guard = lock();
+  while (auto next = offers_.open()) {
+    generation_ = next->generation;
+    member_id_ = std::move(next->member_id);
+    if (!next->renamed) return std::move(next->news);
+  }
+  return std::nullopt;
+}
+
+void offering_engine::answer_offer() {
+  std::optional<assignment_change> answered = locked([&] { return offers_.close(); });
+  if (!answered || answered->what != group_offers::kind::revoking) return;
+  runtime_->post(event::revocation_confirmed{std::move(answered->partitions), after(commit_patience())});
+}
+
+std::vector<topic_partition> offering_engine::owned() const {
+  const auto guard = lock();
+  std::vector<topic_partition> out;
+  out.reserve(offers_.granted().size());
+  for (const auto& [where, tenure] : offers_.granted()) out.push_back(where);
+  return out;
+}
+
+tenures offering_engine::tenures_of(group::offsets::positions& what) const {
+  tenures out = partitions_.tenures_of(what);
+  for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
+  return out;
+}
+
+void offering_engine::leave(steady_time deadline, std::function<void()> done) {
+  locked([&] { left_ = std::move(done); });
+  runtime_->post(event::group_left{{}, commits_deadline(deadline)});
+}
+
+// --- partitions
+
+void offering_engine::add_partitions(const std::vector<assignment>& partitions, offset_reset reset) {
+  event::partitions_added added{{}, reset};
+  added.partitions.reserve(partitions.size());
+  {
+    const auto guard = lock();
+    for (const assignment& one : partitions) {
+      added.partitions.push_back(partitions_.assign({one.topic, one.partition}, one.from));
+      fetched_.drop(added.partitions.back().partition);
+    }
+  }
+  runtime_->post(std::move(added));
+}
+
+void offering_engine::remove_partitions(std::vector<topic_partition> partitions) {
+  locked([&] {
+    partitions_.remove(partitions);
+    fetched_.drop_unassigned();
+  });
+  runtime_->post(event::partitions_given_up{std::move(partitions)});
+}
+
+void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to) {
+  locked([&] { (void)partitions_.set_held(partitions, to == flow::held); });
+  runtime_->post(event::partitions_paused{std::move(partitions), to != flow::open});
+}
+
+std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
+  report_ends();
+  failure = end_of_use();
+  if (failure) return {};
+  return read_chunks(failure, config_.poll_records_max, false, true);
+}
+
+}  // namespace kafka::client

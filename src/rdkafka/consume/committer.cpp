@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "rdkafka/consume/committer.hpp"
+
+#include <syslog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include "rdkafka/base/errors.hpp"
+
+namespace kafka::rdkafka {
+
+namespace {
+
+/// The result of a commit.
+class commit_op final : public rd_kafka_op_s {
+ public:
+  commit_op(rd_kafka_t& client, rd_kafka_resp_err_t code, list_ptr offsets, commit_reply::function call, void* opaque)
+      : client_(client), code_(code), offsets_(std::move(offsets)), call_(call), opaque_(opaque) {}
+
+  [[nodiscard]] rd_kafka_event_type_t type() const noexcept override { return RD_KAFKA_EVENT_OFFSET_COMMIT; }
+  void serve() override {
+    if (call_) call_(&client_, code_, offsets_.get(), opaque_);
+  }
+  [[nodiscard]] void* opaque() const noexcept override { return opaque_; }
+  [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return code_; }
+  [[nodiscard]] rd_kafka_topic_partition_list_t* partitions() const noexcept override { return offsets_.get(); }
+
+ private:
+  rd_kafka_t& client_;
+  rd_kafka_resp_err_t code_;
+  list_ptr offsets_;
+  commit_reply::function call_;
+  void* opaque_;
+};
+
+/// Calls the application.
+void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code,
+                   const std::string& cause, const commit_reply& reply) {
+  if (code == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID) client.fail(code, cause);
+  if (code != RD_KAFKA_RESP_ERR__NO_OFFSET) client.interceptors.on_commit.call(&client, &offsets, code);
+  const rd_kafka_conf_t& conf = *client.conf;
+  const bool has_listener =
+      !reply.call && (conf.on_commit || (!reply.to && client.wants(RD_KAFKA_EVENT_OFFSET_COMMIT)));
+  if (has_listener)
+    client.main->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), conf.on_commit, conf.opaque));
+  if (reply.to)
+    return reply.to->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), reply.call, reply.opaque));
+  if (!has_listener && code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR__NO_OFFSET)
+    client.log(LOG_WARNING, "COMMITFAIL", cause);
+}
+
+}  // namespace
+
+rd_kafka_resp_err_t committer::store(const group_offset& offset) {
+  consumed_partition* const of = partitions_.find_read(offset.partition);
+  if (!of)
+    return partitions_.is_known(offset.partition) ? RD_KAFKA_RESP_ERR__STATE : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+  of->buffer->store({offset.offset, offset.leader_epoch});
+  of->commits.stored_metadata = offset.metadata;
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+list_ptr committer::stored_offsets(const assignment::partitions& which, bool even_if_older) {
+  std::vector<group_offset> out;
+  out.reserve(which.size());
+  for (const consumed_partition* const one : which) {
+    const auto [offset, epoch] = one->buffer->stored();
+    const read_offset& last = one->commits.last;
+    // A manual commit may be further than what is stored. A newer leader may have a shorter log.
+    const bool counts =
+        offset >= 0 && (even_if_older || offset > last.offset || (last.epoch >= 0 && epoch > last.epoch));
+    out.push_back({one->where, counts ? offset : RD_KAFKA_OFFSET_INVALID, epoch, one->commits.stored_metadata, {}});
+  }
+  return list_of(out);
+}
+
+void committer::release(const assignment::partitions& which) {
+  if (which.empty()) return;
+  partitions_.stop(which);
+  commit_automatically(which, true);
+  partitions_.remove(which);
+}
+
+steady_time committer::tick(steady_time now, bool is_rebalancing) {
+  const auto commit_all = [&](bool is_simple) {
+    assignment::partitions due =
+        partitions_.read(is_simple ? consumed_partition::use::simple : consumed_partition::use::assigned);
+    std::erase_if(due, [](const consumed_partition* one) { return !one->commits.is_automatic; });
+    std::int64_t interval = is_simple ? INT32_MAX : context_.client.conf->texts.number("auto.commit.interval.ms");
+    for (const consumed_partition* const one : due) {
+      if (is_simple) interval = std::min(interval, one->topic->conf.texts.number("auto.commit.interval.ms"));
+    }
+    if (interval > 0 && open_commits_ == 0 && (is_simple || !is_rebalancing))
+      commit_automatically(std::move(due), false);
+    return interval > 0 ? now + std::chrono::milliseconds(interval) : never;
+  };
+  if (now >= commit_at_) commit_at_ = commit_all(false);
+  if (now >= simple_commit_at_) simple_commit_at_ = commit_all(true);
+  return std::min(commit_at_, simple_commit_at_);
+}
+
+void committer::commit_automatically(assignment::partitions which, bool is_last) {
+  std::erase_if(which, [](const consumed_partition* one) { return !one->commits.is_automatic; });
+  for (consumed_partition* const one : which) {
+    if (one->commits.file) (void)write_file(*one);
+  }
+  std::erase_if(which, [](const consumed_partition* one) { return one->commits.file != nullptr; });
+  if (which.empty() || context_.engine().is_losing()) return;
+  list_ptr offsets = stored_offsets(which, is_last);
+  if (std::ranges::any_of(entries_of(offsets.get()), [](const auto& one) { return one.offset >= 0; }))
+    commit(std::move(offsets), {});
+}
+
+rd_kafka_resp_err_t committer::write_file(consumed_partition& of) {
+  const std::int64_t offset = of.buffer->stored().offset;
+  if (offset < 0 || offset == of.commits.last.offset) return RD_KAFKA_RESP_ERR_NO_ERROR;
+  try {
+    of.commits.file->write(offset);
+    of.commits.last.offset = offset;
+    return RD_KAFKA_RESP_ERR_NO_ERROR;
+  } catch (const std::system_error& why) {
+    partitions_.report(of, RD_KAFKA_RESP_ERR__FS, why.what());
+    outside_locks([file = of.commits.file] { file->open(); });  // for the next attempt
+    return RD_KAFKA_RESP_ERR__FS;
+  }
+}
+
+void committer::commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal) {
+  group::offsets::positions what;
+  for (const rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
+    const group_offset wanted = offset_of(one);
+    if (one.offset >= 0) what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata};
+  }
+  const std::shared_ptr<rd_kafka_topic_partition_list_t> kept = std::move(offsets);
+  if (context_.client.has_failed) refusal = RD_KAFKA_RESP_ERR__FATAL;
+  if (refusal == RD_KAFKA_RESP_ERR_NO_ERROR && what.empty()) refusal = RD_KAFKA_RESP_ERR__NO_OFFSET;
+  if (refusal != RD_KAFKA_RESP_ERR_NO_ERROR) return on_committed(kept, refusal, rd_kafka_err2str(refusal), reply);
+  ++open_commits_;
+  const auto done = [this, reply, kept](const error& why) {
+    const consumer_context::turn mine(context_);
+    --open_commits_;
+    // The engine itself rejects offsets of lost partitions. Programs know what a broker responds then.
+    const bool is_lost = why == broker_errc::illegal_generation && context_.engine().is_losing();
+    on_committed(kept,
+                 why == client_errc::timed_out ? RD_KAFKA_RESP_ERR__WAIT_COORD
+                 : is_lost                     ? RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
+                                               : code_of(why),
+                 why.message(), reply);
+  };
+  context_.engine().commit(std::move(what), client::after(context_.engine().config().session_timeout), done);
+}
+
+void committer::on_committed(const std::shared_ptr<rd_kafka_topic_partition_list_t>& offsets, rd_kafka_resp_err_t code,
+                             const std::string& cause, const commit_reply& reply) {
+  for (rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
+    one.err = one.offset < 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
+    consumed_partition* const of = partitions_.find(partition_of(one));
+    if (of && one.offset >= 0 && code == RD_KAFKA_RESP_ERR_NO_ERROR)
+      of->commits.last = {one.offset, rd_kafka_topic_partition_get_leader_epoch(&one)};
+  }
+  outside_locks(
+      [of = &context_.client, offsets, code, cause, reply] { report_commit(*of, *offsets, code, cause, reply); });
+}
+
+}  // namespace kafka::rdkafka

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+// Offsets: stored in the consumer, and committed to the group or written to files.
+#pragma once
+
+#include <cstddef>
+#include <memory>
+#include <string>
+
+#include "rdkafka/consume/assignment.hpp"
+
+namespace kafka::rdkafka {
+
+/// Where the result of a commit goes. Without `call`, the configured callback gets it, too.
+struct commit_reply {
+  using function = void (*)(rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*);
+  queue_ptr to;
+  function call = nullptr;
+  void* opaque = nullptr;
+};
+
+class committer {
+ public:
+  committer(consumer_context& context, assignment& partitions) : context_(context), partitions_(partitions) {}
+
+  rd_kafka_resp_err_t store(const group_offset& offset);
+  /// What is stored of these. Offsets that are not beyond the last commit are invalid, unless `even_if_older`.
+  [[nodiscard]] static list_ptr stored_offsets(const assignment::partitions& which, bool even_if_older = false);
+  /// With a `refusal`, that is the result.
+  void commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal = RD_KAFKA_RESP_ERR_NO_ERROR);
+  rd_kafka_resp_err_t write_file(consumed_partition& of);
+  [[nodiscard]] bool has_open_commits() const noexcept { return open_commits_ > 0; }
+
+  /// Removes these from the assignment. With automatic commits, their next reader starts at what is stored, also after
+  /// a seek back.
+  void release(const assignment::partitions& which);
+  /// Commits what is due; nothing of the assignment while `is_rebalancing`. Returns when to call it again.
+  [[nodiscard]] steady_time tick(steady_time now, bool is_rebalancing);
+  /// Simple partitions have the intervals of their topics.
+  void on_simple_started() noexcept { simple_commit_at_ = {}; }
+
+ private:
+  void commit_automatically(assignment::partitions which, bool is_last);
+  void on_committed(const std::shared_ptr<rd_kafka_topic_partition_list_t>& offsets, rd_kafka_resp_err_t code,
+                    const std::string& cause, const commit_reply& reply);
+
+  consumer_context& context_;
+  assignment& partitions_;
+  steady_time commit_at_{};
+  steady_time simple_commit_at_{};
+  std::size_t open_commits_ = 0;
+};
+
+}  // namespace kafka::rdkafka

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+// The way of records from the engine into the buffers of their partitions.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "base/buffer_pool.hpp"
+#include "rdkafka/consume/assignment.hpp"
+
+namespace kafka::rdkafka {
+
+/// Also reports the ends of partitions, and keeps their watermarks current.
+class feeder {
+ public:
+  feeder(consumer_context& context, assignment& partitions);
+
+  /// For the engine's connections.
+  [[nodiscard]] const std::shared_ptr<buffer_pool>& response_buffers() const noexcept { return responses_; }
+
+  /// Moves batches as far as the queues have room; on the engine's thread.
+  void feed();
+  /// All records before `end` are in the buffer. Called by the engine, inside feed().
+  void on_end(const topic_partition& where, std::int64_t end);
+  /// As after a seek, the application hears again of those that are at their end.
+  void on_resumed(const assignment::partitions& which);
+  void on_step(const client::actions& step, const client::cluster_view& view);
+  /// Returns when to call it again.
+  [[nodiscard]] steady_time tick(steady_time now);
+
+ private:
+  struct broker_fetches {
+    steady_time answered_at{};
+    steady_time had_records_at{};
+  };
+
+  void add(std::vector<client::record_chunk>& batches);
+  void on_failure(consumed_partition& of, const error& why);
+  void on_result(const client::fetched& result, const client::cluster_view& view, steady_time now);
+  void report_ends();
+  void refresh_watermarks(const assignment::partitions& all, steady_time now);
+  void free_buffers();
+
+  consumer_context& context_;
+  assignment& partitions_;
+  const bool reports_ends_;
+  const bool counts_bytes_;
+  const std::shared_ptr<buffer_pool> responses_;
+  std::map<std::int32_t, broker_fetches> brokers_;
+  /// Those that have reached their end, and may have left it since.
+  std::set<consumed_partition*> at_end_;
+  steady_time tick_at_{};
+  std::size_t bytes_since_tick_ = 0;
+  int open_queries_ = 0;
+};
+
+}  // namespace kafka::rdkafka

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// max.poll.interval.ms
+#pragma once
+
+#include "rdkafka/consume/assignment.hpp"
+
+namespace kafka::rdkafka {
+
+/// Passes the application's polls of any queue of the consumer on to the group, and reports when they come too late.
+class poll_watch {
+ public:
+  poll_watch(consumer_context& context, assignment& partitions) : context_(context), partitions_(partitions) {}
+
+  /// Counts as a poll.
+  void restart(steady_time now);
+  /// Polls are needed only from the first assignment that the application has taken.
+  void set_needed(bool is_needed) noexcept { is_needed_ = is_needed; }
+  /// Returns when to call it again.
+  steady_time check(steady_time now);
+  /// From the report until the next poll.
+  [[nodiscard]] bool is_late() const noexcept { return is_late_; }
+
+ private:
+  consumer_context& context_;
+  assignment& partitions_;
+  steady_time polled_at_{};
+  bool is_needed_ = false;
+  bool is_late_ = false;
+};
+
+}  // namespace kafka::rdkafka

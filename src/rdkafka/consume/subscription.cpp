@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "rdkafka/consume/subscription.hpp"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "rdkafka/base/errors.hpp"
+#include "rdkafka/base/words.hpp"
+
+namespace kafka::rdkafka {
+
+namespace {
+
+bool is_pattern(const std::string& name) {
+  return name.starts_with('^');
+}
+
+/// As a pattern that has to match a whole name, which is how a coordinator matches.
+std::string pattern_of(const std::string& name) {
+  if (is_pattern(name)) return "(" + name + ")";
+  std::string out;
+  for (const char letter : name) {
+    if (std::string_view("\\.^$|()[]{}*+?").find(letter) != std::string_view::npos) out += '\\';
+    out += letter;
+  }
+  return out;
+}
+
+/// Where the client matches, a part of the name is enough.
+client::topic_matcher searcher_of(const std::string& pattern, std::string& problem) {
+  return client::matcher_of(".*(" + pattern + ").*", problem);
+}
+
+}  // namespace
+
+error subscription::set(std::set<std::string> names) {
+  const bool has_patterns = std::ranges::any_of(names, is_pattern);
+  if (error why = has_patterns ? set_patterns(names) : context_.engine().subscribe({names.begin(), names.end()}))
+    return why;
+  if (!has_patterns) matchers_.clear();
+  names_ = std::move(names);
+  return {};
+}
+
+error subscription::set_patterns(const std::set<std::string>& names) {
+  std::string problem;
+  std::string for_coordinator;
+  std::map<std::string, client::topic_matcher> wanted;
+  std::vector<client::topic_matcher> unwanted;
+  for (const std::string& one : names) {
+    wanted[one] = is_pattern(one) ? searcher_of(one, problem) : [one](std::string_view topic) { return topic == one; };
+    for_coordinator.append(for_coordinator.empty() ? "" : "|").append(pattern_of(one));
+  }
+  for (const std::string& one : words_of(context_.client.conf->texts.get("topic.blacklist"), ","))
+    unwanted.push_back(searcher_of(one, problem));
+  if (!problem.empty()) return {client_errc::invalid_argument, problem};
+  matchers_ = wanted;
+  return context_.engine().subscribe_matching(for_coordinator, [wanted, unwanted](std::string_view topic) {
+    return std::ranges::any_of(wanted, [&](const auto& one) { return one.second(topic); }) &&
+           std::ranges::none_of(unwanted, [&](const auto& one) { return one(topic); });
+  });
+}
+
+bool subscription::is_all_missing() const {
+  return std::ranges::all_of(names_, [this](const std::string& name) { return missing_.contains(name); });
+}
+
+void subscription::on_metadata(const client::metadata& cluster) {
+  const std::map<std::string, rd_kafka_resp_err_t> before = std::exchange(missing_, {});
+  const bool is_classic = context_.engine().config().group_protocol == group_protocol::classic;
+  for (const std::string& name : names_) {
+    rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
+    if (!matchers_.empty()) {
+      if (cluster.matching() && std::ranges::none_of(*cluster.matching(), std::cref(matchers_.at(name))))
+        code = RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    } else if (const client::topic_view* const known = cluster.view().find(name)) {
+      if (client::is_refusal(known->failure) ||
+          (is_classic && known->failure == broker_errc::unknown_topic_or_partition))
+        code = code_of(known->failure);
+    }
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    missing_[name] = code;
+    if (before.contains(name) && before.at(name) == code) continue;
+    context_.report(code, "Subscribed topic not available: " + name + ": " + rd_kafka_err2str(code),
+                    &context_.client.topics->named(name));
+  }
+}
+
+bool subscription::matches_new(const std::vector<topic_description>& topics, const assignment& known) const {
+  return std::ranges::any_of(topics, [&](const topic_description& topic) {
+    return !topic.partitions.empty() &&
+           !known.is_known({topic.name, static_cast<std::int32_t>(topic.partitions.size() - 1)}) &&
+           std::ranges::any_of(matchers_, [&](const auto& one) { return one.second(topic.name); });
+  });
+}
+
+}  // namespace kafka::rdkafka

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The topics and patterns that a member subscribes to.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <kafka/admin.hpp>
+
+#include "client/consume/topic_pattern.hpp"
+#include "rdkafka/consume/assignment.hpp"
+
+namespace kafka::rdkafka {
+
+class subscription {
+ public:
+  explicit subscription(consumer_context& context) : context_(context) {}
+
+  /// Passes them to the group. None: the member leaves it.
+  [[nodiscard]] error set(std::set<std::string> names);
+  [[nodiscard]] const std::set<std::string>& names() const noexcept { return names_; }
+  [[nodiscard]] bool is_empty() const noexcept { return names_.empty(); }
+  /// False if the topic is certainly not subscribed to.
+  [[nodiscard]] bool may_include(const std::string& topic) const {
+    return !matchers_.empty() || names_.contains(topic);
+  }
+  /// Whether each name was reported as not available.
+  [[nodiscard]] bool is_all_missing() const;
+
+  /// Reports the names that are not available, each once.
+  void on_metadata(const client::metadata& cluster);
+  /// Whether a pattern matches one of these that has partitions the consumer does not know.
+  [[nodiscard]] bool matches_new(const std::vector<topic_description>& topics, const assignment& known) const;
+
+ private:
+  [[nodiscard]] error set_patterns(const std::set<std::string>& names);
+
+  consumer_context& context_;
+  std::set<std::string> names_;
+  std::map<std::string, client::topic_matcher> matchers_;  // for each name, if any is a pattern
+  std::map<std::string, rd_kafka_resp_err_t> missing_;     // as reported
+};
+
+}  // namespace kafka::rdkafka

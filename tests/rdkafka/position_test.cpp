@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+// Pauses, seeks and the ends of partitions.
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <functional>
+#include <stop_token>
+#include <thread>
+#include <utility>
+#include <vector>
+
+#include "consumer_session.hpp"
+
+namespace kafka::rdkafka_tests {
+namespace {
+
+/// A consumer of partition 0 whose callback for statistics runs inside its polls, every 10 ms.
+struct interrupted_consumer {
+  interrupted_consumer(const cluster& brokers, properties more) {
+    more.emplace_back("statistics.interval.ms", "10");
+    rd_kafka_conf_t* const conf = consumer_conf(brokers, std::move(more));
+    rd_kafka_conf_set_opaque(conf, this);
+    rd_kafka_conf_set_stats_cb(conf, [](rd_kafka_t*, char*, std::size_t, void* opaque) {
+      auto& self = *static_cast<interrupted_consumer*>(opaque);
+      if (self.in_callback && --self.calls_left == 0) std::exchange(self.in_callback, nullptr)();
+      return 0;
+    });
+    client = make_client(RD_KAFKA_CONSUMER, conf);
+    queue.reset(rd_kafka_queue_get_consumer(client.get()));
+    REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  }
+  /// The offsets of one batch; negative for the end. `meanwhile` is called when the batch has waited for a while.
+  std::vector<std::int64_t> gather(std::size_t max, std::function<void()> meanwhile) {
+    calls_left = rd_kafka_outq_len(client.get()) + 5;
+    in_callback = std::move(meanwhile);
+    REQUIRE(rd_kafka_poll_set_consumer(client.get()) == 0);
+    std::vector<rd_kafka_message_t*> batch(max);
+    batch.resize(static_cast<std::size_t>(rd_kafka_consume_batch_queue(queue.get(), 30'000, batch.data(), max)));
+    in_callback = nullptr;
+    std::vector<std::int64_t> out;
+    for (rd_kafka_message_t* const one : batch) {
+      out.push_back(one->err == 0 ? one->offset : -one->offset);
+      rd_kafka_message_destroy(one);
+    }
+    return out;
+  }
+  void pause_and_resume() const {
+    (void)rd_kafka_pause_partitions(client.get(), list_of({{0, 0}}).get());
+    (void)rd_kafka_resume_partitions(client.get(), list_of({{0, 0}}).get());
+  }
+
+  std::function<void()> in_callback;
+  int calls_left = 0;
+  owned<rd_kafka_t> client;
+  owned<rd_kafka_queue_t> queue;
+};
+
+TEST_CASE("pauses while several threads poll skip and repeat no message") {
+  constexpr int count = 20'000;
+  const cluster brokers;
+  brokers.fill(count);
+  const auto client = quiet_consumer(brokers);
+  const auto partition = list_of({{0, 0}});
+  REQUIRE(rd_kafka_assign(client.get(), partition.get()) == 0);
+  std::vector<std::atomic<int>> seen(count);
+  std::atomic<int> total = 0;
+  {
+    const auto poll = [&](const std::stop_token& stop) {
+      while (!stop.stop_requested()) {
+        const owned<rd_kafka_message_t> message(rd_kafka_consumer_poll(client.get(), 10));
+        if (!message) continue;
+        ++seen.at(static_cast<std::size_t>(message->offset));
+        if (++total % 97 != 0) continue;
+        const auto own = list_of({{0, 0}});
+        (void)rd_kafka_pause_partitions(client.get(), own.get());
+        (void)rd_kafka_resume_partitions(client.get(), own.get());
+      }
+    };
+    const std::array pollers{std::jthread(poll), std::jthread(poll), std::jthread(poll)};
+    REQUIRE(eventually([&] { return total >= count; }));
+  }
+  CHECK(std::count(seen.begin(), seen.end(), 1) == count);
+  CHECK(position_in(client.get()) == count);
+}
+
+TEST_CASE("a pause while a batch is gathered keeps the end after the last message") {
+  const cluster brokers;
+  brokers.fill(3);
+  interrupted_consumer consumer(brokers, {{"enable.partition.eof", "true"}});
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 4; }));
+  const std::vector<std::int64_t> offsets = consumer.gather(5, [&] {
+    consumer.pause_and_resume();
+    brokers.fill(1);
+  });
+  CHECK(offsets == std::vector<std::int64_t>{0, 1, 2, -3, 3});
+}
+
+TEST_CASE("a pause skips nothing when one poll has overtaken a batch that is gathered") {
+  const cluster brokers;
+  brokers.fill(3);
+  interrupted_consumer consumer(brokers, {});
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
+  std::int64_t single = -1;
+  std::vector<std::int64_t> offsets = consumer.gather(4, [&] {
+    brokers.fill(2);
+    single = next_message(consumer.client.get())->offset;
+    consumer.pause_and_resume();
+  });
+  offsets.push_back(single);
+  std::ranges::sort(offsets);
+  CHECK(offsets == std::vector<std::int64_t>{0, 1, 2, 3, 4});
+}
+
+TEST_CASE("messages of a batch that is gathered are not committed, and not returned after a seek") {
+  const cluster brokers;
+  brokers.fill(3);
+  interrupted_consumer consumer(brokers, {});
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
+  rd_kafka_resp_err_t commit = RD_KAFKA_RESP_ERR__FAIL;
+  const std::vector<std::int64_t> offsets = consumer.gather(4, [&] {
+    commit = rd_kafka_commit(consumer.client.get(), nullptr, 0);
+    (void)rd_kafka_seek_partitions(consumer.client.get(), list_of({{0, 2}}).get(), 0);
+    brokers.fill(3);
+  });
+  CHECK(offsets == std::vector<std::int64_t>{2, 3, 4, 5});
+  CHECK(commit == RD_KAFKA_RESP_ERR__NO_OFFSET);
+  CHECK(position_in(consumer.client.get()) == 6);
+}
+
+TEST_CASE("a batch that is larger than the queue is filled without waiting for its timeout") {
+  const cluster brokers;
+  fill_with_kilobytes(brokers, 300);
+  const auto client = quiet_consumer(
+      brokers,
+      {{"queued.min.messages", "1"}, {"queued.max.messages.kbytes", "16"}, {"max.partition.fetch.bytes", "20000"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  std::array<rd_kafka_message_t*, 250> batch{};
+  REQUIRE(rd_kafka_consume_batch_queue(queue.get(), 30'000, batch.data(), batch.size()) == 250);
+  CHECK(batch.back()->offset == 249);
+  std::ranges::for_each(batch, rd_kafka_message_destroy);
+  CHECK(next_message(client.get())->offset == 250);
+}
+
+TEST_CASE("a partition that has reached its end reports it again after a pause") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers, {{"enable.partition.eof", "true"}});
+  const auto partition = list_of({{0, 0}});
+  REQUIRE(rd_kafka_assign(client.get(), partition.get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  for (int round = 0; round < 2; ++round) {
+    const owned<rd_kafka_message_t> end(rd_kafka_consumer_poll(client.get(), 30'000));
+    REQUIRE((end && end->err == RD_KAFKA_RESP_ERR__PARTITION_EOF && end->offset == 1));
+    REQUIRE(rd_kafka_pause_partitions(client.get(), partition.get()) == 0);
+    REQUIRE(rd_kafka_resume_partitions(client.get(), partition.get()) == 0);
+  }
+}
+
+TEST_CASE("a stream whose gaps are shorter than the wait of a fetch has no end, but an idle partition beside it has") {
+  const cluster brokers(2);
+  const auto producer = brokers.producer({{"linger.ms", "0"}});
+  const auto client = quiet_consumer(brokers, {{"enable.partition.eof", "true"}, {"fetch.wait.max.ms", "20000"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}}).get()) == 0);
+  REQUIRE(cluster::send(producer.get(), "x", 0) == 0);
+  std::array<int, 2> ends{};
+  for (int count = 0; count < 20;) {
+    const owned<rd_kafka_message_t> message(rd_kafka_consumer_poll(client.get(), 30'000));
+    REQUIRE(message);
+    if (message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF) {
+      ++ends.at(static_cast<std::size_t>(message->partition));
+    } else if (++count < 20) {
+      REQUIRE(cluster::send(producer.get(), "x", 0) == 0);
+    }
+  }
+  CHECK(ends == std::array{0, 1});
+}
+
+TEST_CASE("the watermarks are known when the end is reported to a consumer that began there") {
+  const cluster brokers;
+  brokers.fill(7);
+  const auto client = quiet_consumer(
+      brokers, {{"enable.partition.eof", "true"}, {"isolation.level", GENERATE("read_committed", "read_uncommitted")}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_END}}).get()) == 0);
+  const owned<rd_kafka_message_t> end(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE((end && end->err == RD_KAFKA_RESP_ERR__PARTITION_EOF));
+  std::int64_t low = -1;
+  std::int64_t high = -1;
+  REQUIRE(rd_kafka_get_watermark_offsets(client.get(), "t", 0, &low, &high) == 0);
+  CHECK((low == 0 && high == 7));
+}
+
+TEST_CASE("the position passes the marker of a transaction with the last message") {
+  const cluster brokers;
+  const auto producer = brokers.producer({{"transactional.id", "x"}});
+  REQUIRE(rd_kafka_init_transactions(producer.get(), 30'000) == nullptr);
+  REQUIRE(rd_kafka_begin_transaction(producer.get()) == nullptr);
+  for (int count = 0; count < 2; ++count) REQUIRE(cluster::send(producer.get(), "x", 0) == 0);
+  REQUIRE(rd_kafka_commit_transaction(producer.get(), 30'000) == nullptr);
+  const auto client = quiet_consumer(brokers, {{"enable.partition.eof", "true"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 3; }));
+  CHECK(position_in(client.get()) == RD_KAFKA_OFFSET_INVALID);
+  REQUIRE(next_message(client.get())->offset == 0);
+  CHECK(position_in(client.get()) == 1);
+  REQUIRE(next_message(client.get())->offset == 1);
+  CHECK(position_in(client.get()) == 3);
+}
+
+TEST_CASE("a failed fetch is repeated after the configured back-off") {
+  const cluster brokers;
+  brokers.fill(1);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), fetch_api, 2, RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR,
+                                    RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR);
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  const auto client = quiet_consumer(brokers, {{"fetch.error.backoff.ms", "600"}, {"retry.backoff.max.ms", "100"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  const std::vector<std::int64_t> times = request_times(brokers, fetch_api);
+  REQUIRE(times.size() >= 3);
+  CHECK(times[2] - times[0] >= 600'000);
+}
+
+}  // namespace
+}  // namespace kafka::rdkafka_tests

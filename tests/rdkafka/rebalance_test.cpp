@@ -1,0 +1,398 @@
+// SPDX-License-Identifier: Apache-2.0
+// The rules of rebalances, with each protocol.
+#include <algorithm>
+#include <atomic>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+#include "consumer_session.hpp"
+
+namespace kafka::rdkafka_tests {
+namespace {
+
+constexpr rd_kafka_resp_err_t assigns = RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+constexpr rd_kafka_resp_err_t revokes = RD_KAFKA_RESP_ERR__REVOKE_PARTITIONS;
+using lines = std::vector<std::string>;
+
+/// `protocol`: an assignor, or "consumer".
+properties settings_for(const std::string& protocol, properties more = {}) {
+  if (protocol == "consumer") {
+    more.emplace_back("group.protocol", protocol);
+  } else {
+    more.insert(more.begin(), {{"partition.assignment.strategy", protocol}, {"heartbeat.interval.ms", "50"}});
+  }
+  return more;
+}
+
+struct group_cluster : cluster {
+  explicit group_cluster(int partitions = 1) : cluster(partitions) {
+    rd_kafka_mock_set_group_consumer_heartbeat_interval_ms(brokers.get(), 50);
+  }
+};
+
+/// A member with a rebalance callback, which has subscribed to `t`.
+struct group_member {
+  group_member(const cluster& brokers, const std::string& protocol, properties more = {})
+      : is_eager(protocol == "range") {
+    rd_kafka_conf_t* const conf = consumer_conf(brokers, settings_for(protocol, std::move(more)));
+    rd_kafka_conf_set_opaque(conf, this);
+    rd_kafka_conf_set_rebalance_cb(conf, [](rd_kafka_t* of, rd_kafka_resp_err_t what,
+                                            rd_kafka_topic_partition_list_t* which, void* opaque) {
+      auto& self = *static_cast<group_member*>(opaque);
+      const char* const verb = what == assigns ? "assign " : rd_kafka_assignment_lost(of) != 0 ? "lost " : "revoke ";
+      self.heard.push_back(verb + std::to_string(which->cnt));
+      self.in_callback && !self.is_ending ? self.in_callback(what, which) : self.answer(what, which);
+    });
+    client = make_client(RD_KAFKA_CONSUMER, conf);
+    handle = client.get();
+    subscribe("t");
+  }
+  group_member(const group_member&) = delete;
+  group_member& operator=(const group_member&) = delete;
+  ~group_member() { is_ending = true; }
+
+  void subscribe(const char* topic) const { REQUIRE(rd_kafka_subscribe(handle, list_of({{-1, 0}}, topic).get()) == 0); }
+  void answer(rd_kafka_resp_err_t what, const rd_kafka_topic_partition_list_t* which) {
+    last_answer = is_eager          ? rd_kafka_assign(handle, what == assigns ? which : nullptr)
+                  : what == assigns ? code_in(rd_kafka_incremental_assign(handle, which))
+                                    : code_in(rd_kafka_incremental_unassign(handle, which));
+  }
+  void await_assignment(int size) const {
+    REQUIRE(poll_until(handle, [&] { return assignment_size(handle) == size; }));
+  }
+  /// Without the empty assignments, which depend on the timing.
+  [[nodiscard]] lines changes() const {
+    lines out = heard;
+    std::erase(out, "assign 0");
+    return out;
+  }
+
+  const bool is_eager;
+  bool is_ending = false;
+  lines heard;
+  std::function<void(rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*)> in_callback;
+  rd_kafka_resp_err_t last_answer = RD_KAFKA_RESP_ERR_NO_ERROR;
+  rd_kafka_t* handle = nullptr;
+  owned<rd_kafka_t> client;
+};
+
+#define EACH_PROTOCOL GENERATE(as<std::string>(), "range", "cooperative-sticky", "consumer")
+
+TEST_CASE("a second member takes half of the partitions, and starts at the offsets of the first") {
+  const std::string protocol = EACH_PROTOCOL;
+  const group_cluster brokers(2);
+  for (const int partition : {0, 1}) brokers.fill(3, partition);
+  group_member first(brokers, protocol);
+  for (int count = 0; count < 6; ++count) (void)next_message(first.handle);
+  CHECK(std::string_view(rd_kafka_rebalance_protocol(first.handle)) == (first.is_eager ? "EAGER" : "COOPERATIVE"));
+  const group_member second(brokers, protocol);
+  REQUIRE(eventually([&] {
+    for (rd_kafka_t* const one : {first.handle, second.handle}) REQUIRE(rd_kafka_consumer_poll(one, 5) == nullptr);
+    return assignment_size(first.handle) == 1 && assignment_size(second.handle) == 1;
+  }));
+  CHECK(first.changes() ==
+        (first.is_eager ? lines{"assign 2", "revoke 2", "assign 1"} : lines{"assign 2", "revoke 1"}));
+  for (const int partition : {0, 1}) brokers.fill(1, partition);
+  CHECK(next_message(first.handle)->offset == 3);
+  CHECK(next_message(second.handle)->offset == 3);
+}
+
+TEST_CASE("a partition that stays through a cooperative rebalance loses and repeats no message") {
+  const std::string protocol = GENERATE(as<std::string>(), "cooperative-sticky", "consumer");
+  const group_cluster brokers(2);
+  for (const int partition : {0, 1}) brokers.fill(50, partition);
+  group_member first(brokers, protocol);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(first.handle));
+  std::vector<std::int64_t> next(2, 0);
+  ++next.at(static_cast<std::size_t>(next_message(first.handle)->partition));
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 99; }));
+  const group_member second(brokers, protocol);
+  // No message waits before the question.
+  REQUIRE(poll_until(second.handle, [&] { return rd_kafka_queue_length(queue.get()) == 1; }));
+  const std::int32_t kept = [&] {
+    const auto message = next_message(first.handle);
+    REQUIRE(message->offset == next.at(static_cast<std::size_t>(message->partition))++);
+    return message->partition;
+  }();
+  for (std::int64_t offset = next.at(static_cast<std::size_t>(kept)); offset < 50; ++offset) {
+    const auto message = next_message(first.handle);
+    REQUIRE(message->partition == kept);
+    REQUIRE(message->offset == offset);
+  }
+}
+
+TEST_CASE("the group waits until a revocation is answered") {
+  const group_cluster brokers(2);
+  group_member first(brokers, EACH_PROTOCOL);
+  first.await_assignment(2);
+  owned<rd_kafka_topic_partition_list_t> going;
+  first.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    what == revokes ? going.reset(rd_kafka_topic_partition_list_copy(which)) : first.answer(what, which);
+  };
+  rd_kafka_conf_t* const same = rd_kafka_conf_dup(rd_kafka_conf(first.handle));
+  rd_kafka_conf_set_rebalance_cb(same, nullptr);
+  const auto second = make_client(RD_KAFKA_CONSUMER, same);
+  REQUIRE(rd_kafka_subscribe(second.get(), list_of({{-1, 0}}).get()) == 0);
+  REQUIRE(poll_until(first.handle, [&] { return going != nullptr; }));
+  REQUIRE(rd_kafka_consumer_poll(second.get(), 200) == nullptr);
+  CHECK(assignment_size(second.get()) == 0);
+  first.answer(revokes, going.get());
+  CHECK(poll_until(first.handle, [&] { return assignment_size(second.get()) == 1; }));
+}
+
+TEST_CASE("an answer of the other protocol is rejected, and leaves the question open") {
+  const group_cluster brokers;
+  group_member member(brokers, EACH_PROTOCOL);
+  rd_kafka_resp_err_t wrong = RD_KAFKA_RESP_ERR_NO_ERROR;
+  member.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    wrong = member.is_eager ? code_in(rd_kafka_incremental_assign(member.handle, which))
+                            : rd_kafka_assign(member.handle, which);
+    member.answer(what, which);
+  };
+  member.await_assignment(1);
+  CHECK(wrong == RD_KAFKA_RESP_ERR__STATE);
+}
+
+TEST_CASE("offsets and pauses that the callback sets hold for the new assignment") {
+  const group_cluster brokers(2);
+  for (const int partition : {0, 1}) brokers.fill(5, partition);
+  group_member member(brokers, EACH_PROTOCOL);
+  const auto paused = list_of({{0, 0}});
+  member.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    for (int at = 0; at < which->cnt; ++at) which->elems[at].offset = 4;
+    (void)rd_kafka_pause_partitions(member.handle, paused.get());
+    member.answer(what, which);
+  };
+  const auto first = next_message(member.handle);
+  CHECK((first->partition == 1 && first->offset == 4));
+  CHECK(rd_kafka_consumer_poll(member.handle, 50) == nullptr);
+  member.in_callback = nullptr;
+  REQUIRE(rd_kafka_resume_partitions(member.handle, paused.get()) == 0);
+  const auto second = next_message(member.handle);
+  CHECK((second->partition == 0 && second->offset == 4));
+}
+
+TEST_CASE("without a callback, unsubscribe revokes and commits inside the call, and a manual assignment stays") {
+  const group_cluster brokers;
+  brokers.fill(10);
+  const auto client = quiet_consumer(brokers, settings_for(EACH_PROTOCOL));
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  REQUIRE(rd_kafka_unsubscribe(client.get()) == 0);
+  CHECK(assignment_size(client.get()) == 0);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_STORED}}).get()) == 0);
+  for (int offset = 1; offset < 10; ++offset) REQUIRE(next_message(client.get())->offset == offset);
+  brokers.fill(1);
+  CHECK(next_message(client.get())->offset == 10);
+  rd_kafka_topic_partition_list_t* topics = nullptr;
+  REQUIRE(rd_kafka_subscription(client.get(), &topics) == 0);
+  CHECK(owned<rd_kafka_topic_partition_list_t>(topics)->cnt == 0);
+}
+
+TEST_CASE("with a callback, the next poll after unsubscribe revokes once, and returns no message") {
+  const group_cluster brokers;
+  brokers.fill(10);
+  const group_member member(brokers, EACH_PROTOCOL);
+  REQUIRE(next_message(member.handle)->offset == 0);
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  CHECK(rd_kafka_consumer_poll(member.handle, 0) == nullptr);
+  CHECK(member.changes() == lines{"assign 1", "revoke 1"});
+  REQUIRE(rd_kafka_consumer_close(member.handle) == 0);
+  CHECK(member.changes() == lines{"assign 1", "revoke 1"});
+  CHECK(committed_offset(brokers) == 1);
+}
+
+TEST_CASE("a new subscription replaces the partitions of the old topic") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 3, 1) == 0);
+  const group_member member(brokers, EACH_PROTOCOL);
+  member.await_assignment(1);
+  member.subscribe("u");
+  member.await_assignment(3);
+  CHECK(member.changes() == lines{"assign 1", "revoke 1", "assign 3"});
+  rd_kafka_topic_partition_list_t* topics = nullptr;
+  REQUIRE(rd_kafka_subscription(member.handle, &topics) == 0);
+  const owned<rd_kafka_topic_partition_list_t> subscribed(topics);
+  REQUIRE(subscribed->cnt == 1);
+  CHECK(std::string_view(subscribed->elems->topic) == "u");
+}
+
+TEST_CASE("a topic that is subscribed to again at once is read on") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 1, 1) == 0);
+  brokers.fill(10);
+  const auto client = quiet_consumer(brokers, settings_for(EACH_PROTOCOL));
+  for (int offset = 0; offset < 4; ++offset) {
+    REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+    REQUIRE(next_message(client.get())->offset == offset);
+    REQUIRE((offset % 2 == 0 ? rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "u").get())
+                             : rd_kafka_unsubscribe(client.get())) == 0);
+  }
+}
+
+TEST_CASE("the same eager subscription again goes back to the committed offset") {
+  const group_cluster brokers;
+  brokers.fill(3);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.commit", "false"}});
+  for (int round = 0; round < 2; ++round) {
+    REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+    REQUIRE(next_message(client.get())->offset == 0);
+  }
+}
+
+TEST_CASE("the client matches a pattern in any part of a name, and a coordinator in the whole name") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "two", 2, 1) == 0);
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "my-events", 4, 1) == 0);
+  const bool by_coordinator = GENERATE(false, true);
+  const auto client = quiet_consumer(brokers, settings_for(by_coordinator ? "consumer" : "range"));
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "^t|events").get()) == 0);
+  REQUIRE(poll_until(client.get(), [&] { return assignment_size(client.get()) > 0; }));
+  CHECK(assignment_size(client.get()) == (by_coordinator ? 1 : 7));
+}
+
+TEST_CASE("close waits for an answer from another thread, which may still commit") {
+  const group_cluster brokers;
+  brokers.fill(5);
+  group_member member(brokers, EACH_PROTOCOL, {{"enable.auto.commit", "false"}});
+  for (int offset = 0; offset < 3; ++offset) REQUIRE(next_message(member.handle)->offset == offset);
+  std::thread other;
+  rd_kafka_resp_err_t last_commit = RD_KAFKA_RESP_ERR__FAIL;
+  member.in_callback = [&](rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*) {
+    other = std::thread([&] {
+      const auto all = list_of({{0, 0}});
+      (void)rd_kafka_committed(member.handle, all.get(), 30'000);  // meanwhile the callback has returned
+      last_commit = rd_kafka_commit(member.handle, nullptr, 0);
+      member.answer(revokes, all.get());
+    });
+  };
+  const rd_kafka_resp_err_t closed = rd_kafka_consumer_close(member.handle);
+  other.join();
+  CHECK(closed == 0);
+  CHECK(last_commit == 0);
+  CHECK(committed_offset(brokers) == 3);
+}
+
+TEST_CASE("close after unsubscribe waits for the open revocation, and does not ask again") {
+  const group_cluster brokers;
+  group_member member(brokers, EACH_PROTOCOL);
+  member.await_assignment(1);
+  member.in_callback = [](rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*) {};
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  REQUIRE(poll_until(member.handle, [&] { return member.changes().size() == 2; }));
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(member.handle));
+  REQUIRE(rd_kafka_consumer_close_queue(member.handle, queue.get()) == nullptr);
+  CHECK(rd_kafka_queue_poll_callback(queue.get(), 100) == 0);
+  CHECK(rd_kafka_consumer_closed(member.handle) == 0);
+  member.answer(revokes, list_of({{0, 0}}).get());
+  REQUIRE(eventually([&] {
+    return (void)rd_kafka_queue_poll_callback(queue.get(), 10), rd_kafka_consumer_closed(member.handle) == 1;
+  }));
+  CHECK(member.changes() == lines{"assign 1", "revoke 1"});
+  CHECK(rd_kafka_consumer_close(member.handle) == RD_KAFKA_RESP_ERR__DESTROY);
+}
+
+TEST_CASE("close ends although a rebalance event was taken and never answered") {
+  const group_cluster brokers;
+  rd_kafka_conf_t* const conf = consumer_conf(brokers, settings_for(EACH_PROTOCOL));
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  REQUIRE(rd_kafka_event_error(next_event(queue.get()).get()) == assigns);
+  CHECK(rd_kafka_consumer_close(client.get()) == 0);
+}
+
+TEST_CASE("close gives up on a callback that never answers after the longest poll interval") {
+  const group_cluster brokers;
+  group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1000"}});
+  member.await_assignment(1);
+  member.in_callback = [](rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*) {};
+  CHECK(rd_kafka_consumer_close(member.handle) == 0);
+  CHECK(assignment_size(member.handle) == 0);
+}
+
+TEST_CASE("destroying without closing calls no callback and commits nothing") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  group_member member(brokers, EACH_PROTOCOL, {{"auto.commit.interval.ms", "600000"}});
+  REQUIRE(next_message(member.handle)->offset == 0);
+  rd_kafka_destroy_flags(member.client.release(), RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+  CHECK(member.changes() == lines{"assign 1"});
+  CHECK(committed_offset(brokers) == RD_KAFKA_OFFSET_INVALID);
+}
+
+TEST_CASE("a member that the coordinator has forgotten loses its partitions without a commit, and joins again") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  const group_member member(brokers, GENERATE("range", "cooperative-sticky"), {{"auto.commit.interval.ms", "600000"}});
+  REQUIRE(next_message(member.handle)->offset == 0);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), heartbeat_api, 1, RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION);
+  CHECK(next_message(member.handle)->offset == 0);
+  CHECK(member.changes() == lines{"assign 1", "lost 1", "assign 1"});
+}
+
+TEST_CASE("a late poll gets an error, then the loss of the partitions, then a new assignment") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  const group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1000"}, {"enable.auto.commit", "false"}});
+  REQUIRE(next_message(member.handle)->offset == 0);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
+  CHECK(rd_kafka_commit(member.handle, nullptr, 0) == RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST);
+  CHECK(owned<rd_kafka_message_t>(rd_kafka_consumer_poll(member.handle, 0))->err ==
+        RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED);
+  CHECK(next_message(member.handle)->offset == 0);
+  CHECK(member.changes() == lines{"assign 1", "lost 1", "assign 1"});
+}
+
+TEST_CASE("neither the time before the first poll nor a callback inside a poll counts as time between polls") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  const auto idle = quiet_consumer(brokers, {{"group.id", "other"}});
+  // Waits for more than the interval, in a poll of another consumer.
+  const auto work = [&] { (void)rd_kafka_consumer_poll(idle.get(), 1300); };
+  group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1000"}});
+  work();
+  member.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    member.answer(what, which);
+    if (which->cnt > 0) work();
+  };
+  CHECK(next_message(member.handle)->offset == 0);
+  CHECK(member.changes() == lines{"assign 1"});
+}
+
+TEST_CASE("a new member hears of another one long before its heartbeat interval is over") {
+  const group_cluster brokers(2);
+  const properties slow = {{"heartbeat.interval.ms", "100000"}, {"session.timeout.ms", "300000"}};
+  const group_member first(brokers, "range", slow);
+  first.await_assignment(2);
+  const group_member second(brokers, "range", slow);
+  first.await_assignment(1);
+}
+
+TEST_CASE("the metadata of a group name the member that has joined") {
+  const group_cluster brokers;
+  const group_member member(brokers, EACH_PROTOCOL);
+  member.await_assignment(1);
+  char* const id = rd_kafka_memberid(member.handle);
+  rd_kafka_consumer_group_metadata_t* const group = rd_kafka_consumer_group_metadata(member.handle);
+  CHECK_FALSE(std::string_view(id).empty());
+  CHECK(std::string_view(rd_kafka_consumer_group_metadata_member_id(group)) == id);
+  CHECK(std::string_view(rd_kafka_consumer_group_metadata_group_id(group)) == "g");
+  CHECK(rd_kafka_consumer_group_metadata_generation_id(group) > 0);
+  rd_kafka_consumer_group_metadata_destroy(group);
+  rd_kafka_mem_free(member.handle, id);
+  rd_kafka_consumer_group_metadata_t* const outsider = rd_kafka_consumer_group_metadata_new("h");
+  CHECK(std::string_view(rd_kafka_consumer_group_metadata_group_id(outsider)) == "h");
+  CHECK(rd_kafka_consumer_group_metadata_generation_id(outsider) == -1);
+  rd_kafka_consumer_group_metadata_destroy(outsider);
+}
+
+#undef EACH_PROTOCOL
+
+}  // namespace
+}  // namespace kafka::rdkafka_tests
