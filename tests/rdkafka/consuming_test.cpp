@@ -96,14 +96,14 @@ TEST_CASE("a pattern gets a new topic as soon as the application has seen it") {
   REQUIRE(comes_to_read(3));
 }
 
-TEST_CASE("an offset that is found by time does not keep the leader epoch of its entry") {
+TEST_CASE("an offset that is found by time has the leader epoch of its record") {
   const cluster brokers;
   brokers.fill(1);
   const auto wanted = list_of({{0, 1}});
   rd_kafka_topic_partition_set_leader_epoch(wanted->elems, 7);
   REQUIRE(rd_kafka_offsets_for_times(brokers.consumer().get(), wanted.get(), 30'000) == 0);
   REQUIRE(wanted->elems->offset == 0);
-  REQUIRE(rd_kafka_topic_partition_get_leader_epoch(wanted->elems) == -1);
+  REQUIRE(rd_kafka_topic_partition_get_leader_epoch(wanted->elems) == 0);
 }
 
 TEST_CASE("an offset that is stored by hand is committed with its metadata") {

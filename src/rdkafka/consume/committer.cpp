@@ -55,6 +55,12 @@ void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& of
 
 }  // namespace
 
+committer::committer(consumer_context& context, assignment& partitions)
+    : context_(context),
+      partitions_(partitions),
+      commit_at_(context.client.made_at +
+                 std::chrono::milliseconds(context.client.conf->texts.number("auto.commit.interval.ms"))) {}
+
 rd_kafka_resp_err_t committer::store(const group_offset& offset) {
   consumed_partition* const of = partitions_.find_read(offset.partition);
   if (!of)

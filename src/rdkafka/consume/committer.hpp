@@ -20,7 +20,7 @@ struct commit_reply {
 
 class committer {
  public:
-  committer(consumer_context& context, assignment& partitions) : context_(context), partitions_(partitions) {}
+  committer(consumer_context& context, assignment& partitions);
 
   rd_kafka_resp_err_t store(const group_offset& offset);
   /// What is stored of these. Offsets that are not beyond the last commit are invalid, unless `even_if_older`.
@@ -45,7 +45,7 @@ class committer {
 
   consumer_context& context_;
   assignment& partitions_;
-  steady_time commit_at_{};
+  steady_time commit_at_;
   steady_time simple_commit_at_{};
   std::size_t open_commits_ = 0;
 };
