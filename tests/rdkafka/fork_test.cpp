@@ -50,6 +50,19 @@ TEST_CASE("purge and flush of an inherited producer return at once") {
           }) == "true");
 }
 
+TEST_CASE("an inherited producer rejects messages and transaction calls at once") {
+  const cluster brokers;
+  const auto producer = brokers.producer({{"transactional.id", "x"}});
+  REQUIRE(rd_kafka_init_transactions(producer.get(), 30'000) == nullptr);
+  REQUIRE(rd_kafka_begin_transaction(producer.get()) == nullptr);
+  REQUIRE(result_in_child([&] {
+            const owned<rd_kafka_error_t> why(rd_kafka_abort_transaction(producer.get(), -1));
+            return rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR__STATE &&
+                   cluster::send(producer.get(), "x") == RD_KAFKA_RESP_ERR__STATE;
+          }) == "true");
+  REQUIRE(rd_kafka_commit_transaction(producer.get(), 30'000) == nullptr);
+}
+
 TEST_CASE("children that are forked while a client starts can send with clients of their own") {
   const cluster brokers;
   for (int round = 0; round < 30; ++round) {

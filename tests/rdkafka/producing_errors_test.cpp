@@ -49,6 +49,26 @@ TEST_CASE("a timeout of a message does not break the guarantee against gaps") {
   REQUIRE(rd_kafka_fatal_error(producer.get(), nullptr, 0) == 0);
 }
 
+TEST_CASE("with the guarantee against gaps, no message is written after one that was rejected") {
+  const cluster brokers;
+  reporting_producer producer(
+      brokers, {{"enable.idempotence", "true"}, {"enable.gapless.guarantee", "true"}, {"batch.num.messages", "1"}});
+  REQUIRE(producer.deliver().code == 0);
+  const auto partition = list_of({{0, 0}});
+  REQUIRE(rd_kafka_pause_partitions(producer.get(), partition.get()) == 0);
+  for (int count = 0; count < 8; ++count) REQUIRE(producer.send("x") == 0);
+  push_error(brokers, produce_api, RD_KAFKA_RESP_ERR_INVALID_TIMESTAMP);
+  REQUIRE(rd_kafka_resume_partitions(producer.get(), partition.get()) == 0);
+  const auto reports = producer.flush();
+  REQUIRE(reports.size() == 8);
+  for (const delivery_report& one : reports) CHECK(one.code != 0);
+  CHECK(rd_kafka_fatal_error(producer.get(), nullptr, 0) == RD_KAFKA_RESP_ERR__GAPLESS_GUARANTEE);
+  std::int64_t low = 0;
+  std::int64_t high = 0;
+  REQUIRE(rd_kafka_query_watermark_offsets(brokers.producer().get(), "t", 0, &low, &high, 30'000) == 0);
+  CHECK(high == 1);
+}
+
 TEST_CASE("an idempotent producer that may not have an id ends with a fatal error") {
   const cluster brokers;
   push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED);

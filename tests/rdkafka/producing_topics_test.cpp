@@ -196,6 +196,29 @@ TEST_CASE("a topic that is missing or rejected fails its messages, and takes mes
   REQUIRE(producer.deliver().code == 0);
 }
 
+TEST_CASE("a topic that has failed as missing is created when a message is sent to it") {
+  const cluster brokers;
+  rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+  reporting_producer producer(brokers, {{"topic.metadata.propagation.max.ms", "50"}});
+  REQUIRE(producer.deliver().code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  // The look-ups of the first message are over after three seconds.
+  const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(3500);
+  REQUIRE(producer.polls_until([&] { return std::chrono::steady_clock::now() > end; }));
+  rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", RD_KAFKA_RESP_ERR_NO_ERROR);
+  REQUIRE(producer.polls_until([&] { return producer.send("x") == 0; }));
+  CHECK(producer.flush().at(0).code == 0);
+}
+
+TEST_CASE("pausing a partition that a known topic does not have fails") {
+  const cluster brokers(2);
+  reporting_producer producer(brokers);
+  REQUIRE(producer.deliver().code == 0);
+  const auto partitions = list_of({{2, 0}});
+  REQUIRE(rd_kafka_pause_partitions(producer.get(), partitions.get()) == 0);
+  CHECK(partitions->elems[0].err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+}
+
 TEST_CASE("the messages of a deleted topic fail after the time for propagation, long before their timeout") {
   const cluster brokers;
   reporting_producer producer(brokers,

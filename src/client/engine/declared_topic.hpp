@@ -63,6 +63,8 @@ class declared_topic {
   std::deque<queue_list> lists_;
   /// Why records are not accepted: brokers reject the topic, or have denied for too long that it exists.
   error failure_;
+  /// A record that fails for this reason has the topic looked up again, but not before this time.
+  steady_time look_up_at_{};
   record_amount waiting_;
   /// The run that takes the next record that has to wait; may be null.
   waiting_records::record_ptr filling_;

@@ -101,9 +101,13 @@ const declared_topic::queue_list* producer_engine::add_to_waiting_run(declared_t
     changed_.wait_for(lock, drain_wait_max, [&] { return topic.open_ || !topic.known_; });
   if (const declared_topic::queue_list* const queues = topic.open_) return queues;
   failure = !may_append_ ? why_not_admitted() : transaction_failed_ ? transaction_failure_ : topic.failure_;
+  const steady_time now = std::chrono::steady_clock::now();
+  if (topic.failure_ && topic.look_up_at_ <= now) {
+    topic.look_up_at_ = now + look_up_time;
+    want(topic.name_, topic.look_up_at_);  // brokers create only a topic that something waits for
+  }
   if (failure) return nullptr;
 
-  const steady_time now = std::chrono::steady_clock::now();
   const auto open_time = accumulator::open_time(topic.settings_);
   waiting_records::record_ptr run =
       topic.filling_ && now < topic.filling_->since + open_time ? topic.filling_ : nullptr;

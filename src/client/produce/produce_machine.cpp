@@ -80,13 +80,18 @@ void produce_machine::recall(const producer_batch& batch, steady_time now) {
   }
 }
 
+void produce_machine::on_batch_failed(const error& why) {
+  if (transaction_) transaction_->on_batch_failed(why);
+  if (records_.rules().stops_at_gap && leaves_gap(why)) stopped_ = {client_errc::cancelled, "an earlier record failed"};
+}
+
 void produce_machine::give_up(partition_state& state, const batch_ptr& batch, error why, steady_time now) {
   recall(*batch, now);
   why =
       why.with_context("produce to " + to_string(batch->partition))
           .with_partition(batch->partition)
           .with_outcome(batch->maybe_written || batch->under_way ? write_outcome::unknown : write_outcome::not_written);
-  if (transaction_) transaction_->on_batch_failed(why);
+  on_batch_failed(why);
   if (state.line.reported(batch)) records_.release(*batch);
   records_.forget(*batch);
   completed_.push_back({batch, std::move(why), -1, -1, now});
@@ -208,6 +213,7 @@ bool produce_machine::may_send(partition_state& state, const producer_batch& bat
 }
 
 const error* produce_machine::hopeless(const producer_batch& batch) {
+  if (stopped_) return &stopped_;
   if (transaction_) return transaction_->fatal() ? &transaction_->fatal() : nullptr;
   if (!identity_.refusal()) return nullptr;
   if (batch.id < refused_before_) return &identity_.refusal();

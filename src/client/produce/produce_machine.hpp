@@ -146,6 +146,7 @@ class produce_machine {
   /// Why the batch will never be sent: its producer has failed for good, or was refused an id. Null while it may be
   /// sent.
   [[nodiscard]] const error* hopeless(const producer_batch& batch);
+  void on_batch_failed(const error& why);
   [[nodiscard]] batch_ptr next_batch(partition_state& state, steady_time now);
   [[nodiscard]] bool may_send(partition_state& state, const producer_batch& batch, steady_time now);
   [[nodiscard]] const partition_view* leader_for(partition_state& state, const batch_ptr& batch, metadata& cluster,
@@ -205,6 +206,8 @@ class produce_machine {
   bool answered_ = false;
   /// Batches with ids below this waited for a producer id when brokers last refused one.
   std::uint64_t refused_before_ = 0;
+  /// Why nothing is sent any more; see produce_rules::stops_at_gap.
+  error stopped_;
   error given_up_;
   const error* connection_failure_ = nullptr;
   std::function<bool(request_id)> take_back_;

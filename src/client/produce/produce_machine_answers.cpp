@@ -133,7 +133,7 @@ void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce
   error reported = why.with_context("produce to " + to_string(sent.batch->partition))
                        .with_partition(sent.batch->partition)
                        .with_outcome(write_outcome::not_written);
-  if (transaction_) transaction_->on_batch_failed(reported);
+  on_batch_failed(reported);
   completed_.push_back({parts.second, std::move(reported), -1, -1, now});
   records_.forget(*sent.batch);
   records_.release(*sent.batch);

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include <kafka/config.hpp>
+#include <kafka/error.hpp>
 
 namespace kafka::client {
 
@@ -26,6 +27,11 @@ struct topic_settings {
 /// What the sender of a record keeps with it until it has the result. The engine carries it and never reads it.
 using record_note = std::array<std::uint64_t, 5>;
 
+/// Whether records failed for another reason than a timeout, a purge or the end of their producer.
+[[nodiscard]] inline bool leaves_gap(const error& why) noexcept {
+  return why != client_errc::cancelled && why != client_errc::closed && why != client_errc::timed_out;
+}
+
 /// The defaults are those of kafka::producer.
 struct produce_rules {
   /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits nothing, and
@@ -40,6 +46,8 @@ struct produce_rules {
   /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
   /// `retries`, and which errors end a transactional producer.
   bool librdkafka_retries = false;
+  /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
+  bool stops_at_gap = false;
 };
 
 }  // namespace kafka::client

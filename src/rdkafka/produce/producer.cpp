@@ -22,6 +22,9 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
+/// How long a topic that has failed is looked up every second.
+constexpr auto asking_time = 5min;
+
 bytes_view view_of(const void* bytes, std::size_t size) noexcept {
   return bytes ? bytes_view(std::string_view(static_cast<const char*>(bytes), size)) : bytes_view();
 }
@@ -94,7 +97,8 @@ void producer::start() {
       .keeps_uncompressed = has_callback_ || client_.wants(RD_KAFKA_EVENT_DR) || is_intercepted_,
       .batch_records_max = static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages")),
       .missing_topic_max = propagation_,
-      .librdkafka_retries = true};
+      .librdkafka_retries = true,
+      .stops_at_gap = is_gapless_};
   auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config),
       [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
@@ -111,6 +115,14 @@ void producer::end() {
         "Producer terminating with " + std::to_string(left) + " messages that were not reported: call flush() before");
   }
   client::shut_down_and_wait(*engine_, {client_errc::closed, "the client was destroyed"});
+  wait_for_engine();  // for the results of records that failed meanwhile
+}
+
+void producer::wait_for_engine() {
+  if (engine_->running().inside()) return;
+  const auto over = std::make_shared<client::promised<bool>>();
+  engine_->running().call([over] { over->set(true); });
+  (void)over->get();
 }
 
 void producer::on_fatal_error() {
@@ -144,10 +156,10 @@ void producer::look_up(rd_kafka_topic_t& topic, std::size_t partitions, steady_t
 void producer::on_view(const client::action::publish_view& reported) {
   const client::cluster_view& view = *reported.view;
   std::unique_lock lock(mutex_);
-  const bool had_none = failed_topics_.empty();
+  bool has_new = false;
   const auto update = [&](const std::string& name, const client::topic_view* topic) {
     if (topic && topic->is_hopeless(propagation_)) {
-      failed_topics_.insert(name);
+      has_new = failed_topics_.try_emplace(name, steady_clock::now() + asking_time).second || has_new;
     } else {
       failed_topics_.erase(name);
     }
@@ -157,28 +169,32 @@ void producer::on_view(const client::action::publish_view& reported) {
   } else {
     for (const auto& [name, topic] : view.topics) update(name, &topic);
   }
-  const bool has_first = had_none && !failed_topics_.empty();
   lock.unlock();
-  if (has_first) client_.tick_soon();
+  if (has_new) client_.tick_soon();
 }
 
 steady_time producer::tick(steady_time now) {
   const std::lock_guard lock(mutex_);
   if (failed_topics_.empty()) return never;
   if (now < ask_again_at_) return ask_again_at_;
-  for (const std::string& name : failed_topics_) engine_->want(name, now);
-  return ask_again_at_ = now + 1s;
+  bool has_asked = false;
+  for (const auto& [name, until] : failed_topics_) {
+    if (until <= now) continue;
+    engine_->want(name, now);
+    has_asked = true;
+  }
+  return has_asked ? ask_again_at_ = now + 1s : never;
 }
 
 bool producer::suspend(rd_kafka_topic_partition_list_t& partitions, bool is_suspended) {
   for (rd_kafka_topic_partition_t& one : entries_of(&partitions)) {
-    // The partition need not be known yet.
-    const bool is_open = one.topic && one.partition >= 0 && client_.topics->find(one.topic);
-    if (is_open) {
-      (void)declare(client_.topics->named(one.topic));
-      engine_->records().suspend(engine_->records().queue_of(one.topic, one.partition), is_suspended);
-    }
-    one.err = is_open ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    one.err = RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    if (!one.topic || one.partition < 0 || !client_.topics->find(one.topic)) continue;
+    // The topic need not be known yet.
+    const client::declared_topic& topic = declare(client_.topics->named(one.topic));
+    if (topic.queue_of(0) && !topic.queue_of(one.partition)) continue;
+    engine_->records().suspend(engine_->records().queue_of(one.topic, one.partition), is_suspended);
+    one.err = RD_KAFKA_RESP_ERR_NO_ERROR;
   }
   return true;
 }
@@ -233,11 +249,13 @@ rd_kafka_resp_err_t producer::submit_intercepted(const outgoing& what, sent_mess
 
 rd_kafka_resp_err_t producer::send(const outgoing& what) noexcept {
   if (client_.has_failed.load(std::memory_order_relaxed)) return RD_KAFKA_RESP_ERR__FATAL;
-  if (!transaction_.may_send()) return RD_KAFKA_RESP_ERR__STATE;
+  if (!transaction_.may_send() || client_.origin.is_inherited()) return RD_KAFKA_RESP_ERR__STATE;
   if (encoded_size(what) > bytes_max_) return RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE;
   if (!budget_->take(what.size, (what.flags & RD_KAFKA_MSG_F_BLOCK) != 0)) return RD_KAFKA_RESP_ERR__QUEUE_FULL;
   const sent_message as = sent_message::of(what);
-  const rd_kafka_resp_err_t why = is_intercepted_ ? submit_intercepted(what, as) : submit(what, as);
+  rd_kafka_resp_err_t why = RD_KAFKA_RESP_ERR__FATAL;  // which may have happened during a wait for room
+  if (!client_.has_failed.load(std::memory_order_relaxed))
+    why = is_intercepted_ ? submit_intercepted(what, as) : submit(what, as);
   if (why != RD_KAFKA_RESP_ERR_NO_ERROR) budget_->give_back(1, what.size);
   return why;
 }
@@ -264,8 +282,7 @@ void producer::on_result(client::completed_batch& done) {
     transaction_.on_failure(outcome.code > 0 ? outcome.code : RD_KAFKA_RESP_ERR__INCONSISTENT, outcome.cause, false);
   } else if (!why) {
     statistics_.on_delivery(*done.batch);
-  } else if (is_gapless_ && why != client_errc::cancelled && why != client_errc::closed &&
-             why != client_errc::timed_out) {
+  } else if (is_gapless_ && client::leaves_gap(why)) {
     client_.fail(RD_KAFKA_RESP_ERR__GAPLESS_GUARANTEE, why.message());
   }
   const bool is_wanted = (has_callback_ || client_.wants(RD_KAFKA_EVENT_DR)) && (why || reports_successes_);
@@ -300,10 +317,7 @@ void producer::purge(int flags) {
   const bool in_flight = (flags & RD_KAFKA_PURGE_F_INFLIGHT) != 0;
   if ((!queued && !in_flight) || client_.origin.is_inherited()) return;
   engine_->purge(queued && in_flight ? kafka::purge::all : queued ? kafka::purge::queued : kafka::purge::in_flight);
-  if ((flags & RD_KAFKA_PURGE_F_NON_BLOCKING) != 0 || engine_->running().inside()) return;
-  const auto over = std::make_shared<client::promised<bool>>();
-  engine_->running().call([over] { over->set(true); });
-  (void)over->get();
+  if ((flags & RD_KAFKA_PURGE_F_NON_BLOCKING) == 0) wait_for_engine();
 }
 
 role_statistics producer::describe() {

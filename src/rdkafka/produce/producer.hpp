@@ -4,9 +4,9 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <mutex>
-#include <set>
 #include <string>
 
 #include "client/engine/producer_engine.hpp"
@@ -48,6 +48,9 @@ class producer final : public client_role {
   [[nodiscard]] rd_kafka_resp_err_t submit(const outgoing& what, const sent_message& as) noexcept;
   [[nodiscard]] rd_kafka_resp_err_t submit_intercepted(const outgoing& what, sent_message as) noexcept;
 
+  /// Returns when the engine's thread has done what was posted to it before.
+  void wait_for_engine();
+
   // On the engine's thread.
   void on_step(const client::actions& step, const client::core& machine);
   void on_view(const client::action::publish_view& reported);
@@ -66,7 +69,8 @@ class producer final : public client_role {
   steady_time ask_again_at_{};  // only for tick()
 
   std::mutex mutex_;
-  std::set<std::string> failed_topics_;
+  /// With the time until which tick() asks for them. Later, only a message for the topic does.
+  std::map<std::string, steady_time> failed_topics_;
 
   std::shared_ptr<client::producer_engine> engine_;
 };

@@ -61,7 +61,7 @@ delivery_op::~delivery_op() {
     bytes += one.size();
     one.destroy();
   }
-  if (next_ < messages_.size()) budget_->give_back(messages_.size() - next_, bytes);
+  if (next_ < messages_.size() && !origin_.is_inherited()) budget_->give_back(messages_.size() - next_, bytes);
 }
 
 sent_message delivery_op::as_left(std::size_t index, const message_box& box) const noexcept {

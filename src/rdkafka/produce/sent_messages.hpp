@@ -132,6 +132,7 @@ class delivery_op final : public rd_kafka_op_s {
   std::vector<client::record_note> messages_;
   const delivery_outcome outcome_;
   const std::int64_t ended_us_;
+  const process_origin origin_;
   sent_records records_;            // from the first that was not shown yet
   std::size_t next_ = 0;            // those before it are destroyed
   std::vector<message_box> shown_;  // of an event, from next_ on

@@ -160,6 +160,8 @@ namespace {
 
 rd_kafka_error_t* transact(rd_kafka_t* client, const char* name, calls::any what, int timeout_ms) {
   if (!producer_of(*client)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer has transactions");
+  if (client->origin.is_inherited())
+    return new_error(RD_KAFKA_RESP_ERR__STATE, "The producer belongs to the parent process");
   return producer_of(*client)->transaction().call(name, std::move(what), timeout_ms);
 }
 
