@@ -12,4 +12,4 @@ def main() -> None:
         signal.signal(number, signal.SIG_DFL)
     entries = (entry.partition(b"=") for entry in Path("/proc/self/environ").read_bytes().split(b"\0"))
     launcher = str(Path(__file__).parent / "bin/asio-kafka-run")
-    os.execve("/bin/sh", ["sh", launcher, *sys.argv[1:]], {name: value for name, _, value in entries if name})
+    os.execvpe("bash", ["bash", launcher, *sys.argv[1:]], {name: value for name, _, value in entries if name})

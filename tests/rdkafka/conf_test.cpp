@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which values a configuration accepts, and what it shows.
 #include <algorithm>
+#include <atomic>
 #include <cstdio>
 #include <cstdlib>
 #include <map>
@@ -169,6 +170,22 @@ TEST_CASE("no dump shows a key that was passed in memory, nor ssl.key.pem of a r
   CHECK(!shows_key(rd_kafka_conf(client.get())));
   CHECK(reach(client.get()) == no_error);
   CHECK(reach(make_client(RD_KAFKA_PRODUCER, rd_kafka_conf_dup(rd_kafka_conf(client.get()))).get()) == no_error);
+}
+
+TEST_CASE("an authority that is passed in memory replaces those of the properties") {
+  const fake_cluster brokers({.security = {.protocol = security_protocol::ssl}});
+  const std::string other = fake_cluster({.security = {.protocol = security_protocol::ssl}}).ca_pem();
+  rd_kafka_conf_t* const conf =
+      conf_for(brokers, {{"security.protocol", "ssl"}, {"ssl.ca.pem", brokers.ca_pem()}, {"log_level", "0"}});
+  REQUIRE(rd_kafka_conf_set_ssl_cert(conf, RD_KAFKA_CERT_CA, RD_KAFKA_CERT_ENC_PEM, other.data(), other.size(), nullptr,
+                                     0) == RD_KAFKA_CONF_OK);
+  std::atomic<bool> is_rejected{false};
+  rd_kafka_conf_set_opaque(conf, &is_rejected);
+  rd_kafka_conf_set_error_cb(conf, [](rd_kafka_t*, int code, const char*, void* flag) {
+    if (code == RD_KAFKA_RESP_ERR__SSL) *static_cast<std::atomic<bool>*>(flag) = true;
+  });
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  CHECK(eventually([&] { return rd_kafka_poll(client.get(), 20) > 0 && is_rejected; }));
 }
 #endif
 

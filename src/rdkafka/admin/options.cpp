@@ -39,7 +39,7 @@ void admin_order::run(std::shared_ptr<client::admin_operation> operation,
   begin_call(*client_, metadata_call(client::metadata_of({})).operation, options_.timeout_ms,
              [order = *this, operation, then, end = until(options_.timeout_ms)](const client::completed_call&, bool) {
                const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - std::chrono::steady_clock::now());
-               order.send(operation, static_cast<int>(std::max<std::int64_t>(left.count(), 0)), then);
+               order.send(operation, static_cast<int>(std::clamp<std::int64_t>(left.count(), 0, INT32_MAX)), then);
              });
 }
 

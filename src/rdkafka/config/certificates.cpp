@@ -79,6 +79,7 @@ error as_pem(const net::key_text&, rd_kafka_cert_type_t, rd_kafka_cert_enc_t, se
 constexpr const char* redacted = "(REDACTED)";
 
 /// Of several certificates or keys, librdkafka uses the key store, else the text, else the file, else those in memory.
+/// Authorities in memory replace all others.
 security_config tls_settings(const rd_kafka_conf_t& conf) {
   admin_config all;
   for (const char* const name :
@@ -89,8 +90,10 @@ security_config tls_settings(const rd_kafka_conf_t& conf) {
     if (error why = value && *value != redacted ? set_property(all, name, *value) : error()) throw why;
   }
   security_config out = std::move(all.connection.security);
-  if (const secret& more = conf.certificates[RD_KAFKA_CERT_CA]; !more.empty())
-    out.ca_pem.append("\n").append(more.reveal());
+  if (const secret& more = conf.certificates[RD_KAFKA_CERT_CA]; !more.empty()) {
+    out.ca_pem = more.reveal();
+    out.ca_location.clear();
+  }
   const auto choose = [&out](auto& text, std::string& file, const secret& in_memory) {
     if (text.empty() && file.empty()) text = in_memory.reveal();
     if (!out.keystore_location.empty()) text = std::string_view();

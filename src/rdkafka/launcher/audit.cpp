@@ -51,8 +51,7 @@ bool remove_suffix(string_view& text, string_view suffix) {
   return true;
 }
 
-/// librdkafka.so and librdkafka.so.1; with a distribution in front, as in .NET's centos8-librdkafka.so; or with the
-/// hash that wheels add, as in librdkafka-0a1b2c3d.so.1.
+/// librdkafka.so and librdkafka.so.1, also with the hash that wheels add, as in librdkafka-0a1b2c3d.so.1.
 bool is_usual_name(string_view name) {
   constexpr std::size_t hash_size = 8;
   if (!remove_suffix(name, ".so.1") && !remove_suffix(name, ".so")) return false;
@@ -60,10 +59,11 @@ bool is_usual_name(string_view name) {
   if (dash != string_view::npos && name[dash] == '-' && name.size() - dash - 1 == hash_size) {
     name.remove_suffix(hash_size + 1);
   }
-  return name == "librdkafka" || name.ends_with("-librdkafka");
+  return name == "librdkafka";
 }
 
-/// A copy with another name. The function tells it from librdkafka++ and from wrappers with similar names.
+/// A copy with another name, such as centos8-librdkafka.so. The function tells it from librdkafka++ and from wrappers
+/// with similar names.
 bool is_renamed_copy(string_view name, const elf_file& file) {
   const auto is_similar = [](string_view each) {
     return each.find("librdkafka") != string_view::npos && each.find("librdkafka++") == string_view::npos;
@@ -165,7 +165,7 @@ unsigned la_objopen(link_map* object, Lmid_t, std::uintptr_t*) {
   const char* const path = object->l_name;         // empty for the executable
   if (*path && !std::strchr(path, '/')) return 0;  // the kernel's vDSO, which is no file
   const elf_file file(*path ? path : "/proc/self/exe");
-  if (is_starting && *path) reserve_static_tls(static_tls += file.static_tls_size(), arguments);
+  if (is_starting && *path) reserve_static_tls(static_tls += static_tls_of(file), arguments);
   if (!*report) return 0;
   if (is_ours(path, file)) {
     overrides_modules = overrides_modules || is_starting;

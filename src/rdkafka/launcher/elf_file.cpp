@@ -108,11 +108,16 @@ bool elf_file::contains(std::string_view bytes) const {
   return bytes_ && memmem(bytes_, size_, bytes.data(), bytes.size());
 }
 
-std::size_t elf_file::static_tls_size() const {
-#if defined(__x86_64__) || defined(__i386__)  // linkers for other processors do not always set this flag
+bool elf_file::asks_for_static_tls() const {
+#if defined(__x86_64__) || defined(__i386__)
   const auto* const flags = dynamic_entry(DT_FLAGS);
-  if (!flags || (flags->d_un.d_val & DF_STATIC_TLS) == 0) return 0;
+  return flags && (flags->d_un.d_val & DF_STATIC_TLS) != 0;
+#else
+  return true;  // linkers for other processors do not always set the flag
 #endif
+}
+
+std::size_t elf_file::tls_size() const {
   const auto* const segment = find<ElfW(Phdr)>(
       header_.e_phoff, header_.e_phnum, [](const ElfW(Phdr) & each, std::size_t) { return each.p_type == PT_TLS; });
   return segment ? segment->p_memsz + segment->p_align : 0;

@@ -23,8 +23,10 @@ class elf_file {
   /// library's function of that name receives them.
   [[nodiscard]] bool lets_override(std::string_view function) const;
   [[nodiscard]] bool contains(std::string_view bytes) const;
-  /// The bytes of thread-local storage that must be at a fixed distance from each thread's descriptor.
-  [[nodiscard]] std::size_t static_tls_size() const;
+  /// The bytes of its thread-local storage.
+  [[nodiscard]] std::size_t tls_size() const;
+  /// Whether the file's code needs thread-local storage at a fixed distance from each thread's descriptor.
+  [[nodiscard]] bool asks_for_static_tls() const;
 
  private:
   using section = ElfW(Shdr);

@@ -19,6 +19,10 @@ constexpr std::size_t default_of_tunable = 512;
 /// How much of glibc's reserve may be used here. The rest is for libraries that the program opens later.
 constexpr std::size_t spare_bytes = 512;
 
+bool has_tunable() {
+  return strverscmp(gnu_get_libc_version(), "2.32") >= 0;
+}
+
 std::size_t tuned_size(const char* tunables) {
   std::size_t size = default_of_tunable;
   for (const char* at = tunables; (at = std::strstr(at, tunable));) {  // the last one counts
@@ -38,10 +42,15 @@ const char* program_path(char (&resolved)[PATH_MAX]) {
 
 }  // namespace
 
+std::size_t static_tls_of(const elf_file& library) {
+  // The code of another file may need it, too. Without the tunable, counting too much would switch the auditor off.
+  return has_tunable() || library.asks_for_static_tls() ? library.tls_size() : 0;
+}
+
 void reserve_static_tls(std::size_t bytes, char** arguments) {
   const char* const inherited = std::getenv("GLIBC_TUNABLES");
   const char* const tunables = inherited ? inherited : "";
-  const bool is_tunable = strverscmp(gnu_get_libc_version(), "2.32") >= 0;
+  const bool is_tunable = has_tunable();
   if (bytes <= spare_bytes + (is_tunable ? tuned_size(tunables) : default_of_tunable)) return;
   // Where the loader itself is the program, as below ldd, its options are no longer among the arguments.
   if (getauxval(AT_BASE) == 0) return;

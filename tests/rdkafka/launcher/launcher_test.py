@@ -165,7 +165,7 @@ class NothingElse(Case):
 
     def test_the_cpp_wrapper_and_libraries_with_similar_names_stay_and_call_this_library(self):
         opener, copy = self.opener(), self.copy("librdkafka.so.1")
-        for name in ("librdkafka++.so.1", "librdkafka++-0a1b2c3d.so.1", "librdkafka-wrapper.so"):
+        for name in ("librdkafka++.so.1", "librdkafka++-0a1b2c3d.so.1", "librdkafka-wrapper.so", "libjni-librdkafka.so"):
             with self.subTest(name):
                 source = CALLER.replace("{ report(", '{ printf("wrapped "); report(')
                 wrapper = self.library(name, source, copy, f"-Wl,-soname,{name},-rpath,$ORIGIN")
@@ -193,6 +193,16 @@ class NothingElse(Case):
                 source = f"__thread char bytes[{size}]; char* address(void) {{ return bytes; }}"
                 allocator = self.library("liballocator.so", source, "-ftls-model=initial-exec")
                 self.assert_replaced(self.opener(allocator), self.copy("librdkafka.so"))
+
+    def test_a_program_that_uses_the_thread_local_storage_of_a_library_starts(self):
+        library = self.library("libstorage.so", "__thread char bytes[3000];")
+        program = self.program("program", "extern __thread char bytes[]; int main(void) { return bytes[7]; }", library)
+        self.assertEqual(self.output(RUN, program), "")
+
+    def test_variables_whose_names_are_no_identifiers_reach_the_program(self):
+        variables = {**os.environ, "Kafka:Servers": "1", "a.b-c": "2"}
+        for options in ([], ["--check"]):
+            self.assertEqual(self.start(RUN, *options, "printenv", "Kafka:Servers", "a.b-c", env=variables).stdout, "1\n2\n")
 
     def test_a_script_whose_interpreter_needs_more_thread_local_storage_keeps_arguments_and_tunables(self):
         source = "__thread char bytes[9000]; char* address(void) { return bytes; }"
