@@ -166,6 +166,23 @@ TEST_CASE("a consumer that has caught up frees the memory of its backlog") {
   }));
   CHECK(poll_until(client.get(), [&] { return heap_bytes() < before + (8U << 20U); }));
 }
+
+TEST_CASE("partitions that are paused one after the other keep no more than the queue's limit allows") {
+  constexpr std::int32_t count = 24;
+  const cluster brokers(count);
+  const auto all = list_of({});
+  for (std::int32_t partition = 0; partition < count; ++partition) {
+    fill_with_kilobytes(brokers, 300, partition);
+    rd_kafka_topic_partition_list_add(all.get(), "t", partition)->offset = 0;
+  }
+  const auto client = quiet_consumer(
+      brokers, {{"queued.max.messages.kbytes", "256"}, {"fetch.max.bytes", "300000"}, {"message.max.bytes", "300000"}});
+  const std::size_t before = heap_bytes();
+  REQUIRE(rd_kafka_assign(client.get(), all.get()) == 0);
+  for (std::int32_t round = 0; round < count; ++round)
+    REQUIRE(rd_kafka_pause_partitions(client.get(), list_of({{next_message(client.get())->partition, 0}}).get()) == 0);
+  CHECK(heap_bytes() < before + (4U << 20U));
+}
 #endif
 
 TEST_CASE("a long pause frees the waiting records, and reading goes on after the last message") {

@@ -188,6 +188,20 @@ TEST_CASE("messages and the end of a partition are events of the consumer's queu
   rd_kafka_topic_partition_destroy(where);
 }
 
+TEST_CASE("an error of a partition reaches the error callback when the consumer's queue is served for callbacks") {
+  const cluster brokers;
+  int heard = 0;
+  rd_kafka_conf_t* const conf = consumer_conf(brokers, {{"auto.offset.reset", "error"}});
+  rd_kafka_conf_set_opaque(conf, &heard);
+  rd_kafka_conf_set_error_cb(conf, [](rd_kafka_t*, int code, const char*, void* to) { *static_cast<int*>(to) = code; });
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 99}}).get()) == 0);
+  CHECK(eventually([&] {
+    return rd_kafka_queue_poll_callback(queue.get(), 20) > 0 && heard == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET;
+  }));
+}
+
 TEST_CASE("a fatal error is an event with its cause") {
   const cluster brokers;
   const auto client = quiet_consumer(brokers);

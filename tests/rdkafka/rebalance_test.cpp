@@ -303,7 +303,37 @@ TEST_CASE("close ends although a rebalance event was taken and never answered") 
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
   REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
   REQUIRE(rd_kafka_event_error(next_event(queue.get()).get()) == assigns);
+  if (GENERATE(false, true)) REQUIRE(rd_kafka_unsubscribe(client.get()) == 0);
+  const auto start = std::chrono::steady_clock::now();
   CHECK(rd_kafka_consumer_close(client.get()) == 0);
+  CHECK(std::chrono::steady_clock::now() - start < std::chrono::minutes(1));
+}
+
+TEST_CASE("close asks again if the revocation waits in a queue that nobody serves") {
+  const group_cluster brokers;
+  group_member member(brokers, EACH_PROTOCOL, {{"max.poll.interval.ms", "60000"}});
+  member.await_assignment(1);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(member.handle));
+  REQUIRE(rd_kafka_consumer_close_queue(member.handle, queue.get()) == nullptr);
+  CHECK(rd_kafka_consumer_close(member.handle) == 0);
+  CHECK(member.changes() == lines{"assign 1", "revoke 1"});
+}
+
+TEST_CASE("a callback at close that takes longer than the poll interval can still commit") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1500"}, {"enable.auto.commit", "false"}});
+  REQUIRE(next_message(member.handle)->offset == 0);
+  const owned<rd_kafka_queue_t> empty(rd_kafka_queue_new(member.handle));
+  rd_kafka_resp_err_t commit = RD_KAFKA_RESP_ERR__FAIL;
+  member.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    rd_kafka_event_destroy(rd_kafka_queue_poll(empty.get(), 2000));
+    commit = rd_kafka_commit(member.handle, nullptr, 0);
+    member.answer(what, which);
+  };
+  CHECK(rd_kafka_consumer_close(member.handle) == 0);
+  CHECK(commit == 0);
+  CHECK(committed_offset(brokers) == 1);
 }
 
 TEST_CASE("close gives up on a callback that never answers after the longest poll interval") {

@@ -185,7 +185,22 @@ void assignment::set_paused(const partitions& which, bool paused) {
     if (paused) one->buffer->withdraw_tickets();
   }
   if (paused) drop_withdrawn_tickets(which);
+  if (paused && has_too_much_paused(which)) drop_paused(now + kept_during_pause);
   on_change();
+}
+
+/// A pause makes room in the queue for other partitions, so the paused records need a limit of their own.
+bool assignment::has_too_much_paused(const partitions& latest) const {
+  if (std::ranges::none_of(latest, [](const consumed_partition* one) { return one->buffer->waiting().bytes > 0; }))
+    return false;
+  std::size_t bytes = 0;
+  std::size_t holders = 0;
+  for (const auto& [where, one] : partitions_) {
+    const std::size_t kept = one.dropped_at == never ? 0 : one.buffer->waiting().bytes;
+    bytes += kept;
+    holders += kept > 0 ? 1 : 0;
+  }
+  return holders > 1 && bytes > 2 * queued_bytes_max_;
 }
 
 void assignment::set_halted(bool halted) {

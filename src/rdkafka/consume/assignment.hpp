@@ -149,6 +149,7 @@ class assignment {
   void clear(const partitions& which);
   void drop_withdrawn_tickets(const partitions& which);
   void read_tail(consumed_partition& of, std::int64_t count);
+  [[nodiscard]] bool has_too_much_paused(const partitions& latest) const;
   void on_change();
 
   consumer_context& context_;

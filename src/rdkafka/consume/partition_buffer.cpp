@@ -62,6 +62,12 @@ class partition_buffer::ticket final : public rd_kafka_op_s {
   [[nodiscard]] bool is_outdated() const noexcept override {
     return of_->version_.load(std::memory_order_relaxed) != version_;
   }
+  /// That of the next message.
+  [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override {
+    const std::lock_guard lock(of_->mutex_);
+    const message_box* const notice = is_outdated() || of_->items_.empty() ? nullptr : of_->items_.front().notice;
+    return notice ? notice->message.err : RD_KAFKA_RESP_ERR_NO_ERROR;
+  }
   [[nodiscard]] std::size_t message_count() const noexcept override { return left_; }
   [[nodiscard]] std::size_t weight() const noexcept override { return weight_; }
   [[nodiscard]] std::size_t take_messages(rd_kafka_message_t** to, std::size_t max) override {

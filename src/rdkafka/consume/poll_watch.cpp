@@ -8,6 +8,8 @@
 #include <string>
 #include <utility>
 
+#include "base/deadline.hpp"
+
 namespace kafka::rdkafka {
 
 void poll_watch::restart(steady_time now) {
@@ -28,7 +30,14 @@ steady_time poll_watch::check(steady_time now) {
   bool was_polled = !is_needed_;
   for (const queue_ptr& one : partitions_.queues()) was_polled = one->last_polled(now) > polled_at_ || was_polled;
   if (was_polled) restart(now);
-  return now + std::clamp(limit / 20, milliseconds(10), milliseconds(500));
+  // A last look shortly before the limit finds a poll that came after the last regular one.
+  const steady_time last_look = deadline_after(polled_at_, limit) - std::min(period() / 2, milliseconds(25));
+  return now < last_look ? std::min(last_look, now + period()) : now + period();
+}
+
+std::chrono::milliseconds poll_watch::period() const {
+  using std::chrono::milliseconds;
+  return std::clamp(context_.engine().config().max_poll_interval / 20, milliseconds(10), milliseconds(500));
 }
 
 }  // namespace kafka::rdkafka

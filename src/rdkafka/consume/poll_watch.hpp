@@ -2,6 +2,8 @@
 // max.poll.interval.ms
 #pragma once
 
+#include <chrono>
+
 #include "rdkafka/consume/assignment.hpp"
 
 namespace kafka::rdkafka {
@@ -17,6 +19,8 @@ class poll_watch {
   void set_needed(bool is_needed) noexcept { is_needed_ = is_needed; }
   /// Returns when to call it again.
   steady_time check(steady_time now);
+  /// How often the engine must hear of polls.
+  [[nodiscard]] std::chrono::milliseconds period() const;
   /// From the report until the next poll.
   [[nodiscard]] bool is_late() const noexcept { return is_late_; }
 

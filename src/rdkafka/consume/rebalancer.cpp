@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/deadline.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 
@@ -42,8 +43,12 @@ class rebalancer::question_op final : public rd_kafka_op_s {
   }
   void serve() override {
     rd_kafka_t& client = of_.context_.client;
-    if (const auto call = client.conf->on_rebalance)
-      return call(&client, question_->what, partitions_.get(), client.conf->opaque);
+    if (const auto call = client.conf->on_rebalance) {
+      question_->served_by = std::this_thread::get_id();
+      call(&client, question_->what, partitions_.get(), client.conf->opaque);
+      question_->served_by = std::thread::id();
+      return;
+    }
     // The application has asked for events, but this call returns none.
     const consumer_context::turn mine(of_.context_);
     if (of_.question_ != question_) return;
@@ -186,6 +191,7 @@ void rebalancer::ask(rd_kafka_resp_err_t what, std::vector<topic_partition> whic
   question_ = std::make_shared<question>();
   question_->what = what;
   question_->partitions = std::move(which);
+  question_->follows_unsubscribe = topics_.is_empty();
   ++rebalances_.count;
   rebalances_.last_at = std::chrono::steady_clock::now();
   for (const topic_partition& where : question_->partitions)
@@ -275,6 +281,12 @@ rd_kafka_error_t* rebalancer::assign(const rd_kafka_topic_partition_list_t* whic
 }
 
 steady_time rebalancer::tick(steady_time now) {
+  // The last callback may take as long as it needs, and its commit must find the member in its group.
+  const bool is_parting = question_ && (is_closing() || topics_.is_empty());
+  if (is_parting && question_->served_by != std::thread::id()) {
+    context_.engine().report_poll();
+    if (is_closing()) stage_ends_at_ = deadline_after(now, context_.engine().config().max_poll_interval);
+  }
   if (now >= stage_ends_at_ && stage_ == stage::revoking) {
     context_.log(LOG_WARNING, "CLOSE",
                  "the last rebalance was not answered within max.poll.interval.ms: leaving the group");
@@ -282,8 +294,7 @@ steady_time rebalancer::tick(steady_time now) {
   } else if (now >= stage_ends_at_) {
     finish_close();
   }
-  if (is_closing()) return stage_ends_at_;
-  if (topics_.is_empty()) return never;
+  if (is_closing() || topics_.is_empty()) return std::min(stage_ends_at_, is_parting ? now + polls_.period() : never);
   if (now >= rejoin_at_) {
     rejoin_at_ = never;
     (void)subscribe(topics_.names());
@@ -294,8 +305,8 @@ steady_time rebalancer::tick(steady_time now) {
 // --- closing
 
 void rebalancer::close() {
-  if (is_closing()) return;
-  stage_ = stage::revoking;
+  if (stage_ >= stage::leaving) return;
+  const bool is_repeated = stage_.exchange(stage::revoking) == stage::revoking;
   stage_ends_at_ = client::after(context_.engine().config().max_poll_interval);
   context_.client.tick_soon();
   partitions_.set_halted(true);
@@ -307,8 +318,10 @@ void rebalancer::close() {
     if (!revoke_all()) leave();
     return;
   }
+  // A callback that closes cannot be waited for.
+  if (question_->served_by == std::this_thread::get_id()) question_->served_by = std::thread::id();
   // The application has a question in hand. Whether it still has to answer is as in librdkafka.
-  if (topics_.is_empty()) return;
+  if (is_repeated || question_->follows_unsubscribe) return;
   if (!is_cooperative_) return leave();
   const std::shared_ptr<question> open = question_;
   settle();

@@ -8,6 +8,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "rdkafka/consume/committer.hpp"
@@ -66,6 +67,10 @@ class rebalancer {
     rd_kafka_resp_err_t what = RD_KAFKA_RESP_ERR_NO_ERROR;
     std::vector<topic_partition> partitions;
     std::atomic<delivery> state{delivery::waiting};
+    /// It was asked when there was no subscription any more.
+    bool follows_unsubscribe = false;
+    /// The thread that is in the application's callback for it.
+    std::atomic<std::thread::id> served_by;
   };
   enum class stage : std::uint8_t { open, revoking, leaving, closed };
 
