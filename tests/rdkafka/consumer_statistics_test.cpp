@@ -147,10 +147,13 @@ TEST_CASE("fetching stops at the limit of bytes, and the lag still grows") {
 }
 
 #if __GLIBC__ == 2 && __GLIBC_MINOR__ >= 33
+std::size_t heap_bytes() {
+  return mallinfo2().uordblks + mallinfo2().hblkhd;
+}
+
 TEST_CASE("a consumer that has caught up frees the memory of its backlog") {
   constexpr int partitions = 20;
   constexpr int each = 1000;
-  const auto heap_bytes = [] { return mallinfo2().uordblks + mallinfo2().hblkhd; };
   const cluster brokers(partitions);
   std::vector<std::pair<std::int32_t, std::int64_t>> all;
   for (int partition = 0; partition < partitions; ++partition) {

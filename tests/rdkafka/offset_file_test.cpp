@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <fcntl.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -23,9 +25,11 @@ struct file_reader {
     std::filesystem::remove_all(folder, ignored);
   }
 
-  void start(properties more = {}) {
+  void start(properties more = {}, int (*open_file)(const char*, int, mode_t, void*) = nullptr) {
     more.insert(more.begin(), {{"offset.store.path", folder}, {"auto.offset.reset", "earliest"}});
-    client = make_client(RD_KAFKA_CONSUMER, brokers.conf(more));
+    rd_kafka_conf_t* const settings = brokers.conf(more);
+    if (open_file) rd_kafka_conf_set_open_cb(settings, open_file);
+    client = make_client(RD_KAFKA_CONSUMER, settings);
     rd_kafka_topic_conf_t* const conf = rd_kafka_default_topic_conf_dup(client.get());
     REQUIRE(rd_kafka_topic_conf_set(conf, "offset.store.method", "file", nullptr, 0) == 0);
     REQUIRE(rd_kafka_topic_conf_set(conf, "auto.commit.interval.ms", "10", nullptr, 0) == 0);
@@ -81,6 +85,15 @@ TEST_CASE("stopping fails if the offset file cannot be written") {
   REQUIRE(reader.next() == 0);
   REQUIRE(rd_kafka_consume_stop(reader.topic.get(), 0) == -1);
   REQUIRE(rd_kafka_last_error() == RD_KAFKA_RESP_ERR__FS);
+}
+
+TEST_CASE("an offset file is opened by the application's callback") {
+  file_reader reader;
+  std::ofstream(reader.folder + "/t-0.offset.other") << "7\n";
+  reader.start({}, [](const char* path, int flags, mode_t mode, void*) {
+    return ::open((std::string(path) + ".other").c_str(), flags, mode);
+  });
+  CHECK(reader.next() == 7);
 }
 
 }  // namespace

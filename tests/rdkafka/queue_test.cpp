@@ -202,6 +202,23 @@ TEST_CASE("an error of a partition reaches the error callback when the consumer'
   }));
 }
 
+TEST_CASE("messages reach the consume callback when the consumer's queue is served for callbacks") {
+  const cluster brokers;
+  brokers.fill(3);
+  std::vector<std::int64_t> offsets;
+  rd_kafka_conf_t* const conf = consumer_conf(brokers);
+  rd_kafka_conf_set_opaque(conf, &offsets);
+  rd_kafka_conf_set_consume_cb(conf, [](rd_kafka_message_t* message, void* to) {
+    static_cast<std::vector<std::int64_t>*>(to)->push_back(message->offset);
+  });
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(eventually([&] { return rd_kafka_queue_poll_callback(queue.get(), 20) > 0 && offsets.size() >= 3; }));
+  CHECK(offsets == std::vector<std::int64_t>{0, 1, 2});
+  CHECK(position_in(client.get()) == 3);
+}
+
 TEST_CASE("a fatal error is an event with its cause") {
   const cluster brokers;
   const auto client = quiet_consumer(brokers);
