@@ -70,6 +70,7 @@ class broker_table::observer final : public client::runtime_observer {
     client::request_id id;
     api_key key;
     std::int16_t version;
+    std::size_t size;
     steady_time at;  // when it was queued, and then when it was written
     bool is_written = false;
   };
@@ -112,33 +113,36 @@ class broker_table::observer final : public client::runtime_observer {
     if (found == links_.end()) return;
     broker_state& broker = found->second.to;
     broker.sent_at = std::chrono::steady_clock::now();
-    const sent_request request{sent.request.id, sent.request.key, sent.request.version, broker.sent_at};
+    const sent_request request{sent.request.id, sent.request.key, sent.request.version, sent.request.body.size,
+                               broker.sent_at};
     found->second.requests.push_back(request);
     ++broker.sent;
     ++broker.in_flight;
     ++broker.unwritten;
     ++broker.requests[request.key];
     broker.sent_bytes += sent.request.body.size;
-    if (client_.interceptors.on_request_sent.empty()) return;
-    notices_.emplace_back([this, request, socket = found->second.socket, name = broker.name(), id = broker.address.id,
-                           size = sent.request.body.size] {
-      client_.interceptors.on_request_sent.call(&client_, socket, name.c_str(), id,
-                                                static_cast<std::int16_t>(request.key), request.version,
-                                                static_cast<std::int32_t>(request.id), size);
-    });
   }
 
   void on_written(client::request_id id) {
-    for (auto& [connection, on] : links_) {
+    for (auto& entry : links_) {
+      link& on = entry.second;
       const auto found = std::ranges::find(on.requests, id, &sent_request::id);
       if (found == on.requests.end()) continue;
       const steady_time queued_at = std::exchange(found->at, std::chrono::steady_clock::now());
       found->is_written = true;
-      const std::lock_guard lock(table_.mutex_);
-      --on.to.unwritten;
-      on.to.unwritten_us.add(std::chrono::ceil<std::chrono::microseconds>(found->at - queued_at).count());
-      return;
+      return locked([&] { count_written(on, *found, found->at - queued_at); });
     }
+  }
+
+  void count_written(link& on, const sent_request& request, steady_time::duration waited) {
+    --on.to.unwritten;
+    on.to.unwritten_us.add(std::chrono::ceil<std::chrono::microseconds>(waited).count());
+    if (client_.interceptors.on_request_sent.empty()) return;
+    notices_.emplace_back([this, request, socket = on.socket, name = on.to.name(), id = on.to.address.id] {
+      client_.interceptors.on_request_sent.call(&client_, socket, name.c_str(), id,
+                                                static_cast<std::int16_t>(request.key), request.version,
+                                                static_cast<std::int32_t>(request.id), request.size);
+    });
   }
 
   void on_batch(const client::producer_batch& batch) {

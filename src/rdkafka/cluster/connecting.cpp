@@ -154,8 +154,10 @@ void connector::prepare(net::connection_options& options) {
       return ask_application(peer, family);
     };
   }
-  options.resolve = [self = shared_from_this(), ask = options.resolve](const std::string& name) {
-    return self->look_up(name, ask);
+  // The application's callback has its own idea of how long an address lasts, unless it says otherwise.
+  const bool keeps = !conf.resolve || conf.texts.is_set("broker.address.ttl");
+  options.resolve = [self = shared_from_this(), ask = options.resolve, keeps](const std::string& name) {
+    return keeps ? self->look_up(name, ask) : ask(name);
   };
   if (!options.login || conf.texts.get("sasl.mechanisms") == "OAUTHBEARER") return;
   options.login = [&client, source = options.login, used = std::shared_ptr<const logins::account>()](
