@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <bit>
 #include <mutex>
 #include <new>
@@ -35,8 +36,16 @@ struct buffer_pool::state {
   [[nodiscard]] base::block* trim(std::size_t limit) noexcept;
   static void take_back(base::block* block) noexcept;
   void close() noexcept;
+  /// False in a child process if a thread of the parent may have held the lock at the time of the fork.
+  [[nodiscard]] bool may_lock() noexcept {
+    if (!origin.is_inherited() || was_free) return true;
+    const std::unique_lock lock(mutex, std::try_to_lock);
+    if (lock) was_free = true;
+    return was_free;
+  }
 
   process_origin origin;
+  std::atomic<bool> was_free{false};
   mutable std::mutex mutex;
   std::array<base::block*, class_count> idle{};  // linked through block::owner
   std::size_t retained = 0;
@@ -96,7 +105,7 @@ base::block* buffer_pool::state::trim(std::size_t limit) noexcept {
 // Called when the last owner releases a block. The state lives at least until the block is no longer counted below.
 void buffer_pool::state::take_back(base::block* block) noexcept {
   auto* self = static_cast<state*>(block->owner);
-  if (self->origin.is_inherited()) return;
+  if (!self->may_lock()) return;
   void (*free_it)(base::block*) noexcept = nullptr;
   bool keep = false;
   bool last = false;

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a child process may do with the clients of its parent.
+#include <malloc.h>
+
 #include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <memory>
@@ -116,6 +118,33 @@ TEST_CASE("a child destroys an asynchronous producer after notify_fork, and the 
 
   REQUIRE(send() == 1);
 }
+
+#if __GLIBC__ == 2 && __GLIBC_MINOR__ >= 33
+TEST_CASE("a daemon uses an asynchronous producer that was made before its fork, and its memory does not grow") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  boost::asio::io_context context;
+  async::producer sender(context.get_executor(), producer_config{.bootstrap_servers = cluster.bootstrap_servers()});
+  const std::string value(100'000, 'x');
+  const auto heap_after = [&](int records) {
+    for (int left = records; left > 0; --left) {
+      bool is_sent = false;
+      sender.async_send({.topic = "t", .value = value},
+                        [&](boost::system::error_code failure, const delivery&) { is_sent = !failure; });
+      while (!is_sent) context.run_one();
+    }
+    return mallinfo2().uordblks + mallinfo2().hblkhd;
+  };
+
+  context.notify_fork(boost::asio::io_context::fork_prepare);
+  REQUIRE(result_in_child([&] {
+            context.notify_fork(boost::asio::io_context::fork_child);
+            const std::size_t before = heap_after(5);
+            return heap_after(50) < before + 10 * value.size();
+          }) == "true");
+  context.notify_fork(boost::asio::io_context::fork_parent);
+}
+#endif
 
 }  // namespace
 }  // namespace kafka::test

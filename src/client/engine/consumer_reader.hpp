@@ -117,7 +117,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   // --- committed offsets
 
-  /// Commits by the assignment that the last poll reported: offsets of partitions that were lost since are refused,
+  /// Commits by the assignment that the user last heard of: offsets of partitions that were lost since are refused,
   /// even if they were assigned again. `done` is called on the strand.
   operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done,
                       const std::stop_token& stop = {});
@@ -131,7 +131,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
     runtime_->wake();
     runtime_->call(std::move(done));
   }
-  /// Ends everything; after that, poll_now fails with `closed`. `done` is called on the strand.
+  /// Ends everything; after that, polls fail with `closed`. `done` is called on the strand.
   void shut_down(std::function<void()> done);
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }

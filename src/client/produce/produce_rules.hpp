@@ -34,8 +34,8 @@ using record_note = std::array<std::uint64_t, 5>;
 
 /// The defaults are those of kafka::producer.
 struct produce_rules {
-  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits nothing, and
-  /// only says from when on buffers start small.
+  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits only idle
+  /// buffers, and says from when on buffers start small.
   bool has_notes = false;
   /// A compressed batch keeps its uncompressed records, too.
   bool keeps_uncompressed = false;

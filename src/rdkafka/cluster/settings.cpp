@@ -174,7 +174,7 @@ producer_config producer_settings(rd_kafka_t& client) {
   config.request_bytes_max = count_of(texts, "message.max.bytes") + framing;
   config.batch_bytes_max =
       static_cast<std::size_t>(std::min(texts.number("batch.size"), texts.number("message.max.bytes")));
-  // A record_budget is the limit. This only says how much of the memory is kept for later batches.
+  // A record_budget is the limit; see produce_rules::has_notes.
   constexpr std::int64_t kept_kbytes_min = 1024;
   config.buffer_memory =
       static_cast<std::size_t>(std::max(texts.number("queue.buffering.max.kbytes"), kept_kbytes_min)) * 1024;
