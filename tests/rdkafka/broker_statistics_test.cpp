@@ -66,5 +66,22 @@ TEST_CASE("a request that the socket has not taken in full counts in outbuf_cnt 
   REQUIRE(producer.reports("waitresp_cnt", 0));
 }
 
+TEST_CASE("an idle producer connects again after its broker has restarted") {
+  const cluster brokers;
+  observed_producer producer(brokers);
+  const auto comes_to = [&](const std::string& state) {
+    return eventually([&] {
+      return rd_kafka_poll(producer.client.get(), 100) > 0 &&
+             producer.latest.find(R"("state":")" + state) != std::string::npos;
+    });
+  };
+  REQUIRE(cluster::send(producer.client.get(), "x") == 0);
+  REQUIRE(rd_kafka_flush(producer.client.get(), 30'000) == 0);
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
+  REQUIRE(comes_to("DOWN"));
+  REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 1) == 0);
+  CHECK(comes_to("UP"));
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -208,6 +208,18 @@ TEST_CASE("the position passes the marker of a transaction with the last message
   CHECK(position_in(client.get()) == 3);
 }
 
+TEST_CASE("an assigned partition is reported as unknown when its topic stays deleted") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers, {{"topic.metadata.propagation.max.ms", "50"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE(notice);
+  CHECK(notice->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+}
+
 TEST_CASE("a failed fetch is repeated after the configured back-off") {
   const cluster brokers;
   brokers.fill(1);

@@ -83,6 +83,26 @@ TEST_CASE("an idempotent producer that may not have an id ends with a fatal erro
   CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
 }
 
+TEST_CASE("a commit after send_offsets has timed out asks for an abort, and the next transaction works") {
+  const cluster brokers;
+  transactional_producer producer(brokers);
+  producer.begin();
+  REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, 600'000) == 0);
+  rd_kafka_consumer_group_metadata_t* const group = rd_kafka_consumer_group_metadata_new("g");
+  CHECK(code_of(rd_kafka_send_offsets_to_transaction(producer.get(), list_of({{0, 1}}).get(), group, 50)) ==
+        RD_KAFKA_RESP_ERR__TIMED_OUT);
+  rd_kafka_consumer_group_metadata_destroy(group);
+  const owned<rd_kafka_error_t> why(rd_kafka_commit_transaction(producer.get(), 30'000));
+  REQUIRE(rd_kafka_error_txn_requires_abort(why.get()) == 1);
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
+  REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, 0) == 0);
+  REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 1) == 0);
+  REQUIRE(code_of(rd_kafka_abort_transaction(producer.get(), 30'000)) == 0);
+  REQUIRE(code_of(rd_kafka_begin_transaction(producer.get())) == 0);
+  REQUIRE(producer.send("x") == 0);
+  CHECK(code_of(rd_kafka_commit_transaction(producer.get(), 30'000)) == 0);
+}
+
 TEST_CASE("init_transactions asks again after an error that does not deny the producer") {
   const auto api = GENERATE(init_producer_id_api, find_coordinator_api);
   const auto code = GENERATE(RD_KAFKA_RESP_ERR_UNKNOWN, RD_KAFKA_RESP_ERR_INVALID_REQUEST);

@@ -230,6 +230,15 @@ TEST_CASE("the messages of a deleted topic fail after the time for propagation, 
   CHECK(last.status == RD_KAFKA_MSG_STATUS_NOT_PERSISTED);
 }
 
+TEST_CASE("a message for a partition that a recreated topic lacks fails long before its timeout") {
+  const cluster brokers(3);
+  reporting_producer producer(brokers);
+  REQUIRE(producer.deliver().code == 0);
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "t", 1, 1) == 0);
+  CHECK(producer.deliver("x", 2).code == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+}
+
 TEST_CASE("a paused partition of a producer keeps its messages until it is resumed") {
   const cluster brokers(2);
   reporting_producer producer(brokers);

@@ -345,6 +345,32 @@ TEST_CASE("close gives up on a callback that never answers after the longest pol
   CHECK(assignment_size(member.handle) == 0);
 }
 
+TEST_CASE("a revocation that is answered after its topic was recreated commits no offset of the old topic") {
+  const group_cluster brokers;
+  brokers.fill(5);
+  group_member member(brokers, GENERATE("range", "cooperative-sticky"),
+                      {{"auto.commit.interval.ms", "600000"}, {"topic.metadata.refresh.interval.ms", "50"}});
+  for (int offset = 0; offset < 5; ++offset) REQUIRE(next_message(member.handle)->offset == offset);
+  member.in_callback = [](rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*) {};
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  REQUIRE(poll_until(member.handle, [&] { return member.changes().size() == 2; }));
+  member.in_callback = nullptr;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "t", 1, 1) == 0);
+  brokers.fill(8);
+  member.answer(revokes, list_of({{0, 0}}).get());
+  owned<rd_kafka_message_t> first;
+  REQUIRE(eventually([&] { return first.reset(rd_kafka_consumer_poll(member.handle, 20)), first && first->err == 0; }));
+  CHECK(first->offset == 0);
+}
+
+TEST_CASE("a pattern that a coordinator cannot match is rejected by subscribe, and the member goes on") {
+  const group_cluster brokers;
+  const group_member member(brokers, "consumer");
+  CHECK(rd_kafka_subscribe(member.handle, list_of({{-1, 0}}, GENERATE("^(?=t)t", "^(t)\\1")).get()) ==
+        RD_KAFKA_RESP_ERR__INVALID_ARG);
+  member.await_assignment(1);
+}
+
 TEST_CASE("destroying without closing calls no callback and commits nothing") {
   const group_cluster brokers;
   brokers.fill(1);

@@ -174,6 +174,12 @@ const partition_view* produce_machine::leader_for(partition_state& state, const 
     return nullptr;
   }
   const partition_view* found = cluster.view().find(where.topic, where.partition);
+  // The topic was recreated with fewer partitions.
+  const bool is_gone = !found && topic && !topic->failure && !topic->partitions.empty();
+  if (is_gone && records_.rules().missing_topic_max && cluster.as_of() >= batch->opened_at) {
+    give_up(state, batch, {broker_errc::unknown_topic_or_partition, "the topic has no such partition"}, now);
+    return nullptr;
+  }
   const std::uint64_t version = cluster.view().version;
   if (found && found->leader >= 0 && state.waits_for_metadata_after < version) {
     state.waits_for_metadata_after = 0;

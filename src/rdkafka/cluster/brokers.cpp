@@ -219,7 +219,11 @@ class broker_table::observer final : public client::runtime_observer {
     if (end.why == client_errc::malformed_response || end.why == client_errc::not_kafka) ++on.to.receive_errors;
     if (on.is_ready) ++on.to.disconnects;
     table_.update_state(on.to, notices_);
-    if (end.why && !on.is_given_up) table_.on_failure(on.to, end, on.is_ready && !on.has_lost_requests, notices_);
+    if (!end.why || on.is_given_up) return;
+    table_.on_failure(on.to, end, on.is_ready && !on.has_lost_requests, notices_);
+    // An idle client connects again, too: health checks look for a broker that is up.
+    const bool is_last = std::ranges::none_of(links_, [&](const auto& one) { return &one.second != &on; });
+    if (on.is_ready && is_last && on_step_) notices_.emplace_back([&table = table_] { table.reconnect(); });
   }
 
   broker_table& table_;
@@ -257,14 +261,21 @@ int broker_table::add(std::string_view addresses) {
       client_.log(LOG_WARNING, "BROKER", wrong.cause());
     for (const node& one : parsed) std::ranges::move(connector_->bootstrap_names(one), std::back_inserter(added));
   }
-  const std::lock_guard lock(mutex_);
-  for (const node& one : added) {
-    if (!std::exchange(at(one.host, one.port).is_configured, true)) bootstrap_.push_back(one);
+  {
+    const std::lock_guard lock(mutex_);
+    for (const node& one : added) {
+      if (!std::exchange(at(one.host, one.port).is_configured, true)) bootstrap_.push_back(one);
+    }
   }
+  reconnect();
+  return static_cast<int>(added.size());
+}
+
+void broker_table::reconnect() {
+  const std::lock_guard lock(mutex_);
   for (const auto& [one, connects] : runtimes_) {
     if (const auto running = one.lock()) running->post(client::event::bootstrap_changed{bootstrap_, connects});
   }
-  return static_cast<int>(added.size());
 }
 
 std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_options options, step_handler on_step,

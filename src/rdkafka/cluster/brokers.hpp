@@ -53,6 +53,8 @@ class broker_table {
 
   /// Adds bootstrap servers, and returns how many. Logs those that are no addresses.
   int add(std::string_view addresses);
+  /// Asks for metadata, which makes a connection if there is none; also to brokers that have rejected a login.
+  void reconnect();
   using step_handler = std::function<void(const client::actions& step, const client::core& machine)>;
   /// A runtime whose connections count here. With `on_step`, it connects at once. `responses`: the memory for
   /// large responses; null: its own.

@@ -212,6 +212,6 @@ rd_kafka_error_t* rd_kafka_sasl_background_callbacks_enable(rd_kafka_t* client) 
 rd_kafka_error_t* rd_kafka_sasl_set_credentials(rd_kafka_t* client, const char* user, const char* password) {
   if (!user || !password) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Username and password are required");
   logins_of(*client).change_account({user, std::string_view(password)});
-  brokers_of(*client).add({});  // connections that were refused try again
+  brokers_of(*client).reconnect();
   return nullptr;
 }

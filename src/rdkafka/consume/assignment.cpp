@@ -72,11 +72,19 @@ assignment::partitions assignment::read(std::optional<consumed_partition::use> o
 
 void assignment::on_metadata(const client::metadata& cluster, bool reports_missing) {
   const client::cluster_view& view = cluster.view();
+  const std::chrono::milliseconds propagation(context_.client.conf->texts.number("topic.metadata.propagation.max.ms"));
   for (const auto& [name, topic] : view.topics) learn(name, topic.partitions.size());
   for (consumed_partition* const one : read()) {
     const client::topic_view* const known = view.find(one->where.topic);
-    const bool is_missing = reports_missing && known && !known->failure && cluster.as_of() > one->assigned_at &&
-                            one->where.partition >= 0 && !view.find(one->where.topic, one->where.partition);
+    const bool is_deleted = known && known->failure == broker_errc::unknown_topic_or_partition;
+    const uuid& read_from = one->fed.topic_id;
+    const bool is_replaced = known && !known->id.is_zero() && !read_from.is_zero() && known->id != read_from;
+    // A commit of it would skip records of the next topic with this name.
+    if (is_deleted || is_replaced) one->buffer->store({});
+    const bool is_absent = is_deleted ? known->is_hopeless(propagation)
+                                      : known && !known->failure && !view.find(one->where.topic, one->where.partition);
+    const bool is_missing =
+        reports_missing && is_absent && cluster.as_of() > one->assigned_at && one->where.partition >= 0;
     if (!std::exchange(one->is_missing, is_missing) && is_missing)
       report(*one, RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION, to_string(one->where) + " does not exist");
   }

@@ -56,6 +56,8 @@ struct consumed_partition {
   /// Of the feeder; the assignment resets it when the position is set.
   struct {
     bool has_records = false;
+    /// Of the topic that they came from; zero: not known.
+    uuid topic_id;
     /// When the position was set, or a fetch last advanced it.
     steady_time moved_at{};
     /// The end, while all before it is in the buffer; -1: it is not reached, or not to be reported.

@@ -27,6 +27,15 @@ std::string pattern_of(const std::string& name) {
   return out;
 }
 
+/// ECMAScript has look-aheads and back references; a coordinator's RE2 does not, and would reject the member.
+bool is_beyond_coordinator(std::string_view pattern) {
+  for (; pattern.size() > 1; pattern.remove_prefix(pattern.front() == '\\' ? 2 : 1)) {
+    if (pattern.starts_with("(?=") || pattern.starts_with("(?!")) return true;
+    if (pattern.front() == '\\' && pattern[1] >= '1' && pattern[1] <= '9') return true;
+  }
+  return false;
+}
+
 /// Where the client matches, a part of the name is enough.
 client::topic_matcher searcher_of(const std::string& pattern, std::string& problem) {
   return client::matcher_of(".*(" + pattern + ").*", problem);
@@ -54,6 +63,8 @@ error subscription::set_patterns(const std::set<std::string>& names) {
   }
   for (const std::string& one : words_of(context_.client.conf->texts.get("topic.blacklist"), ","))
     unwanted.push_back(searcher_of(one, problem));
+  if (context_.engine().config().group_protocol == group_protocol::consumer && is_beyond_coordinator(for_coordinator))
+    problem = "with group.protocol=consumer, a pattern can have no look-ahead and no back reference";
   if (!problem.empty()) return {client_errc::invalid_argument, problem};
   matchers_ = wanted;
   return context_.engine().subscribe_matching(for_coordinator, [wanted, unwanted](std::string_view topic) {
