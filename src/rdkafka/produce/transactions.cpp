@@ -140,9 +140,10 @@ rd_kafka_error_t* transactions::call(const char* name, calls::any what, int time
   const steady_time latest =
       std::holds_alternative<calls::end>(what) ? never : client::after(has_offsets ? limit : 2 * limit);
   const error why = run(std::move(what), timeout_ms < 0 ? latest : until(timeout_ms));
-  // A commit that the engine refuses, because offsets of the transaction are not known to be written, leaves an abort.
-  const bool is_refused = why == client_errc::invalid_state && state_ == state::committing;
-  if (is_refused || (why && why.severity() == error_class::abortable)) on_failure(why);
+  // The engine refuses a commit after a send_offsets that has not succeeded.
+  if (why == client_errc::invalid_state && state_ == state::committing)
+    on_failure(RD_KAFKA_RESP_ERR__STATE, "the offsets of the transaction are not known to be written", false);
+  if (why && why.severity() == error_class::abortable) on_failure(why);
   lock.lock();
   is_calling_ = false;
   rd_kafka_error_t* const cause = why || (client_.has_failed && state_ == state::aborting) ? failure() : nullptr;
