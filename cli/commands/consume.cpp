@@ -276,10 +276,14 @@ class reading {
   }
 
   /// Reports what keeps a partition from being read for now. Throws what does not pass by itself.
-  void get_over(const error& why) const {
-    // The follower soon makes the consumer read the new topic. A group that the properties name is not needed for
-    // reading.
-    if (follower_ && why == client_errc::topic_recreated) return;
+  void get_over(const error& why) {
+    // Without a reset policy the consumer stops there. The follower may have seen the new topic already, and would not
+    // assign it again.
+    if (follower_ && why == client_errc::topic_recreated) {
+      if (const auto where = why.partition()) from_.seek(*where, position::oldest());
+      return;
+    }
+    // A group that the properties name is not needed for reading.
     if (why == broker_errc::group_authorization_failed) return;
     // The watch reports an outage.
     if (why == client_errc::request_timed_out || breaks_connections(why)) return;

@@ -36,7 +36,10 @@ std::optional<std::vector<assignment>> followed_topics::note(
   for (const auto& [where, begin] : begins_) {
     assignment& one = out.emplace_back(assignment{where.topic, where.partition, begin});
     if (fresh.contains(where)) continue;
-    if (const progress read = progress_of(where); read.next) one.from = position::at(*read.next);
+    const progress read = progress_of(where);
+    // A partition that was being read loses its position only when its topic is recreated.
+    if (!read.topic_id.is_zero()) one.from = position::oldest();
+    if (read.next) one.from = position::at(*read.next);
   }
   return out;
 }

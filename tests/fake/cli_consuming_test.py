@@ -201,6 +201,16 @@ class Selections(ConsumingTest):
         self.assertEqual(process.stdout.read(), b"")
         self.assertEqual(process.wait(cli_test.PATIENCE), 130)
 
+    def test_recreated_topic_is_followed_when_the_consumer_notices_it_last(self):
+        self.filled("recreated", count=1, partitions=1)
+        # The backoff keeps the consumer's metadata stale, while the search for topics sees the new one at once.
+        process = self.start("consume", "recreated", "--follow-new", "-n", "3", "-X", "metadata.max.age.ms=100",
+                             "-X", "retry.backoff.ms=3000", "-X", "retry.backoff.max.ms=3000")
+        self.assertEqual(process.stdout.readline(), b"0\n")
+        self.run_cli("topics", "delete", "recreated", "--yes")
+        self.filled("recreated", count=2, partitions=1)
+        self.assertEqual(process.communicate(timeout=cli_test.PATIENCE)[0], b"0\n1\n")
+
     def test_what_is_followed_begins_where_it_is_told_and_what_is_new_at_its_beginning(self):
         self.filled("later-a", count=3, partitions=1)
         process = self.start("consume", "--pattern", "later-.", "--follow-new", "-o", "-1", "-n", "3", "-f", "%t %s\n",

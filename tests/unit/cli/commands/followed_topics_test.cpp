@@ -59,6 +59,15 @@ TEST_CASE("a topic that was deleted and created again is read from its beginning
   CHECK(topics.note({topic_of("a", 3, 1)}, read_to_seven(3)) == plan{{"a", 0, position::at(7)}});
 }
 
+TEST_CASE("a recreated topic that only the consumer has noticed is read from its beginning when a topic is added") {
+  followed_topics topics({{"a", 0, position::at(3)}});
+  const auto restarted = [](const topic_partition& where) {
+    return followed_topics::progress{std::nullopt, read_to_seven(1)(where).topic_id};
+  };
+  CHECK(topics.note({topic_of("a", 1, 1), topic_of("b", 2, 1)}, restarted) ==
+        plan{{"a", 0, position::oldest()}, {"b", 0, position::oldest()}});
+}
+
 TEST_CASE("a topic that is missing for a while or has an error stays as it is") {
   followed_topics topics({{"a", 0, position::newest()}});
   topic_description broken = topic_of("b", 2, 1);
