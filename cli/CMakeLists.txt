@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(CLI11 REQUIRED)
 
-# Everything but main, so that the tests can link it. It sees public headers only. This list has the sources that handle single
-# records, and those that include Boost.JSON, so that its headers are read once.
-add_library(kafka_cli_parts STATIC
+# Everything but main, so that the tests can link it. It sees public headers only.
+add_library(kafka_cli_parts STATIC)
+# The sources that handle single records, and those that include Boost.JSON, so that its headers are read once.
+kafka_sources(kafka_cli_parts GROUP records
   commands/admin/reassignment_plan.cpp
   commands/consume.cpp
   commands/demo_records.cpp
@@ -47,8 +48,7 @@ add_library(kafka_cli_parts STATIC
   text/unpacking_source.cpp
   text/utf8_source.cpp
   text/value_program.cpp)
-# The rest is compiled to be small and quick to build.
-add_library(kafka_cli_compact OBJECT
+kafka_sources(kafka_cli_parts GROUP commands
   commands/admin/acls.cpp
   commands/admin/cluster.cpp
   commands/admin/cluster_features.cpp
@@ -106,17 +106,13 @@ add_library(kafka_cli_compact OBJECT
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)
-target_sources(kafka_cli_parts PRIVATE $<TARGET_OBJECTS:kafka_cli_compact>)
-target_compile_options(kafka_cli_parts PRIVATE $<$<CONFIG:Release>:${KAFKA_COLD_OPTIONS}>)
-target_compile_options(kafka_cli_compact PRIVATE "$<$<CONFIG:Release>:${KAFKA_COMPACT_OPTIONS}>")
-foreach(part IN ITEMS kafka_cli_parts kafka_cli_compact)
-  target_include_directories(${part} PUBLIC "${PROJECT_SOURCE_DIR}")
-  target_compile_options(${part} PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
-  target_link_libraries(${part} PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
-  target_compile_definitions(${part} PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
-  set_target_properties(${part} PROPERTIES CXX_EXTENSIONS OFF)
-  kafka_compile_together(${part} all .)
-endforeach()
+kafka_compile_together(kafka_cli_parts)
+target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
+target_compile_options(kafka_cli_parts PRIVATE
+  $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
+target_link_libraries(kafka_cli_parts PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
+target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
+set_target_properties(kafka_cli_parts PROPERTIES CXX_EXTENSIONS OFF)
 # For reading packed files.
 target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_GZIP=${KAFKA_HAVE_ZLIB} KAFKA_CLI_ZSTD=${KAFKA_HAVE_ZSTD})
 target_link_libraries(kafka_cli_parts PRIVATE

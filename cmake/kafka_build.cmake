@@ -38,14 +38,10 @@ if(PROJECT_IS_TOP_LEVEL)
   add_compile_options("$<$<CXX_COMPILER_ID:GNU>:SHELL:--param ggc-min-heapsize=600000>")
 endif()
 
-# For code that records do not pass one by one, and for the embedded cluster. With gcc, few passes and little inlining take a quarter
-# less time than -Os, for an eighth more code. -ftree-pta must stay on: without it, gcc 12 generates wrong code.
-set(KAFKA_COMPACT_OPTIONS -Os)
+# Optimization levels of a release build. With KAFKA_SMALL, everything is compiled for size instead.
 if(NOT KAFKA_SMALL)
-  set(KAFKA_COLD_OPTIONS -O1)
-  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
-    set(KAFKA_COMPACT_OPTIONS -O1 -finline-limit=8 -fno-ipa-modref -fipa-icf -fcrossjumping -foptimize-sibling-calls)
-  endif()
+  set(KAFKA_FAST_LEVEL -O2)  # what every record or request passes
+  set(KAFKA_COLD_LEVEL -O1)  # what runs rarely, the embedded cluster and kafka-cli: it compiles more quickly than -Os
 endif()
 
 set(KAFKA_SANITIZE "" CACHE STRING "Sanitizers for the whole build: 'address,undefined', 'thread' or 'fuzzer-no-link,...'")
@@ -78,9 +74,16 @@ target_compile_options(asio_kafka_internal INTERFACE
   # that -fPIC would forbid.
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 
-# kafka_compile_together(TARGET GROUP PATTERN [GROUP PATTERN]...): compiles the sources whose paths match a pattern as one; the first
-# pattern that matches counts. Most of the time goes into templates that the sources of a subject share, and so it is spent once.
-# Names in anonymous namespaces must differ within a group.
+# kafka_sources(TARGET GROUP NAME SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are compiled as one,
+# so that the templates that they share are compiled once. Several folders may add to a group. Names in anonymous namespaces must
+# differ within a group.
+function(kafka_sources target)
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" GROUP "")
+  target_sources(${target} PRIVATE ${arg_UNPARSED_ARGUMENTS})
+  set_source_files_properties(${arg_UNPARSED_ARGUMENTS} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${arg_GROUP})
+endfunction()
+
+# kafka_compile_together(TARGET): compiles each group of kafka_sources as one. Without KAFKA_UNITY, it precompiles headers instead.
 function(kafka_compile_together target)
   if(NOT KAFKA_UNITY)
     kafka_precompile_headers(${target})
@@ -90,19 +93,6 @@ function(kafka_compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP
     UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)  # it takes such sources for headers
-  get_target_property(sources ${target} SOURCES)
-  list(FILTER sources INCLUDE REGEX "[.]cpp$")
-  foreach(source IN LISTS sources)
-    string(REPLACE "${CMAKE_CURRENT_SOURCE_DIR}/" "" path "${source}")
-    set(rules ${ARGN})
-    while(rules)
-      list(POP_FRONT rules group pattern)
-      if(path MATCHES "^(${pattern})")
-        set_source_files_properties("${source}" PROPERTIES UNITY_GROUP ${group})
-        break()
-      endif()
-    endwhile()
-  endforeach()
 endfunction()
 
 # kafka_precompile_headers(TARGET): what nearly every source includes.

@@ -4,4 +4,4 @@ add_library(kafka_boost_json STATIC EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/cli/
 target_link_libraries(kafka_boost_json PUBLIC Boost::headers)
 target_compile_features(kafka_boost_json PUBLIC cxx_std_20)
 set_target_properties(kafka_boost_json PROPERTIES CXX_EXTENSIONS OFF)
-target_compile_options(kafka_boost_json PRIVATE $<$<CONFIG:Release>:${KAFKA_COLD_OPTIONS}>)
+target_compile_options(kafka_boost_json PRIVATE $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}>)

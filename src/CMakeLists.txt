@@ -54,8 +54,7 @@ function(kafka_link_inside target)
   if(BUILD_SHARED_LIBS)
     set(inside asio_kafka_inside)
     if(NOT TARGET asio_kafka_inside)
-      add_library(asio_kafka_inside STATIC EXCLUDE_FROM_ALL
-        $<TARGET_OBJECTS:asio_kafka_client> $<TARGET_OBJECTS:asio_kafka_compact>)
+      add_library(asio_kafka_inside STATIC EXCLUDE_FROM_ALL ${kafka_client_objects})
       set_target_properties(asio_kafka_inside PROPERTIES LINKER_LANGUAGE CXX)
       target_link_libraries(asio_kafka_inside PRIVATE ${KAFKA_LINK_TARGETS})
     endif()
@@ -64,24 +63,30 @@ function(kafka_link_inside target)
 endfunction()
 
 set(kafka_floors base protocol net group client)
-add_library(asio_kafka_client)
+
+# The client has two parts: what every record or request passes is compiled for speed, the rest to be quick to build.
+foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold)
+  add_library(${part} OBJECT)
+  kafka_library(${part} ${part})
+  kafka_compile_together(${part})
+  target_link_libraries(${part} PRIVATE ${KAFKA_LINK_TARGETS})
+endforeach()
+target_compile_options(asio_kafka_fast PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_FAST_LEVEL}>)
+target_compile_options(asio_kafka_cold PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_COLD_LEVEL}>)
+# The fast objects come first, because the linker keeps the first copy of an inline function or template.
+set(kafka_client_objects $<TARGET_OBJECTS:asio_kafka_fast> $<TARGET_OBJECTS:asio_kafka_cold>)
+
+add_library(asio_kafka_client ${kafka_client_objects})
 add_library(asio_kafka::client ALIAS asio_kafka_client)
 kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
-target_compile_options(asio_kafka_client PRIVATE $<$<AND:${KAFKA_OPTIMIZED},$<NOT:$<BOOL:${KAFKA_SMALL}>>>:-O2>)
-
-# What a client does rarely. It is compiled to be small and quick to build, the rest for speed.
-add_library(asio_kafka_compact OBJECT)
-kafka_library(asio_kafka_compact asio_kafka_compact)
-target_link_libraries(asio_kafka_compact PRIVATE ${KAFKA_LINK_TARGETS})
-target_compile_options(asio_kafka_compact PRIVATE "$<${KAFKA_OPTIMIZED}:${KAFKA_COMPACT_OPTIONS}>")
-target_sources(asio_kafka_client PRIVATE $<TARGET_OBJECTS:asio_kafka_compact>)
 
 if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/fake/CMakeLists.txt")
   list(APPEND kafka_floors fake)
   add_library(asio_kafka_fake)
   add_library(asio_kafka::fake ALIAS asio_kafka_fake)
-  target_compile_options(asio_kafka_fake PRIVATE "$<${KAFKA_OPTIMIZED}:${KAFKA_COMPACT_OPTIONS}>")
+  target_compile_options(asio_kafka_fake PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_COLD_LEVEL}>)
+  kafka_compile_together(asio_kafka_fake)
   kafka_library(asio_kafka_fake asio_kafka_fake)
   target_link_libraries(asio_kafka_fake PUBLIC asio_kafka_client)
   if(BUILD_SHARED_LIBS)
@@ -98,24 +103,6 @@ foreach(floor IN LISTS kafka_floors)
   endif()
 endforeach()
 
-# Share groups stand apart, so that other programs do not link them.
-kafka_compile_together(asio_kafka_client bytes "base|protocol" share "client/.*share[_/]" client "net|client")
-# The error categories must exist once. With internal functions in their object, the shared library of the embedded cluster would
-# link a second copy. Sources that include codec_definitions.hpp stay apart from those that call codecs, which would compile these again.
-kafka_compile_together(asio_kafka_compact
-  client_errors base/error
-  broker_errors protocol/broker_errors
-  share "client/.*share[_/]"
-  registry protocol/registry
-  share_messages protocol/.*_share
-  messages "protocol|group/assignors/user_data"
-  settings "base|client/config|net/(tls|sasl/([^h]|http_[^f]))"
-  machines "group|client/(admin|cluster|consume|produce)"
-  drivers "net|client")
-if(TARGET asio_kafka_fake)
-  kafka_compile_together(asio_kafka_fake cluster fake)
-endif()
-
 if(KAFKA_ACCESS_CHECKS)
   file(GLOB reading_bytes CONFIGURE_DEPENDS base/*.cpp net/*.cpp net/*/*.cpp protocol/*.cpp protocol/compression/*.cpp
     protocol/records/*.cpp)
@@ -125,7 +112,7 @@ endif()
 
 # The shared twins are linked from the objects of the static libraries: two libraries to install, one compilation.
 if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
-  add_library(asio_kafka_client_shared SHARED $<TARGET_OBJECTS:asio_kafka_client> $<TARGET_OBJECTS:asio_kafka_compact>)
+  add_library(asio_kafka_client_shared SHARED ${kafka_client_objects})
   kafka_library(asio_kafka_client_shared asio_kafka)
   target_link_libraries(asio_kafka_client_shared PRIVATE ${KAFKA_LINK_TARGETS})
   if(TARGET asio_kafka_fake)

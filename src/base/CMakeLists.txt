@@ -1,18 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(asio_kafka_client PRIVATE
+kafka_sources(asio_kafka_fast GROUP bytes
+  backoff.cpp
   buffer_pool.cpp
   compact_vector.cpp
+  process.cpp
   shared_bytes.cpp)
-target_sources(asio_kafka_compact PRIVATE
-  backoff.cpp
+# Alone, because the error category must exist once: with internal functions in its object, the shared library of the embedded
+# cluster would link a second copy.
+kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
+kafka_sources(asio_kafka_cold GROUP settings
   base64.cpp
-  error.cpp
   iso_duration.cpp
   json_object.cpp
   log.cpp
   log_to_stderr.cpp
   name_matcher.cpp
-  process.cpp
   redact.cpp
   secret.cpp
   types.cpp

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(asio_kafka_client PRIVATE
+kafka_sources(asio_kafka_fast GROUP client
   cluster/metadata.cpp
   cluster/pacer.cpp
   cluster/router.cpp
@@ -11,18 +11,24 @@ target_sources(asio_kafka_client PRIVATE
   consume/fetch_machine_renewal.cpp
   consume/fetch_machine_stalls.cpp
   consume/fetch_session.cpp
+  consume/key_schedule.cpp
   core.cpp
   core_events.cpp
-  engine/wakeup_pipe.cpp
   engine/consumer_engine.cpp
   engine/consumer_reader.cpp
   engine/fetched_queue.cpp
+  engine/partition_table.cpp
+  engine/poll_waiter.cpp
   engine/producer_engine.cpp
   engine/producer_engine_topics.cpp
   engine/producer_engine_waiting.cpp
-  engine/waiting_records.cpp
   engine/unpacking.cpp
+  engine/waiting_records.cpp
+  engine/wakeup_pipe.cpp
   facade/producer.cpp
+  loops/consumer_workers_reading.cpp
+  loops/consumer_workers_threads.cpp
+  loops/kept_batch.cpp
   produce/accumulator.cpp
   produce/partition_chooser.cpp
   produce/partition_line.cpp
@@ -35,20 +41,43 @@ target_sources(asio_kafka_client PRIVATE
   produce/produce_verdict.cpp
   produce/record_budget.cpp
   runtime/runtime.cpp
-  runtime/runtime_loop.cpp
-  consume/key_schedule.cpp
-  loops/consumer_workers_reading.cpp
-  loops/consumer_workers_threads.cpp
-  loops/kept_batch.cpp
-  engine/partition_table.cpp
-  engine/poll_waiter.cpp
-  loops/share_loop.cpp
-  loops/share_workers.cpp
-  share/acquired_queue.cpp
-  share/acquisition.cpp
-  share/share_lease.cpp
-  share/share_ledger.cpp)
-target_sources(asio_kafka_compact PRIVATE
+  runtime/runtime_loop.cpp)
+kafka_sources(asio_kafka_fast GROUP machines
+  cluster/bootstrap_timeout.cpp
+  cluster/broker_directory.cpp
+  cluster/login_gate.cpp
+  cluster/outage_reporter.cpp
+  consume/coordinator_finder.cpp
+  consume/group_assignment.cpp
+  consume/group_session.cpp
+  consume/group_session_answers.cpp
+  consume/group_stalls.cpp
+  consume/group_status.cpp
+  consume/group_subscription.cpp
+  consume/handled_beyond.cpp
+  consume/offset_lookups.cpp
+  consume/skip_filter.cpp
+  consume/topic_history.cpp
+  consume/whole_topics.cpp
+  produce/batch_division.cpp
+  produce/produce_limits.cpp
+  produce/producer_identity.cpp
+  produce/transaction.cpp
+  produce/transaction_answers.cpp)
+kafka_sources(asio_kafka_fast GROUP facades
+  async/async_operation.cpp
+  engine/client_base.cpp
+  engine/consumer_arguments.cpp
+  engine/consumer_engine_group.cpp
+  engine/consumer_reader_calls.cpp
+  engine/offering_engine.cpp
+  engine/producer_engine_calls.cpp
+  facade/async_consumer.cpp
+  facade/async_producer.cpp
+  facade/consumer.cpp
+  loops/consumer_loop.cpp
+  loops/consumer_workers.cpp)
+kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
   admin/admin_requests.cpp
@@ -74,11 +103,8 @@ target_sources(asio_kafka_compact PRIVATE
   admin/scram_operations.cpp
   admin/topic_changes.cpp
   admin/topic_queries.cpp
-  admin/transaction_operations.cpp
-  cluster/broker_directory.cpp
-  cluster/bootstrap_timeout.cpp
-  cluster/login_gate.cpp
-  cluster/outage_reporter.cpp
+  admin/transaction_operations.cpp)
+kafka_sources(asio_kafka_cold GROUP settings
   config/bootstrap_servers.cpp
   config/config_table.cpp
   config/config_validate.cpp
@@ -97,60 +123,42 @@ target_sources(asio_kafka_compact PRIVATE
   config/security_rows.cpp
   config/spring_layout.cpp
   config/spring_values.cpp
-  config/value_references.cpp
-  consume/group_session.cpp
-  consume/group_session_answers.cpp
-  consume/coordinator_finder.cpp
-  consume/group_assignment.cpp
-  consume/group_stalls.cpp
-  consume/group_subscription.cpp
-  consume/offset_lookups.cpp
-  consume/topic_history.cpp
-  consume/group_status.cpp
-  consume/whole_topics.cpp
-  engine/admin_engine.cpp
-  engine/client_base.cpp
-  engine/consumer_arguments.cpp
-  engine/consumer_engine_group.cpp
-  engine/consumer_reader_calls.cpp
-  engine/offering_engine.cpp
-  facade/admin.cpp
-  facade/async_admin.cpp
-  facade/async_consumer.cpp
-  facade/async_producer.cpp
-  async/async_operation.cpp
-  engine/producer_engine_calls.cpp
-  facade/consumer.cpp
-  loops/consumer_loop.cpp
-  loops/consumer_workers.cpp
+  config/value_references.cpp)
+kafka_sources(asio_kafka_cold GROUP drivers
   diagnosis/diagnose.cpp
   diagnosis/diagnosis.cpp
+  engine/admin_engine.cpp
+  facade/admin.cpp
+  facade/async_admin.cpp
   facade/password_salting.cpp
-  loops/transactional_loop.cpp
   facade/transactional_processor.cpp
-  produce/batch_division.cpp
-  produce/produce_limits.cpp
-  produce/producer_identity.cpp
-  produce/transaction.cpp
-  produce/transaction_answers.cpp
+  loops/transactional_loop.cpp
   runtime/aws_fetch.cpp
   runtime/runtime_connections.cpp
   runtime/runtime_login.cpp
   runtime/runtime_probe.cpp
-  runtime/token_source.cpp
-  consume/handled_beyond.cpp
-  consume/skip_filter.cpp
+  runtime/token_source.cpp)
+
+# Share groups have their own objects, so that other programs do not link them.
+kafka_sources(asio_kafka_fast GROUP share
+  loops/share_loop.cpp
+  loops/share_workers.cpp
+  share/acquired_queue.cpp
+  share/acquisition.cpp
+  share/share_lease.cpp
+  share/share_ledger.cpp)
+kafka_sources(asio_kafka_cold GROUP share
   admin/share_offsets.cpp
   engine/share_engine.cpp
   facade/async_share_consumer.cpp
-  facade/share_consumer.cpp
-  facade/share_dead_letters.cpp
   facade/async_share_dead_letters.cpp
   facade/async_share_loop.cpp
+  facade/share_consumer.cpp
+  facade/share_dead_letters.cpp
   share/dead_letter.cpp
   share/limit_lookup.cpp
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)
 
-target_compile_definitions(asio_kafka_compact PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")
+target_compile_definitions(asio_kafka_cold PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The embedded cluster. tcp_server alone knows Asio.
-target_sources(asio_kafka_fake PRIVATE
+kafka_sources(asio_kafka_fake GROUP cluster
   access_rules.cpp
   batch_validation.cpp
   broker_settings.cpp
@@ -66,7 +66,7 @@ target_sources(asio_kafka_fake PRIVATE
 
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)
-  target_sources(asio_kafka_fake PRIVATE scram_server.cpp)
+  kafka_sources(asio_kafka_fake GROUP cluster scram_server.cpp)
 else()
-  target_sources(asio_kafka_fake PRIVATE scram_server_off.cpp)
+  kafka_sources(asio_kafka_fake GROUP cluster scram_server_off.cpp)
 endif()

@@ -1,3 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(asio_kafka_compact PRIVATE consumer_member.cpp consumer_member_answers.cpp member.cpp member_answers.cpp member_base.cpp member_bytes.cpp offsets.cpp)
+kafka_sources(asio_kafka_fast GROUP machines
+  consumer_member.cpp
+  consumer_member_answers.cpp
+  member.cpp
+  member_answers.cpp
+  member_base.cpp
+  member_bytes.cpp
+  offsets.cpp)
 add_subdirectory(assignors)

@@ -1,17 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # Only connection, connection_pool, resolver and stream know Asio; the rest is pure and runs in the simulation as well.
-target_sources(asio_kafka_client PRIVATE
+kafka_sources(asio_kafka_fast GROUP client
   connection.cpp
   connection_pool.cpp
   inflight.cpp
   session.cpp)
-target_sources(asio_kafka_compact PRIVATE
+kafka_sources(asio_kafka_cold GROUP drivers
   dialer.cpp
   handshake.cpp
   resolver.cpp
+  sasl/http_fetch.cpp)
+kafka_sources(asio_kafka_cold GROUP settings
   sasl/dates.cpp
   sasl/http_answer.cpp
-  sasl/http_fetch.cpp
   sasl/http_proxy.cpp
   sasl/oidc_request.cpp
   sasl/sasl.cpp
@@ -21,9 +22,14 @@ target_sources(asio_kafka_compact PRIVATE
 
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)
-  target_sources(asio_kafka_client PRIVATE
-    tls/tls_channel.cpp)
-  target_sources(asio_kafka_compact PRIVATE
+  kafka_sources(asio_kafka_fast GROUP client tls/tls_channel.cpp)
+  kafka_sources(asio_kafka_cold GROUP settings
+    sasl/aws_answer.cpp
+    sasl/aws_login.cpp
+    sasl/aws_profile.cpp
+    sasl/aws_signature.cpp
+    sasl/sasl_scram.cpp
+    sasl/scram_hash.cpp
     tls/certificates.cpp
     tls/cipher_suites.cpp
     tls/java_store.cpp
@@ -33,18 +39,12 @@ if(KAFKA_HAVE_TLS)
     tls/openssl_objects.cpp
     tls/pem_text.cpp
     tls/pkcs12.cpp
-    sasl/aws_answer.cpp
-    sasl/aws_login.cpp
-    sasl/aws_profile.cpp
-    sasl/aws_signature.cpp
-    sasl/sasl_scram.cpp
-    sasl/scram_hash.cpp
     tls/tls_context.cpp
     tls/tls_failure.cpp
     tls/tls_source.cpp
     tls/trusted_certificates.cpp)
 else()
-  target_sources(asio_kafka_compact PRIVATE
+  kafka_sources(asio_kafka_cold GROUP settings
     sasl/aws_login_off.cpp
     sasl/sasl_scram_off.cpp
     tls/tls_off.cpp)

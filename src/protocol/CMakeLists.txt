@@ -1,10 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(asio_kafka_client PRIVATE
+kafka_sources(asio_kafka_fast GROUP bytes
+  api.cpp
   codec.cpp
+  compression/compression.cpp
+  compression/compression_gzip.cpp
+  compression/compression_lz4.cpp
+  compression/compression_snappy.cpp
+  compression/compression_zstd.cpp
+  crc32c.cpp
+  crc32c_hardware.cpp
   frame.cpp
-  messages/instantiate_busy.cpp)
-target_sources(asio_kafka_compact PRIVATE
-  printer.cpp
+  messages/instantiate_busy.cpp
+  murmur2.cpp
+  records/header_table.cpp
+  records/legacy_message.cpp
+  records/record_batch_format.cpp
+  records/record_batch_reader.cpp
+  records/record_batch_writer.cpp
+  records/record_cursor.cpp
+  records/records.cpp
+  varint.cpp)
+# Sources that include codec_definitions.hpp are not grouped with those that call codecs, which would compile them again.
+kafka_sources(asio_kafka_cold GROUP messages
   messages/instantiate_1.cpp
   messages/instantiate_2.cpp
   messages/instantiate_3.cpp
@@ -13,9 +30,10 @@ target_sources(asio_kafka_compact PRIVATE
   messages/instantiate_6.cpp
   messages/instantiate_7.cpp
   messages/instantiate_8.cpp
-  messages/instantiate_share.cpp)
-
-# Record batches, checksums and compression.
-include(${CMAKE_CURRENT_LIST_DIR}/records.cmake OPTIONAL)
-# API table, error table, frames.
-include(${CMAKE_CURRENT_LIST_DIR}/tables.cmake OPTIONAL)
+  printer.cpp)
+kafka_sources(asio_kafka_cold GROUP share_messages messages/instantiate_share.cpp)
+kafka_sources(asio_kafka_cold GROUP registry
+  registry.cpp
+  registry_json.cpp)
+# Alone, like base/error.cpp: it has an error category.
+kafka_sources(asio_kafka_cold GROUP broker_errors broker_errors.cpp)

@@ -1,29 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # librdkafka.so.1: the interface of librdkafka on this library. Nothing below knows of it.
-add_library(asio_kafka_rdkafka SHARED
-  absent.cpp
-  admin/access.cpp
-  admin/cluster.cpp
-  admin/configs.cpp
-  admin/groups.cpp
-  admin/leaders.cpp
-  admin/metadata.cpp
-  admin/offset_queries.cpp
-  admin/options.cpp
-  admin/topics.cpp
+add_library(asio_kafka_rdkafka SHARED)
+kafka_sources(asio_kafka_rdkafka GROUP messages
   base/errors.cpp
   base/partitions.cpp
   base/queue.cpp
-  client.cpp
-  client_functions.cpp
-  cluster/brokers.cpp
-  cluster/cluster_client.cpp
-  cluster/connecting.cpp
-  cluster/logins.cpp
-  cluster/settings.cpp
-  config/certificates.cpp
-  config/conf.cpp
-  config/property_rows.cpp
   consume/assignment.cpp
   consume/committer.cpp
   consume/consumer_context.cpp
@@ -37,25 +18,48 @@ add_library(asio_kafka_rdkafka SHARED
   consume/poll_watch.cpp
   consume/rebalancer.cpp
   consume/subscription.cpp
-  dump.cpp
-  events.cpp
   handle/handle.cpp
   handle/interceptor_functions.cpp
   handle/logging.cpp
   handle/messages.cpp
   handle/topics.cpp
-  mock/mock.cpp
-  mock/mock_functions.cpp
   produce/partitioners.cpp
   produce/producer.cpp
   produce/producer_functions.cpp
   produce/producer_statistics.cpp
   produce/sent_messages.cpp
-  produce/transactions.cpp
-  share/share_functions.cpp
-  share/sharing.cpp
+  produce/transactions.cpp)
+kafka_sources(asio_kafka_rdkafka GROUP client
+  absent.cpp
+  client.cpp
+  client_functions.cpp
+  cluster/brokers.cpp
+  cluster/cluster_client.cpp
+  cluster/connecting.cpp
+  cluster/logins.cpp
+  cluster/settings.cpp
+  config/certificates.cpp
+  config/conf.cpp
+  config/property_rows.cpp
+  dump.cpp
+  events.cpp
   statistics.cpp
   topic_functions.cpp)
+kafka_sources(asio_kafka_rdkafka GROUP admin
+  admin/access.cpp
+  admin/cluster.cpp
+  admin/configs.cpp
+  admin/groups.cpp
+  admin/leaders.cpp
+  admin/metadata.cpp
+  admin/offset_queries.cpp
+  admin/options.cpp
+  admin/topics.cpp)
+kafka_sources(asio_kafka_rdkafka GROUP mock
+  mock/mock.cpp
+  mock/mock_functions.cpp
+  share/share_functions.cpp
+  share/sharing.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1
@@ -70,10 +74,7 @@ kafka_link_inside(asio_kafka_rdkafka)
 kafka_link_statically(asio_kafka_rdkafka)
 target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
-kafka_compile_together(asio_kafka_rdkafka admin admin mock "mock|share" messages "base|handle|produce|consume" client .)
-# These are used rarely.
-set(units "${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/asio_kafka_rdkafka.dir/Unity")
-set_source_files_properties("${units}/unity_admin_cxx.cxx" "${units}/unity_mock_cxx.cxx" PROPERTIES COMPILE_OPTIONS $<${KAFKA_OPTIMIZED}:-Os>)
+kafka_compile_together(asio_kafka_rdkafka)
 
 if(BUILD_SHARED_LIBS)
   set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "$ORIGIN/..")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-target_sources(asio_kafka_compact PRIVATE
+kafka_sources(asio_kafka_cold GROUP admin
   group_index.cpp
   make_assignor.cpp
   racks.cpp
@@ -8,5 +8,5 @@ target_sources(asio_kafka_compact PRIVATE
   sticky.cpp
   sticky_algorithm.cpp
   sticky_alike.cpp
-  sticky_unlike.cpp
-  user_data.cpp)
+  sticky_unlike.cpp)
+kafka_sources(asio_kafka_cold GROUP messages user_data.cpp)
