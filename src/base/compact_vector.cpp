@@ -16,7 +16,7 @@ void storage::allocate(std::size_t capacity, std::size_t element_size) {
 
 void storage::check_index(std::size_t index) const {
   if (index < size_) return;
-  throw std::out_of_range("there is no element " + std::to_string(index) + " among " + std::to_string(size_));
+  throw std::out_of_range("index " + std::to_string(index) + " is out of range for size " + std::to_string(size_));
 }
 
 }  // namespace kafka::vector_detail

@@ -17,7 +17,7 @@ namespace {
 broker_versions versions_or_throw(const std::string& name) {
   auto found = versions_like(name);
   if (!found)
-    throw std::invalid_argument("fake cluster: no broker version '" + name + "'; try 2.1, 2.8, 3.9, 4.3 or 4.4");
+    throw std::invalid_argument("fake cluster: unknown broker version '" + name + "'; try 2.1, 2.8, 3.9, 4.3 or 4.4");
   return *std::move(found);
 }
 
@@ -74,11 +74,11 @@ cluster_state::cluster_state(const fake_cluster_options& options)
       versions_(versions_or_throw(options.broker_version)),
       random_(options.seed),
       groups_(*this, settings_.groups) {
-  if (options.nodes < 1) throw std::invalid_argument("fake cluster: at least one node");
+  if (options.nodes < 1) throw std::invalid_argument("fake cluster: at least one node is required");
   std::erase_if(options_.security.mechanisms,
                 [&](const std::string& one) { return !make_sasl_server(one, accounts_, "nonce"); });
   if (needs_login(options.security) && options_.security.mechanisms.empty()) {
-    throw std::invalid_argument("fake cluster: no SASL mechanism that is known here; SCRAM needs KAFKA_WITH_TLS=ON");
+    throw std::invalid_argument("fake cluster: unsupported SASL mechanism; SCRAM requires KAFKA_WITH_TLS=ON");
   }
   const uuid drawn = random_uuid();
   cluster_id_ = options.cluster_id.empty() ? drawn.str() : options.cluster_id;

@@ -70,7 +70,7 @@ struct fake_cluster::impl {
     return std::make_optional<fake::certificates>(options.host);
   }
   [[nodiscard]] const fake::certificates& authority_or_throw() const {
-    if (!authority) unknown("its listeners do not speak TLS");
+    if (!authority) unknown("the listeners do not use TLS");
     return *authority;
   }
 
@@ -312,7 +312,8 @@ void fake_cluster::set_replicas(std::string_view topic, std::int32_t partition,
   impl_->on_thread([&](fake::cluster& core, instant) {
     for (const std::int32_t node : nodes) (void)node_or_throw(core, node);
     if (nodes.empty() || std::set<std::int32_t>(nodes.begin(), nodes.end()).size() != nodes.size()) {
-      throw std::invalid_argument("a partition needs replicas, each on another node");
+      throw std::invalid_argument(
+          "a partition requires at least one replica, and each replica must be on a different node");
     }
     core.state().set_replicas(partition_or_throw(core, topic, partition), nodes);
   });

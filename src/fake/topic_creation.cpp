@@ -183,7 +183,7 @@ refusal cluster_state::create_topic(const topic_plan& plan, bool validate_only, 
     const std::int32_t count = plan.partitions == -1 ? options_.default_partitions : plan.partitions;
     std::vector<std::vector<std::int32_t>> placed;
     if (!place_replicas(*this, factor, next_first_replica_, static_cast<std::size_t>(count), placed)) {
-      return {broker_errc::invalid_replication_factor, "Too few brokers run."};
+      return {broker_errc::invalid_replication_factor, "Too few brokers are running."};
     }
     for (auto& replicas : placed) {
       assignments.emplace_back(static_cast<std::int32_t>(assignments.size()), std::move(replicas));
@@ -270,7 +270,7 @@ refusal cluster_state::add_partitions(std::string_view name, std::int32_t count,
   }
   if (!replicas && !place_replicas(*this, topic->partitions.front().replicas.size(),
                                    next_first_replica_ + static_cast<std::size_t>(before), added, placed)) {
-    return refused(broker_errc::invalid_replication_factor, "Too few brokers run.");
+    return refused(broker_errc::invalid_replication_factor, "Too few brokers are running.");
   }
   if (validate_only) return {};
   for (auto& nodes : placed) {

@@ -21,13 +21,13 @@ error fault_of(const group_assignment& made, const std::vector<subscribed_member
         std::find_if(members.begin(), members.end(), [&](const auto& one) { return one.member_id == id; });
     for (const topic_partition& where : what.partitions) {
       if (!given.insert(where).second) {
-        return {client_errc::invalid_argument, to_string(where) + " was given to two members"};
+        return {client_errc::invalid_argument, to_string(where) + " was assigned to two members"};
       }
       const bool subscribes = member != members.end() && std::find(member->topics.begin(), member->topics.end(),
                                                                    where.topic) != member->topics.end();
       if (!subscribes) {
         return {client_errc::invalid_argument,
-                to_string(where) + " was given to " + id + ", which does not subscribe to it"};
+                to_string(where) + " was assigned to " + id + ", which is not subscribed to the topic"};
       }
     }
   }
@@ -120,7 +120,7 @@ void member::assign_as_leader(steady_time now) {
                                  [&](const auto& one) { return one->name() == protocol_name_; });
   if (used == settings_.assignors.end()) {
     return fail({broker_errc::inconsistent_group_protocol,
-                 "the group chose the assignor " + protocol_name_ + ", which this member does not have"});
+                 "the group chose the assignor " + protocol_name_ + ", which is not configured on this member"});
   }
   topics_at_assignment_ = topics_;
   const group_assignment made = (*used)->assign(topics_, members_);

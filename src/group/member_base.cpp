@@ -17,8 +17,9 @@ steady_time member_base::expiry() const {
 void member_base::expire(steady_time now) {
   if (now < expiry()) return;
   const bool was_polled = now < polled_at_ + settings_.max_poll_interval;
-  lose_all({client_errc::timed_out, was_polled ? "no heartbeat succeeded for session.timeout.ms"
-                                               : "no poll for max.poll.interval.ms: left the group"});
+  lose_all({client_errc::timed_out, was_polled
+                                        ? "no heartbeat succeeded within session.timeout.ms"
+                                        : "left the group because poll was not called within max.poll.interval.ms"});
   drop_answer_ = in_flight_;
   enter(state::leaving, now);
 }

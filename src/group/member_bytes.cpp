@@ -82,7 +82,7 @@ error read_assignment(const shared_bytes& bytes, member_assignment& out) {
   if (bytes.empty()) return {};
   protocol::consumer_protocol_assignment read;
   if (error bad = protocol::decode_embedded(bytes, read))
-    return bad.with_context("the group's assignment cannot be read");
+    return bad.with_context("cannot decode the group's assignment");
   out.partitions = flat(read.assigned_partitions);
   out.user_data = text_of(read.user_data);
   return {};

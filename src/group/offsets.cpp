@@ -23,7 +23,7 @@ bool differ(const uuid& one, const uuid& other) noexcept {
 }
 
 error replaced() {
-  return {broker_errc::unknown_topic_id, "the topic was deleted before the offsets were stored"};
+  return {broker_errc::unknown_topic_id, "the topic was deleted before the offsets were committed"};
 }
 
 bool moved(broker_errc code) noexcept {
@@ -77,7 +77,7 @@ void offsets::take_back_commit() {
   waiting_.insert(waiting_.begin(), std::make_move_iterator(sent_for_.begin()),
                   std::make_move_iterator(sent_for_.end()));
   sent_for_.clear();
-  fail_forgotten({broker_errc::illegal_generation, "the partitions were given up before the offsets were committed"});
+  fail_forgotten({broker_errc::illegal_generation, "the partitions were unassigned before the offsets were committed"});
 }
 
 void offsets::cancel_commit(std::uint64_t done) {
@@ -254,7 +254,7 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
   }
   for (const topic_partition& where : silent) {
     error why(client_errc::malformed_response,
-              "OffsetCommit of " + to_string(where) + " to " + broker + ": no answer for the partition");
+              "OffsetCommit of " + to_string(where) + " to " + broker + ": the response omits this partition");
     refuse(said, where, std::move(why), true);
   }
   return said;
@@ -508,7 +508,7 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
   }
   if (!asked.empty()) {
     last_failure = {client_errc::malformed_response,
-                    "OffsetFetch to " + broker + ": no answer for " + to_string(*asked.begin())};
+                    "OffsetFetch to " + broker + ": the response omits " + to_string(*asked.begin())};
   }
   again.insert(asked.begin(), asked.end());
   put_back(again);

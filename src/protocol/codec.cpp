@@ -21,9 +21,9 @@ error reader::to_error(std::string_view what) const {
 void encoder::tag_writer::unknown_below(std::uint64_t limit) {
   for (; next < unknown.size() && unknown[next].tag < limit; ++next) {
     if (next > 0 && unknown[next].tag <= unknown[next - 1].tag) {
-      self.fail("unknown tagged fields", "are not in order of their tags");
+      self.fail("unknown tagged fields", "are not sorted by tag");
     }
-    if (unknown[next].tag >= INT32_MAX) self.fail("unknown tagged fields", "have a tag that Kafka cannot hold");
+    if (unknown[next].tag >= INT32_MAX) self.fail("unknown tagged fields", "have a tag that is too large for Kafka");
     self.sink_.unsigned_varint(unknown[next].tag);
     self.sink_.unsigned_varint(static_cast<std::uint32_t>(unknown[next].data.size()));
     self.sink_.bytes(unknown[next].data.span());
@@ -31,7 +31,7 @@ void encoder::tag_writer::unknown_below(std::uint64_t limit) {
 }
 
 void encoder::write_unknown_fields(const tagged_fields& unknown) {
-  if (!flexible_) return fail("tagged fields", "need a flexible version");
+  if (!flexible_) return fail("tagged fields", "require a flexible version");
   sink_.unsigned_varint(static_cast<std::uint32_t>(unknown.size()));
   tag_writer{*this, unknown}.unknown_below(UINT64_MAX);
 }
@@ -112,7 +112,7 @@ std::string describe(std::string_view message, std::int16_t version) {
 
 error check_version(std::string_view message, const api_spec& api, std::int16_t version) {
   if (api.versions.contains(version)) return {};
-  return {client_errc::unsupported_version, describe(message, version) + " is outside " +
+  return {client_errc::unsupported_version, describe(message, version) + " is outside the supported range " +
                                                 std::to_string(api.versions.min) + " to " +
                                                 std::to_string(api.versions.max)};
 }

@@ -30,9 +30,9 @@ template <class M>
 /// Reads the known part of a newer version: new versions only add fields at the end.
 template <class M>
 [[nodiscard]] error decode_embedded(const shared_bytes& bytes, M& out) {
-  if (bytes.size() < 2) return {client_errc::malformed_response, "no version in front"};
+  if (bytes.size() < 2) return {client_errc::malformed_response, "the version prefix is missing"};
   const std::int16_t version = boost::endian::load_big_s16(reinterpret_cast<const unsigned char*>(bytes.data()));
-  if (version < 0) return {client_errc::malformed_response, "a negative version"};
+  if (version < 0) return {client_errc::malformed_response, "the version is negative"};
   return decode(bytes.slice(2), std::min(version, M::api.versions.max), out);
 }
 

@@ -111,7 +111,7 @@ class encoder {
     const field_spec spec = make_field_spec(attributes...);
     if (!spec.versions.contains(version_)) {
       if (sink_.counts_only() && !spec.is_ignorable && !has_default(value, attributes...)) {
-        fail(name, "has a value that this version cannot carry");
+        fail(name, "has a value that this version cannot encode");
       }
     } else if (!spec.is_tagged) {
       name_ = name;

@@ -70,7 +70,7 @@ constexpr std::array known_protocols = {
                    "; connect with TLS (security.protocol) or use the plaintext port"},
     known_protocol{"SSH-", "an SSH banner: this is the port of an SSH server"},
     known_protocol{"220 ", "the greeting of a mail or FTP server"},
-    known_protocol{"-ERR", "an error of a Redis or POP3 server"},
+    known_protocol{"-ERR", "an error from a Redis or POP3 server"},
     known_protocol{"+OK ", "the greeting of a POP3 server"},
     known_protocol{"AMQP", "an AMQP header: this is the port of a message broker that is not Kafka"},
 };
@@ -85,7 +85,7 @@ const known_protocol* looks_like(std::span<const std::byte> start) noexcept {
 }
 
 error not_kafka(std::span<const std::byte> start, std::int32_t size) {
-  std::string text = "the peer does not answer as a Kafka broker: ";
+  std::string text = "the peer does not respond like a Kafka broker: ";
   if (const known_protocol* known = looks_like(start)) {
     text.append("its bytes look like ").append(known->looks_like);
     const remedy mend = known->advice.empty() ? remedy::none : remedy::protocol;
@@ -230,11 +230,11 @@ std::optional<std::size_t> frame_reader::checked_size(std::span<const std::byte>
     failure_ = not_kafka(start, size);
     met_tls_ = start[1] == std::byte{3} && (start[0] == std::byte{0x15} || start[0] == std::byte{0x16});
   } else if (size < frame_bytes_min) {
-    failure_ = error(client_errc::malformed_response, "a response of " + std::to_string(size) + " bytes is announced");
-  } else {
     failure_ =
-        error(client_errc::limit_exceeded, "a response of " + std::to_string(size) +
-                                               " bytes is announced, the limit is " + std::to_string(frame_bytes_max_));
+        error(client_errc::malformed_response, "the response declares a size of " + std::to_string(size) + " bytes");
+  } else {
+    failure_ = error(client_errc::limit_exceeded, "the response declares a size of " + std::to_string(size) +
+                                                      " bytes, but the limit is " + std::to_string(frame_bytes_max_));
   }
   return std::nullopt;
 }

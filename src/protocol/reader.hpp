@@ -94,7 +94,7 @@ class reader {
   /// messages. If the message exceeds the limits below, the reader fails and this returns false.
   bool charge(std::uint64_t count, std::size_t bytes_each) noexcept {
     if (count > elements_left_ || count > memory_left_ / bytes_each) {
-      fail("unfolds into too much", client_errc::limit_exceeded);
+      fail("decoded message would be too large", client_errc::limit_exceeded);
       return false;
     }
     elements_left_ -= count;

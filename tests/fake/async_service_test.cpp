@@ -91,7 +91,7 @@ TEST_CASE("async_room tells what was missing when its time is over") {
     co_await sender.async_room(failure, as_result);
   });
   CHECK(failure == client_errc::timed_out);
-  CHECK_THAT(failure.message(), Catch::Matchers::Contains("topic orders is not known"));
+  CHECK_THAT(failure.message(), Catch::Matchers::Contains("topic orders was not found in the metadata"));
 }
 
 TEST_CASE("operations of a producer that begin after its close fail with closed") {

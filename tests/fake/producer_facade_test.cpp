@@ -140,7 +140,7 @@ TEST_CASE("a partition that the topic does not have is refused by number") {
   error failure;
   sender.send({.topic = "t", .value = "v", .partition = 2}, failure);
   REQUIRE(failure == client_errc::invalid_argument);
-  REQUIRE(failure.message().find("has 2 partitions, none with number 2") != std::string::npos);
+  REQUIRE(failure.message().find("has 2 partitions, so there is no partition 2") != std::string::npos);
   sender.send({.topic = "t", .value = "v", .partition = -1}, failure);
   REQUIRE(failure == client_errc::invalid_argument);
 }

@@ -217,7 +217,7 @@ TEST_CASE("close returns the error of a dead letter that it has to give up") {
     throw std::runtime_error("poison");
   }));
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 2}});
-  REQUIRE(worker.close().message().find("without a dead letter") != std::string::npos);
+  REQUIRE(worker.close().message().find("without writing to the dead-letter topic") != std::string::npos);
 }
 
 /// A group with two deliveries, whose jobs are at the last one.

@@ -213,12 +213,12 @@ class admin_world : public cluster_fixture {
     if (must_succeed_) return "fails although all is well: " + why.message();
     const bool is_ill = victim_ != 0 && (item.node == victim_);
     if (victim_ != 0 && !is_ill) return "is spoiled by another one: " + why.message();
-    const bool is_down = item.node != 0 && why.cause().find("it is down, or there is none") != std::string::npos;
+    const bool is_down = item.node != 0 && why.cause().find("is down or does not exist") != std::string::npos;
     if (is_down) return {};
     if (why != client_errc::timed_out) return planted_.contains(why.code()) ? "" : "is wrong: " + why.message();
     if (client.now().steady < deadline) return "runs out of time early: " + why.message();
     for (const char* cause :
-         {"127.0.0.1", "(id ", "any broker", "has no leader", "metadata still show", "partitions yet"}) {
+         {"127.0.0.1", "(id ", "any broker", "has no leader", "metadata still lists", "partitions so far"}) {
       if (why.cause().find(cause) != std::string::npos) return {};
     }
     return "has no cause: " + why.message();

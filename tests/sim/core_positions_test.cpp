@@ -64,7 +64,7 @@ TEST_CASE_METHOD(reader, "after an unclean election reading goes on where the lo
   REQUIRE(run_until_received(6, 2s));
   REQUIRE(received == strings{"a", "b", "c", "x", "y", "z"});
   REQUIRE(failures.empty());
-  REQUIRE(logged("t-0 was truncated: what was read up to offset 3, of leader epoch 0"));
+  REQUIRE(logged("t-0 was truncated: the records read up to offset 3 (leader epoch 0)"));
   REQUIRE(logged("has leader epoch 0 up to offset 1"));
   // The policy had nothing to decide: the place is known.
   REQUIRE(requests(api_key::list_offsets) == 1);
@@ -81,7 +81,7 @@ TEST_CASE("without a reset policy a truncated log is an error that says where, u
   REQUIRE(self.failures.size() == 1);
   REQUIRE(self.failures[0] == client_errc::log_truncated);
   REQUIRE(self.failures[0].message().find("t-0") != std::string::npos);
-  REQUIRE(self.failures[0].message().find("offset 3, of leader epoch 0") != std::string::npos);
+  REQUIRE(self.failures[0].message().find("offset 3 (leader epoch 0)") != std::string::npos);
   REQUIRE(self.failures[0].message().find("leader epoch 0 up to offset 1") != std::string::npos);
   self.received.clear();
   self.seek("t", position::at(1));
@@ -113,7 +113,7 @@ TEST_CASE_METHOD(reader, "a leader that knows nothing of an epoch leaves the pos
   client.nudge();
   REQUIRE(run_until_received(3, 2s));
   REQUIRE(received == strings{"a", "b", "c"});
-  REQUIRE(logged("has nothing of that epoch"));
+  REQUIRE(logged("has no records from that epoch"));
 }
 
 TEST_CASE_METHOD(reader, "where no check can be asked for, the fetch itself tells that the logs part") {
@@ -386,7 +386,7 @@ TEST_CASE_METHOD(reader, "records deleted below the position leave it, above it 
 TEST_CASE_METHOD(reader, "the log tells of a position that was reset because the partition does not have it") {
   assign("t", position::at(100));
   REQUIRE(run_until_received(3));
-  REQUIRE(logged("t-0 has no offset 100: reading goes on as auto.offset.reset says"));
+  REQUIRE(logged("t-0 has no offset 100; resetting the position according to auto.offset.reset"));
 }
 
 TEST_CASE("an error of the look-up is no answer: the policy still runs, once, when there is one") {

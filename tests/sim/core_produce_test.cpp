@@ -289,7 +289,7 @@ TEST_CASE("a broker that leaves a partition out of its answer is not believed to
   self.send("t", "a");
   REQUIRE(self.run_until_completed(1, 121s));
   REQUIRE(self.done[0].failure == client_errc::timed_out);
-  REQUIRE(self.done[0].failure.message().find("no answer for the partition") != std::string::npos);
+  REQUIRE(self.done[0].failure.message().find("the response omits this partition") != std::string::npos);
   REQUIRE(self.done[0].failure.outcome() == write_outcome::unknown);
 }
 

@@ -81,7 +81,7 @@ TEST_CASE("a record that expires while the broker pauses says so, and was certai
   REQUIRE(self.run_until_completed(2, 6s));
   REQUIRE(self.done[1].failure == client_errc::timed_out);
   REQUIRE(self.done[1].failure.outcome() == write_outcome::not_written);
-  REQUIRE(self.done[1].failure.message().find("throttles this client") != std::string::npos);
+  REQUIRE(self.done[1].failure.message().find("is throttling this client") != std::string::npos);
   self.client.run_for(120s);
   REQUIRE(self.values("t") == strings{"a"});
 }

@@ -71,7 +71,7 @@ TEST_CASE("a broker that hangs once costs a producer no more than twice the time
   REQUIRE(failure == client_errc::timed_out);
   REQUIRE(failure.outcome() == write_outcome::unknown);
   CAPTURE(failure.message());
-  REQUIRE(failure.message().find("broker 1 has not answered") != std::string::npos);
+  REQUIRE(failure.message().find("broker 1 has not responded") != std::string::npos);
   self.client.run_for(2s);
   self.send("t", "c");
   REQUIRE(self.run_until_completed(3, 1s));
@@ -92,7 +92,7 @@ TEST_CASE("a record that waited for the answer to an earlier one says so") {
   const error& failure = self.done[1].failure;
   CAPTURE(failure.message());
   REQUIRE(failure.outcome() == write_outcome::not_written);
-  REQUIRE(failure.message().find("attempts: 0; broker 1 has not answered an earlier request") != std::string::npos);
+  REQUIRE(failure.message().find("attempts: 0; broker 1 has not responded to an earlier request") != std::string::npos);
 }
 
 TEST_CASE("a consumer whose leader hangs goes on with the next one as soon as there is one") {

@@ -86,10 +86,10 @@ TEST_CASE_METHOD(waiting_reader, "a partition that makes no progress is told onc
       {api_key::fetch, failing(broker_errc::not_leader_or_follower), "NOT_LEADER_OR_FOLLOWER"},
       {api_key::fetch, failing(broker_errc::fenced_leader_epoch), "FENCED_LEADER_EPOCH"},
       {api_key::fetch, failing(broker_errc::unknown_server_error), "UNKNOWN_SERVER_ERROR"},
-      {api_key::fetch, unanswered, "Fetch to 127.0.0.1:9092 (id 1) is not answered"},
-      {api_key::fetch, without_partitions, "Fetch to 127.0.0.1:9092 (id 1) is answered without a word"},
-      {api_key::fetch, of_another_partition, "Fetch to 127.0.0.1:9092 (id 1) is answered without a word"},
-      {api_key::fetch, without_records, "brings no records from offset 0 on, but the end is 1"},
+      {api_key::fetch, unanswered, "Fetch to 127.0.0.1:9092 (id 1) has received no response"},
+      {api_key::fetch, without_partitions, "Fetch to 127.0.0.1:9092 (id 1): the response omits this partition"},
+      {api_key::fetch, of_another_partition, "Fetch to 127.0.0.1:9092 (id 1): the response omits this partition"},
+      {api_key::fetch, without_records, "returns no records from offset 0, although the end offset is 1"},
       {api_key::list_offsets, failing(broker_errc::not_leader_or_follower), "ListOffsets to 127.0.0.1:9092"},
       {api_key::list_offsets, unanswered, "ListOffsets to 127.0.0.1:9092"},
   };
@@ -115,7 +115,7 @@ TEST_CASE("a partition is told that waits for the end of a transaction") {
     });
   });
   self.assign("t", position::oldest());
-  self.check_reported_once("a transaction is open since offset 0");
+  self.check_reported_once("waiting for an open transaction that begins at offset 0");
 }
 
 TEST_CASE("a partition that waits for the end of a transaction is told while others fill the responses") {
@@ -145,7 +145,7 @@ TEST_CASE("a partition that waits for the end of a transaction is told while oth
     reported = self.heard(100ms);
   }
   REQUIRE(reported.size() == 1);
-  CHECK_THAT(reported[0].message(), Contains("t-0") && Contains("a transaction is open"));
+  CHECK_THAT(reported[0].message(), Contains("t-0") && Contains("waiting for an open transaction"));
 }
 
 TEST_CASE_METHOD(waiting_reader, "partitions that are stalled for the same reason are told together") {
@@ -200,7 +200,7 @@ TEST_CASE_METHOD(waiting_reader, "a client that waits because it is throttled sa
   assign("t", position::oldest());
   const std::vector<error> reported = heard(11s);
   REQUIRE(reported.size() == 1);
-  CHECK_THAT(reported[0].message(), Contains("throttles this client"));
+  CHECK_THAT(reported[0].message(), Contains("is throttling this client"));
 }
 
 TEST_CASE_METHOD(waiting_reader, "a log that its broker finds damaged is told at once, and read on when it is mended") {
@@ -221,7 +221,7 @@ TEST_CASE_METHOD(waiting_reader, "an unknown error of a broker that passes is on
   REQUIRE(run_until_received(1, 5s));
   CHECK(heard(20s).empty());
   CHECK(std::any_of(client.log().begin(), client.log().end(), [](const std::string& line) {
-    return line.find("fetch of t-0 is tried again: UNKNOWN_SERVER_ERROR") != std::string::npos;
+    return line.find("fetch of t-0 failed and will be retried: UNKNOWN_SERVER_ERROR") != std::string::npos;
   }));
 }
 

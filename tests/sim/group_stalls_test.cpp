@@ -89,17 +89,17 @@ std::vector<obstacle> obstacles() {
   return {
       {classic, api_key::join_group, failing(broker_errc::rebalance_in_progress), "REBALANCE_IN_PROGRESS"},
       {classic, api_key::join_group, failing(broker_errc::unknown_member_id), "UNKNOWN_MEMBER_ID"},
-      {classic, api_key::join_group, unanswered, "JoinGroup to 127.0.0.1:9092 (id 1) is not answered"},
+      {classic, api_key::join_group, unanswered, "JoinGroup to 127.0.0.1:9092 (id 1) has received no response"},
       {classic, api_key::sync_group, failing(broker_errc::rebalance_in_progress), "REBALANCE_IN_PROGRESS"},
-      {classic, api_key::sync_group, unanswered, "SyncGroup to 127.0.0.1:9092 (id 1) is not answered"},
-      {classic, api_key::sync_group, assigning_nothing, "nobody has t-0", false},
+      {classic, api_key::sync_group, unanswered, "SyncGroup to 127.0.0.1:9092 (id 1) has received no response"},
+      {classic, api_key::sync_group, assigning_nothing, "no member is assigned t-0", false},
       {classic, api_key::find_coordinator, unanswered, "FindCoordinator"},
-      {classic, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) is not answered"},
+      {classic, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) has received no response"},
       {modern, api_key::consumer_group_heartbeat, unanswered, "ConsumerGroupHeartbeat to 127.0.0.1:9092"},
       {modern, api_key::consumer_group_heartbeat, failing(broker_errc::unknown_member_id), "UNKNOWN_MEMBER_ID"},
-      {modern, api_key::consumer_group_heartbeat, assigning_nothing, "nobody has t-0", false},
+      {modern, api_key::consumer_group_heartbeat, assigning_nothing, "no member is assigned t-0", false},
       {modern, api_key::find_coordinator, unanswered, "FindCoordinator"},
-      {modern, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) is not answered"},
+      {modern, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) has received no response"},
   };
 }
 

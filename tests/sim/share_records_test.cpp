@@ -172,7 +172,7 @@ TEST_CASE("one record without a decision stops its partition, which is logged") 
   const acquired_records stuck = user.poll();
   for (int batch = 0; batch < 30; ++batch) world.fill(100);
   REQUIRE(user.drain(15s).size() == 2000);
-  REQUIRE(user.log.find("offset 0 of t-0 has no decision") != std::string::npos);
+  REQUIRE(user.log.find("offset 0 of t-0 is unacknowledged") != std::string::npos);
   stuck.accept_all();
   REQUIRE(user.drain(200ms).size() == 1000);
 }

@@ -26,7 +26,10 @@ void fill_filter(const acl_filter& from, Filter& out) {
 error check_rule(const acl_binding& rule) {
   const bool is_open = rule.type <= acl_resource::any || rule.pattern <= acl_pattern::match ||
                        rule.operation <= acl_operation::any || rule.permission <= acl_permission::any;
-  if (is_open) return {client_errc::invalid_argument, to_string(rule) + ": a rule cannot leave anything open"};
+  if (is_open)
+    return {client_errc::invalid_argument, to_string(rule) +
+                                               ": an ACL must specify its resource type, pattern type, operation and "
+                                               "permission; only filters can use any or match"};
   return {};
 }
 
@@ -34,7 +37,9 @@ error check_rule(const acl_binding& rule) {
 error check_filter(const acl_filter& filter) {
   const bool is_unknown = filter.type == acl_resource::unknown || filter.pattern == acl_pattern::unknown ||
                           filter.operation == acl_operation::unknown || filter.permission == acl_permission::unknown;
-  if (is_unknown) return {client_errc::invalid_argument, "the filter asks for something unknown"};
+  if (is_unknown)
+    return {client_errc::invalid_argument,
+            "the filter has an unknown resource type, pattern type, operation or permission"};
   return {};
 }
 

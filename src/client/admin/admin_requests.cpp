@@ -41,11 +41,14 @@ void admin_requests::expire(operation_id id, running& call, const broker_directo
     const error& own = is_known ? brokers.why_unreachable(sent.node) : connection_failure;
     // What keeps all connections from logging in is the cause for each broker.
     const error& unreachable = !own && brokers.awaits_login() ? connection_failure : own;
-    const error why = unreachable ? unreachable : error(client_errc::request_timed_out, "no answer in time");
+    const error why =
+        unreachable ? unreachable : error(client_errc::request_timed_out, "no response before the timeout");
     call.operation->on_timeout(sent.about, why.with_context(std::string(to_string(sent.key)) + " to " +
                                                             (is_known ? brokers.describe(sent.node) : "any broker")));
   }
-  complete(id, call, {client_errc::timed_out, connection_failure ? connection_failure.message() : "no answer in time"});
+  complete(
+      id, call,
+      {client_errc::timed_out, connection_failure ? connection_failure.message() : "no response before the timeout"});
 }
 
 void admin_requests::fail_all(const error& why) {

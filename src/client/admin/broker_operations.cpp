@@ -223,7 +223,7 @@ class raw_exchange : public admin_operation {
         call_(std::make_shared<raw_call>(std::move(request))) {
     if (!protocol::find_api(call_->key())) {
       complete(0, {client_errc::invalid_argument,
-                   "this library does not know the API " + std::to_string(static_cast<int>(call_->key()))});
+                   "this library does not support API key " + std::to_string(static_cast<int>(call_->key()))});
     }
   }
 

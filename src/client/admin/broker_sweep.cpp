@@ -40,7 +40,7 @@ void broker_sweep::add(node who, error why) {
 }
 
 void broker_sweep::on_metadata(const protocol::metadata_response& response) {
-  if (response.brokers.empty()) return retry(0, {client_errc::no_brokers, "Metadata names none"});
+  if (response.brokers.empty()) return retry(0, {client_errc::no_brokers, "the Metadata response lists no brokers"});
   complete(0);
   const auto find = [&](std::int32_t id) {
     return std::find_if(response.brokers.begin(), response.brokers.end(),
@@ -73,8 +73,8 @@ void broker_sweep::on_metadata(const protocol::metadata_response& response) {
     if (found != response.brokers.end()) {
       add({id, found->host, found->port, found->rack});
     } else {
-      add({id, {}, 0, {}}, {client_errc::invalid_argument,
-                            "no broker " + std::to_string(id) + " is there: it is down, or there is none"});
+      add({id, {}, 0, {}},
+          {client_errc::invalid_argument, "broker " + std::to_string(id) + " is down or does not exist"});
     }
   }
 }

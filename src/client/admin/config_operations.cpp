@@ -28,7 +28,7 @@ std::optional<std::int32_t> broker_of(const config_resource& resource) {
 
 error check(const config_resource& resource) {
   if (resource.type == resource_kind::topic) return check_name("topic", resource.name);
-  if (!broker_of(resource)) return {client_errc::invalid_argument, "\"" + resource.name + "\" is no node id"};
+  if (!broker_of(resource)) return {client_errc::invalid_argument, "\"" + resource.name + "\" is not a node id"};
   return check_text("resource", resource.name);
 }
 
@@ -82,8 +82,8 @@ class resource_operation : public admin_operation {
       if (node_of(item)) {
         go_on(item);
       } else {
-        complete(item, {client_errc::invalid_argument,
-                        "no broker " + resources_[item].name + " is there: it is down, or there is none"});
+        complete(item,
+                 {client_errc::invalid_argument, "broker " + resources_[item].name + " is down or does not exist"});
       }
     }
   }

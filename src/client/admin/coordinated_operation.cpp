@@ -93,7 +93,8 @@ void coordinated_operation::on_coordinator(const items& wanted, std::int16_t cod
     why = {static_cast<broker_errc>(code),
            context_of("FindCoordinator", broker, group, says_more ? message : std::nullopt)};
   } else if (found.id < 0) {
-    why = {broker_errc::coordinator_not_available, context_of("FindCoordinator", broker, group, "it names none")};
+    why = {broker_errc::coordinator_not_available,
+           context_of("FindCoordinator", broker, group, "the response contains no coordinator")};
   } else {
     coordinators_[group] = found;
   }

@@ -104,7 +104,7 @@ class members_removal : public coordinated_operation {
       const std::string& instance = instance_ids_[index];
       const auto reported = codes.find(instance);
       if (reported == codes.end()) {
-        failures_[index] = {client_errc::malformed_response, context + ": nothing about member " + instance};
+        failures_[index] = {client_errc::malformed_response, context + ": the response omits member " + instance};
         continue;
       }
       const auto code = static_cast<broker_errc>(reported->second);

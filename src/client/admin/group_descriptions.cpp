@@ -161,7 +161,8 @@ class groups_description : public coordinated_operation {
   bool finds_another_way(const items& asked) override {
     const form now = form_of(asked);
     for (const std::size_t item : asked) {
-      if (forms_[item] == now) try_next(item, {client_errc::unsupported_version, "the coordinator cannot describe it"});
+      if (forms_[item] == now)
+        try_next(item, {client_errc::unsupported_version, "the coordinator cannot describe the group"});
     }
     return true;
   }

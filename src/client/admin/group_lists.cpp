@@ -40,7 +40,7 @@ class groups_listing : public broker_sweep {
       return {static_cast<broker_errc>(listed->error_code), "ListGroups to " + answer.broker};
     if (!filter_.states.empty() && answer.version < states_since) {
       return {client_errc::unsupported_version,
-              "ListGroups to " + answer.broker + ": it does not tell the states of groups"};
+              "ListGroups to " + answer.broker + ": the broker does not report group states"};
     }
     take(*listed, answer.version, id);
     return {};

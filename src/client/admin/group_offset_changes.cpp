@@ -75,7 +75,7 @@ class group_offsets_change : public coordinated_operation {
  private:
   static std::string explanation(broker_errc code) {
     if (code != broker_errc::unknown_member_id && code != broker_errc::stale_member_epoch) return {};
-    return ": while the group has members they alone store its offsets";
+    return ": while the group has members, only they can commit its offsets";
   }
 
   std::vector<topic_partition> partitions_;
@@ -105,7 +105,7 @@ class group_offsets_storing : public group_offsets_change {
     for (const group_offset& one : offsets) {
       if (one.offset < 0) {
         out[one.partition] = {client_errc::invalid_argument,
-                              to_string(one.partition) + ": a negative offset, " + std::to_string(one.offset)};
+                              to_string(one.partition) + ": the offset is negative: " + std::to_string(one.offset)};
       } else if (one.metadata.size() > INT16_MAX) {
         out[one.partition] = {broker_errc::offset_metadata_too_large, to_string(one.partition)};
       }

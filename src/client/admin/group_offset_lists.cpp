@@ -151,7 +151,7 @@ class group_offset_lookup : public coordinated_operation {
       } else if (error bad = check_topic(where)) {
         out.push_back({{where}, std::move(bad)});
       } else {
-        const error silent(client_errc::malformed_response, "OffsetFetch did not answer for " + to_string(where));
+        const error silent(client_errc::malformed_response, "the OffsetFetch response omits " + to_string(where));
         out.push_back({{where}, silent.with_partition(where)});
       }
     }

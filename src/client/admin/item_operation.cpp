@@ -21,7 +21,8 @@ void item_operation::on_found(reply& answer, const items& wanted) {
   const auto* response = get_if<protocol::metadata_response>(&answer.response);
   if (!response) return;
   if (response->controller_id >= 0) controller_ = response->controller_id;
-  const error none(broker_errc::not_controller, "Metadata to " + answer.broker + " names no controller");
+  const error none(broker_errc::not_controller,
+                   "Metadata to " + answer.broker + ": the response contains no controller");
   for (const std::size_t item : wanted) controller_ ? go_on(item) : retry(item, none);
 }
 

@@ -45,7 +45,7 @@ void leader_operation::find_leader(std::size_t item, const topic_description& to
                                          [](const auto& one, std::int32_t wanted) { return one.partition < wanted; });
   if (reported == topic.partitions.end() || reported->partition != where.partition) {
     if (why) return retry(item, why);
-    return complete(item, {broker_errc::unknown_topic_or_partition, "no partition " + to_string(where)});
+    return complete(item, {broker_errc::unknown_topic_or_partition, "there is no partition " + to_string(where)});
   }
   if (reported->leader < 0)
     return retry(item, {broker_errc::leader_not_available, to_string(where) + " has no leader"});

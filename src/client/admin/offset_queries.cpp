@@ -22,7 +22,7 @@ class offset_lookup : public leader_operation {
       if (from.value() >= 0) {
         complete(item);
       } else {
-        complete(item, {client_errc::invalid_argument, to_string(partition(item)) + ": a negative offset"});
+        complete(item, {client_errc::invalid_argument, to_string(partition(item)) + ": the offset is negative"});
       }
     }
   }

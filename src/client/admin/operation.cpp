@@ -18,7 +18,7 @@ error check_text(std::string_view kind, std::string_view name) {
   }
   const std::string readable = protocol::replace_malformed_utf8(name);
   if (readable == name) return {};
-  return {client_errc::invalid_argument, std::string(kind) + " " + readable + ": the name is not UTF-8"};
+  return {client_errc::invalid_argument, std::string(kind) + " " + readable + ": the name is not valid UTF-8"};
 }
 
 error check_name(std::string_view kind, std::string_view name) {
@@ -157,7 +157,7 @@ void admin_operation::on_reply(reply& answer, const items& about, bool looks_up)
     if (entries_[item].now != stage::in_flight) continue;
     const std::string name = name_of(item);
     complete(item, {client_errc::malformed_response,
-                    answer.broker + " did not answer for " + (name.empty() ? "all items" : name)});
+                    answer.broker + " returned no result for " + (name.empty() ? "some items" : name)});
   }
 }
 

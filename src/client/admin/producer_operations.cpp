@@ -62,9 +62,10 @@ class transactions_abortion : public leader_operation {
       const bool is_named_before = std::any_of(transactions_.begin(), transactions_.begin() + static_cast<long>(item),
                                                [&](auto& other) { return other.partition == one.partition; });
       if (one.producer_id < 0 || one.epoch < 0 || one.epoch > INT16_MAX) {
-        complete(item, {client_errc::invalid_argument, to_string(one.partition) + ": no producer id or no epoch"});
+        complete(item, {client_errc::invalid_argument,
+                        to_string(one.partition) + ": the producer id or epoch is missing or out of range"});
       } else if (is_named_before) {
-        complete(item, {client_errc::invalid_argument, to_string(one.partition) + " is named twice"});
+        complete(item, {client_errc::invalid_argument, to_string(one.partition) + " is specified twice"});
       }
     }
   }

@@ -67,7 +67,7 @@ class quotas_alteration : public item_operation {
     for (std::size_t index = 0; index < alterations_.size(); ++index) {
       const quota_entity& entity = alterations_[index].entity;
       if (!items_.emplace(entity, index).second)
-        complete(index, {client_errc::invalid_argument, to_string(entity) + " is named twice"});
+        complete(index, {client_errc::invalid_argument, to_string(entity) + " is specified twice"});
     }
   }
 

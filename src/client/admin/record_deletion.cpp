@@ -18,7 +18,8 @@ class record_deletion : public leader_operation {
       : leader_operation(partitions_in(wanted)), wanted_(wanted), oldest_(wanted.size(), -1) {
     for (std::size_t item = 0; item < wanted_.size(); ++item) {
       if (wanted_[item].offset < -1)
-        complete(item, {client_errc::invalid_argument, to_string(wanted_[item].partition) + ": a negative offset"});
+        complete(item,
+                 {client_errc::invalid_argument, to_string(wanted_[item].partition) + ": the offset is negative"});
       if (wanted_[item].offset == -1) ends_[wanted_[item].partition] = {};
     }
   }

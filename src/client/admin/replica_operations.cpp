@@ -21,7 +21,7 @@ class partition_operation : public item_operation {
       if (error bad = check_topic(where)) {
         complete(index, std::move(bad));
       } else if (!items_.emplace(where, index).second) {
-        complete(index, {client_errc::invalid_argument, to_string(where) + " is named twice"});
+        complete(index, {client_errc::invalid_argument, to_string(where) + " is specified twice"});
       }
     }
   }

@@ -85,7 +85,7 @@ class share_group_change : public coordinated_operation {
   [[nodiscard]] error outcome_of(const std::string& name, const error& unfinished) const {
     if (has_outcome(name)) return outcomes_.at(name);
     const error whole = outcome(0, unfinished);
-    return whole ? whole : error(client_errc::malformed_response, "the coordinator did not answer for " + name);
+    return whole ? whole : error(client_errc::malformed_response, "the coordinator returned no result for " + name);
   }
 
  private:
@@ -100,7 +100,7 @@ class share_offset_change : public share_group_change {
     for (const group_offset& one : offsets_) {
       const std::string name = to_string(one.partition);
       if (error bad = check_topic(one.partition)) set_outcome(name, std::move(bad));
-      if (one.offset < 0) set_outcome(name, {client_errc::invalid_argument, name + ": a negative offset"});
+      if (one.offset < 0) set_outcome(name, {client_errc::invalid_argument, name + ": the offset is negative"});
     }
     if (std::ranges::all_of(offsets_,
                             [this](const group_offset& one) { return has_outcome(to_string(one.partition)); }))

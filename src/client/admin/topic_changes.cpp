@@ -249,7 +249,7 @@ class topics_deletion : public topic_change {
     const uuid& gone = id(item).is_zero() ? before(item).id : id(item);
     const bool is_another = !gone.is_zero() && !now.id.is_zero() && now.id != gone;
     if (is_another || now.failure == broker_errc::unknown_topic_or_partition) return {};
-    return {client_errc::timed_out, "metadata still show topic " + name(item)};
+    return {client_errc::timed_out, "the metadata still lists topic " + name(item)};
   }
 };
 
@@ -302,7 +302,7 @@ class partitions_creation : public topic_change {
     if (now.failure == broker_errc::unknown_topic_or_partition) return {};  // somebody has deleted the topic
     if (std::cmp_less(now.partitions.size(), topics_[item].count)) {
       return {broker_errc::leader_not_available,
-              name(item) + " has " + std::to_string(now.partitions.size()) + " partitions yet"};
+              name(item) + " has " + std::to_string(now.partitions.size()) + " partitions so far"};
     }
     return leaderless_from(before(item).partitions.size(), now);
   }

@@ -17,15 +17,15 @@ std::string_view advice_for(const std::error_code& code) {
   if (code.category() != client_category()) return {};
   switch (static_cast<client_errc>(code.value())) {
     case client_errc::resolve_failed:
-      return "see whether bootstrap.servers has the right name";
+      return "check the host name in bootstrap.servers";
     case client_errc::connect_failed:
-      return "see whether the broker runs, and whether bootstrap.servers has the right address";
+      return "check that the broker is running and that the address in bootstrap.servers is correct";
     case client_errc::request_timed_out:
-      return "see whether bootstrap.servers has the right port, and whether it uses TLS (security.protocol)";
+      return "check the port in bootstrap.servers, and whether that port requires TLS (security.protocol)";
     case client_errc::connection_lost:
-      return "see whether bootstrap.servers and security.protocol are right";
+      return "check bootstrap.servers and security.protocol";
     case client_errc::not_kafka:
-      return "see whether bootstrap.servers has the right port";
+      return "check the port in bootstrap.servers";
     default:
       return {};
   }

@@ -36,7 +36,7 @@ void broker_directory::set_bootstrap(std::vector<node> bootstrap, network_action
       ++one;
       continue;
     }
-    close_all(one->second, "is no bootstrap server any more", out);
+    close_all(one->second, "the address is no longer a bootstrap server", out);
     changed_.erase(one->first);
     one = brokers_.erase(one);
   }
@@ -64,7 +64,7 @@ void broker_directory::add(const node& address, network_actions& out) {
   if (!moved) return;
   entry.failures = 0;
   entry.retry_at = {};
-  close_all(entry, "the broker moved", out);
+  close_all(entry, "the broker's address changed", out);
 }
 
 void broker_directory::close_all(broker& entry, const char* why, network_actions& out) {
@@ -82,7 +82,7 @@ void broker_directory::update(const std::vector<node>& brokers, network_actions&
   learn(brokers, out);
   for (auto& [id, entry] : brokers_) {
     if (id < 0 || entry.in_metadata || !std::exchange(entry.silent, false)) continue;
-    constexpr const char* why = "keeps silent, and metadata do not name it any more";
+    constexpr const char* why = "the broker is not responding and is no longer in the cluster metadata";
     out.log.push_back({log_level::warning, describe(id) + ": " + why});
     close_all(entry, why, out);
   }
@@ -95,11 +95,11 @@ void broker_directory::ask_bootstrap_next() {
 
 void broker_directory::start_anew(network_actions& out) {
   if (config_.metadata_recovery == metadata_recovery::none) return;
-  out.log.push_back({log_level::info, "the cluster asks this client to begin anew with the bootstrap servers"});
+  out.log.push_back({log_level::info, "the cluster requires this client to reconnect to the bootstrap servers"});
   for (auto& [id, entry] : brokers_) {
     entry.in_metadata = false;
     entry.outdated = id >= 0;  // requests in flight there continue
-    if (id < 0) close_all(entry, "metadata are asked for anew", out);
+    if (id < 0) close_all(entry, "reconnecting to refresh the metadata", out);
   }
 }
 
@@ -330,7 +330,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason
   if (const error news = bootstrap_timeout_.take_news(now)) {
-    const std::string effect = "no broker can be reached so far, and calls wait for one: ";
+    const std::string effect = "no broker is reachable yet, so calls are waiting: ";
     out.log.push_back({log_level::error, effect + news.message()});
   }
   return where;
@@ -364,8 +364,9 @@ void broker_directory::throttled(broker_lane where, steady_time now, steady_time
     return;
   entry.reported_throttling = now;
   const auto pause = std::chrono::duration_cast<std::chrono::milliseconds>(until - now);
-  out.log.push_back({log_level::warning, describe(node_id) + " throttles this client for " +
-                                             std::to_string(pause.count()) + " ms, because it uses up its quota"});
+  out.log.push_back({log_level::warning, describe(node_id) + " is throttling this client for " +
+                                             std::to_string(pause.count()) +
+                                             " ms because the client exceeded its quota"});
 }
 
 std::vector<broker_condition> broker_directory::take_conditions() {

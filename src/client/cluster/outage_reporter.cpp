@@ -74,10 +74,10 @@ action::write_log line_of(const outage& reported) {
     const char* ends;
   };
   constexpr words of[] = {
-      {"no broker says where to read: ", "brokers answer again"},
-      {"the group does not have this consumer, or not its offsets: ", "the group has this consumer again"},
-      {"cannot be read: ", "a topic that could not be read is there, or no longer wanted"},
-      {"stalled: ", "the stalled partitions make progress, or are no longer wanted"},
+      {"cannot get metadata from any broker: ", "brokers are responding again"},
+      {"cannot join the group or fetch its committed offsets: ", "the consumer is active in its group again"},
+      {"cannot read a topic: ", "a topic that could not be read is now available or no longer needed"},
+      {"stalled: ", "the stalled partitions are making progress again or are no longer needed"},
   };
   const words& about = of[static_cast<std::size_t>(reported.about)];
   if (!reported.why) return {log_level::info, about.ends};

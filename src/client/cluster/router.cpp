@@ -232,7 +232,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   const auto version = link.versions.best(key, request.version_max);
   if (!version) {
     return fail(std::move(request), directory_.describe(node_id),
-                {client_errc::unsupported_version, "the broker supports no version that can carry this request"},
+                {client_errc::unsupported_version, "the broker supports no API version that can encode this request"},
                 write_outcome::not_written);
   }
   fit_to_version(request.request, *version);
@@ -283,8 +283,9 @@ void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
       continue;
     }
     const error& last = directory_.last_failure();
-    const char* otherwise = muted_until_.contains({node_id, next->lane}) ? "the broker throttles this client (a quota)"
-                                                                         : "no connection became ready in time";
+    const char* otherwise = muted_until_.contains({node_id, next->lane})
+                                ? "the broker is throttling this client (quota exceeded)"
+                                : "no connection became ready in time";
     error why(client_errc::request_timed_out, last ? last.message() : otherwise);
     fail(std::move(*next), node_id == any_node ? "any broker" : directory_.describe(node_id), std::move(why),
          write_outcome::not_written);
@@ -306,7 +307,7 @@ void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_
   for (outgoing& request : ready) {
     if (state == broker_directory::state::unknown) {
       fail(std::move(request), directory_.describe(node_id),
-           {client_errc::connect_failed, "metadata does not name this broker"}, write_outcome::not_written);
+           {client_errc::connect_failed, "the broker is not in the cluster metadata"}, write_outcome::not_written);
     } else {
       send_one(std::move(request), node_id, on, now);
     }

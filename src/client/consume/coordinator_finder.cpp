@@ -23,7 +23,8 @@ std::optional<node> coordinator_finder::on_reply(const reply& answer, steady_tim
     why = {static_cast<broker_errc>(found->error_code), "FindCoordinator to " + answer.broker};
   }
   if (!why && (found->node_id < 0 || found->host.empty())) {
-    why = {client_errc::malformed_response, "FindCoordinator to " + answer.broker + " names no coordinator"};
+    why = {client_errc::malformed_response,
+           "FindCoordinator to " + answer.broker + ": the response contains no coordinator"};
   }
   if (why) {
     retry(std::move(why), now);

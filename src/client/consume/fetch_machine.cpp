@@ -94,7 +94,7 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
     if (known.offset < 0) {
       reset(*found,
             {client_errc::no_such_offset,
-             "the group has stored no offset of " + to_string(where) + ", and auto.offset.reset is none"},
+             "the group has no committed offset for " + to_string(where) + ", and auto.offset.reset is none"},
             now);
       continue;
     }
@@ -172,7 +172,7 @@ outage_reporter::findings fetch_machine::missing(const cluster_view& view) const
     const partition_view* partition = view.find(where.topic, where.partition);
     if (!partition) {
       out.emplace(where.topic, error(broker_errc::unknown_topic_or_partition,
-                                     "there is no " + to_string(where) + ": the topic has " +
+                                     "there is no partition " + to_string(where) + ": the topic has " +
                                          std::to_string(topic->partitions.size()) + " partitions")
                                    .with_partition(where));
     }

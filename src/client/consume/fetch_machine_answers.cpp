@@ -147,8 +147,10 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
       }
       const bool is_found = reported.offset >= 0;
       if (!is_found && state.end_before < 0) {
-        on_error(*partition, {client_errc::malformed_response, "ListOffsets to " + answer.broker + " names no offset"},
-                 cluster, now);
+        on_error(
+            *partition,
+            {client_errc::malformed_response, "ListOffsets to " + answer.broker + ": the response contains no offset"},
+            cluster, now);
         continue;
       }
       // There is no record that recent: continue with those that arrived since the look-up began.
@@ -253,10 +255,10 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
     return;
   }
   const bool is_known = epoch >= 0 && end_offset >= 0;
-  std::string what = "what was read up to offset " + std::to_string(state.offset) + ", of leader epoch " +
-                     std::to_string(state.offset_epoch) + ", is no longer in the log, which ";
+  std::string what = "the records read up to offset " + std::to_string(state.offset) + " (leader epoch " +
+                     std::to_string(state.offset_epoch) + ") are no longer in the log, which ";
   what += is_known ? "has leader epoch " + std::to_string(epoch) + " up to offset " + std::to_string(end_offset)
-                   : std::string("has nothing of that epoch");
+                   : std::string("has no records from that epoch");
   if (reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
@@ -272,9 +274,9 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
 
 void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
   partition_state& state = partition.second;
-  std::string what = "the topic has the id " + id.str() + " now, in place of " + state.topic_id.str();
+  std::string what = "the topic id is now " + id.str() + " instead of " + state.topic_id.str();
   if (static_cast<std::size_t>(partition.first.partition) >= partitions) {
-    what += ", and has only " + std::to_string(partitions) + " partitions";
+    what += ", and the topic has only " + std::to_string(partitions) + " partitions";
   }
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
@@ -329,8 +331,8 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
     on_records(partition, response, from, now);
     if (response.preferred_read_replica >= 0) {
       const std::string node = std::to_string(response.preferred_read_replica);
-      log_.push_back(
-          {log_level::debug, to_string(partition.first) + " is read from node " + node + ", which is nearer"});
+      log_.push_back({log_level::debug, to_string(partition.first) + " is now fetched from node " + node +
+                                            ", the preferred read replica"});
       state.preferred = response.preferred_read_replica;
       state.preferred_until = now + config_.connection.metadata_max_age;
     }
@@ -340,8 +342,8 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   if (code == broker_errc::offset_out_of_range) return out_of_range(partition, why, now);
   if (code == broker_errc::corrupt_message && state.preferred < 0) {
     // Kafka calls this error retriable, but a damaged log does not repair itself. Another replica may be intact.
-    why = {client_errc::corrupt_batch, "the broker finds its log damaged at offset " + std::to_string(state.offset) +
-                                           ", seek beyond it to go on: " + why.message()};
+    why = {client_errc::corrupt_batch, "the broker reports a corrupt log at offset " + std::to_string(state.offset) +
+                                           " (seek past it to continue): " + why.message()};
     why = why.with_partition(partition.first, state.offset + 1);
   }
   const std::uint64_t before = cluster.view().version;
@@ -383,7 +385,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     if (step == protocol::batch_step::failed) {
       const protocol::batch_failure& bad = reader.failure();
       failure = bad.reason.with_context("offsets " + std::to_string(bad.base_offset) + " to " +
-                                        std::to_string(bad.next_offset - 1) + ", seek beyond them to go on");
+                                        std::to_string(bad.next_offset - 1) + " (seek past them to continue)");
       failure = failure.with_partition(partition.first, offset_after_failure(reader, state.offset));
       state.now = phase::stopped;
       break;
@@ -416,7 +418,7 @@ void fetch_machine::on_standstill(entry& partition, steady_time now) {
   partition_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.standstills++, random_);
   state.last_error = {client_errc::corrupt_batch,
-                      "again and again only batches that end before offset " + std::to_string(state.offset)};
+                      "the broker keeps returning only batches that end before offset " + std::to_string(state.offset)};
   constexpr unsigned lasting = 3;
   if (state.standstills != lasting) return;
   state.reported_failure = state.last_error.code();
@@ -433,7 +435,7 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
   if (state.resets == 0 && reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
-                                            ": reading goes on as auto.offset.reset says"});
+                                            "; resetting the position according to auto.offset.reset"});
   }
   reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
@@ -470,7 +472,7 @@ void fetch_machine::on_error(entry& partition, const error& why, metadata& clust
   }
   if (why.code().category() == broker_category() && !needs_help(why)) {
     // Such as UNKNOWN_SERVER_ERROR. The next response may be good; otherwise the partition is reported as stalled.
-    const std::string line = "fetch of " + to_string(partition.first) + " is tried again: " + why.message();
+    const std::string line = "fetch of " + to_string(partition.first) + " failed and will be retried: " + why.message();
     if (is_new) log_.push_back({log_level::warning, line});
     return;
   }

@@ -20,7 +20,7 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
   const topic_view* topic = cluster.view().find(where.topic);
   if (!topic || state.held) {
     const error& why = cluster.last_failure();
-    return why ? why : error(client_errc::timed_out, "no broker has described the topic");
+    return why ? why : error(client_errc::timed_out, "no broker has returned metadata for the topic");
   }
   if (topic->failure) return topic->failure;
   const partition_view* known = cluster.view().find(where.topic, where.partition);
@@ -29,21 +29,23 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
   const std::int32_t node_id = state.now == phase::fetching && state.source >= 0 ? state.source : known->leader;
   const std::string broker = brokers.describe(node_id);
   if (brokers.throttles(node_id, now))
-    return {broker_errc::throttling_quota_exceeded, broker + " throttles this client"};
+    return {broker_errc::throttling_quota_exceeded, broker + " is throttling this client"};
   const char* request = state.now == phase::looking_up ? "ListOffsets to "
                         : state.now == phase::checking ? "OffsetForLeaderEpoch to "
                                                        : "Fetch to ";
   const steady_time due = answer_due(state);
-  if (due != never && due + stall_check <= now) return {client_errc::timed_out, request + broker + " is not answered"};
+  if (due != never && due + stall_check <= now)
+    return {client_errc::timed_out, request + broker + " has received no response"};
   if (state.last_error) return state.last_error;
   if (state.now != phase::fetching || state.end < 0) {
-    return {client_errc::timed_out, request + broker + " is answered without a word about it"};
+    return {client_errc::timed_out, request + broker + ": the response omits this partition"};
   }
   if (config_.read_committed && state.stable_end <= state.offset) {
-    return {client_errc::timed_out, "a transaction is open since offset " + std::to_string(state.offset)};
+    return {client_errc::timed_out,
+            "waiting for an open transaction that begins at offset " + std::to_string(state.offset)};
   }
-  return {client_errc::timed_out, request + broker + " brings no records from offset " + std::to_string(state.offset) +
-                                      " on, but the end is " + std::to_string(state.end)};
+  return {client_errc::timed_out, request + broker + " returns no records from offset " + std::to_string(state.offset) +
+                                      ", although the end offset is " + std::to_string(state.end)};
 }
 
 void fetch_machine::count_turns(partition_state& state, bool is_at_end) const {

@@ -69,12 +69,14 @@ error group_assignment::check_commit(const topic_partition& where, std::uint64_t
   if (tenure == any_tenure) return {};
   // The partition's new owner has started at the group's committed offset. Another offset would mislead it.
   if (tenure == 0 || !member.assigned().contains(where)) {
-    return error(broker_errc::illegal_generation, to_string(where) + " is not this member's").with_partition(where);
+    return error(broker_errc::illegal_generation, to_string(where) + " is not assigned to this member")
+        .with_partition(where);
   }
   // Another member may have had the partition meanwhile, so the group may be further than what was read before.
   const auto current = tenures_.find(where);
   if (current != tenures_.end() && current->second == tenure) return {};
-  return error(broker_errc::illegal_generation, to_string(where) + " was lost since, and came again")
+  return error(broker_errc::illegal_generation,
+               to_string(where) + " was unassigned and assigned again after the records were read")
       .with_partition(where);
 }
 
@@ -106,8 +108,9 @@ void group_assignment::complete(pending_release what, const error& failure, grou
     return;
   }
   for (const topic_partition& where : what.partitions) tenures_.erase(where);
-  offsets_.forget({what.partitions.begin(), what.partitions.end()},
-                  {broker_errc::rebalance_in_progress, "the partitions were revoked before their offsets were stored"});
+  offsets_.forget(
+      {what.partitions.begin(), what.partitions.end()},
+      {broker_errc::rebalance_in_progress, "the partitions were revoked before their offsets were committed"});
   member.revoked(now);
 }
 

@@ -15,7 +15,7 @@ namespace kafka::client {
 /// For log lines: names the first partitions and counts the others.
 [[nodiscard]] inline std::string names_of(const std::vector<topic_partition>& partitions) {
   constexpr std::size_t named_max = 20;
-  if (partitions.empty()) return "nothing new";
+  if (partitions.empty()) return "no new partitions";
   std::string out;
   const std::size_t named = std::min(partitions.size(), named_max);
   for (std::size_t index = 0; index < named; ++index) out += (index > 0 ? ", " : "") + to_string(partitions[index]);
@@ -31,11 +31,11 @@ namespace kafka::client {
     case kind::assigned:
       break;
     case kind::revoking:
-      return {log_level::info, begin + "gives up " + names_of(news.partitions)};
+      return {log_level::info, begin + "revoking " + names_of(news.partitions)};
     case kind::lost:
       return {log_level::warning, begin + "lost " + names_of(news.partitions) + ": " + news.why.what()};
     case kind::failed:
-      return {log_level::warning, begin + "this member is refused: " + news.why.what()};
+      return {log_level::warning, begin + "this member was rejected: " + news.why.what()};
   }
   return {log_level::info, begin + "assigned " + names_of(news.partitions)};
 }

@@ -162,7 +162,7 @@ void group_session::send_membership(request_id& next_id, steady_time now, std::v
   // A member that joins earlier could mistake the first offsets of a new group for older ones.
   if (waits_for_history()) return;
   if (member_->is_leaving() && member_asks_.waits_for_others) {
-    forget_member_request({client_errc::cancelled, "the member leaves"}, now);
+    forget_member_request({client_errc::cancelled, "the member is leaving the group"}, now);
   }
   if (auto request = member_->next_request(now)) {
     const bool joins = std::holds_alternative<protocol::join_group_request>(*request);
@@ -267,19 +267,20 @@ error group_session::why_waiting(const broker_directory& brokers, steady_time no
   if (last_failure()) return last_failure();
   if (stalls_.was_refused()) return stalls_.last_refusal();
   if (lookups_.partitions_waiting() > 0 && lookups_.waits_for_commit()) {
-    return {client_errc::timed_out, "the look-up of offsets waits for an earlier commit"};
+    return {client_errc::timed_out, "the offset lookup is waiting for an earlier commit"};
   }
   for (const auto& [id, one] : in_flight_) {
     if (one.what == asked::commit || one.what == asked::status || one.at + stall_check > now) continue;
     const std::string broker = one.node == any_node ? "any broker" : brokers.describe(one.node);
     if (brokers.throttles(one.node, now)) {
-      return {broker_errc::throttling_quota_exceeded, broker + " throttles this client"};
+      return {broker_errc::throttling_quota_exceeded, broker + " is throttling this client"};
     }
-    return {client_errc::timed_out, std::string(to_string(one.key)) + " to " + broker + " is not answered"};
+    return {client_errc::timed_out, std::string(to_string(one.key)) + " to " + broker + " has received no response"};
   }
   if (stalls_.last_refusal()) return stalls_.last_refusal();
-  return {client_errc::timed_out,
-          !coordinator_.is_known() ? "no coordinator is known" : "the coordinator does not admit it"};
+  return {client_errc::timed_out, !coordinator_.is_known()
+                                      ? "no coordinator is known"
+                                      : "the coordinator has not admitted this member to the group"};
 }
 
 void group_session::check_stall(const metadata& cluster, const broker_directory& brokers, steady_time now,

@@ -49,7 +49,7 @@ std::vector<node> group_session::on_coordinator(const reply& answer, steady_time
   }
   // A JoinGroup may wait at the former coordinator for minutes, in vain.
   if (member_asks_.node != coordinator_.node_id()) {
-    forget_member_request({client_errc::connection_lost, "the group has another coordinator now"}, now);
+    forget_member_request({client_errc::connection_lost, "the group's coordinator has changed"}, now);
   }
   if (!protocol_chosen_ && !member_->is_gone()) {
     protocol_chosen_ = true;

@@ -62,7 +62,7 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
   if (joining_.lasts() >= stall_check) {
     out = stall{{}, joining_.lasts(), why_waiting()};
   } else if (const auto free = is_long_idle ? free_partition(topics, view) : std::nullopt) {
-    const std::string what = "this member has no partitions, though nobody has " + to_string(*free);
+    const std::string what = "this member has no partitions, although no member is assigned " + to_string(*free);
     out = stall{{}, idle_.lasts(), {client_errc::timed_out, what}};
   } else {
     last_refusal_ = {};

@@ -36,7 +36,7 @@ error group_subscription::match_in_client(metadata& cluster, steady_time now) {
   if (!matcher) {
     // The coordinator's patterns have another syntax, and this one was meant for it.
     return {client_errc::invalid_argument,
-            "the coordinator cannot match patterns, and " + pattern_ + " is none of this client: " + problem};
+            "the coordinator does not support patterns, and the client cannot compile " + pattern_ + ": " + problem};
   }
   cluster.want_matching(std::move(matcher), now, matches_internal_);
   passed_version_ = 0;

@@ -111,10 +111,10 @@ void offset_lookups::expire(steady_time now, const error& cause) {
   for (call& one : calls_) {
     if (now < one.deadline) continue;
     const auto& [where, first] = *one.missing.begin();
-    std::string why = "the group's coordinator did not answer";
-    if (first.first_fetch == unrequested) why = "an earlier commit of it has not completed";
+    std::string why = "the group's coordinator did not respond";
+    if (first.first_fetch == unrequested) why = "an earlier commit for the partition has not completed";
     if (cause) why = cause.message();
-    finish(one, {client_errc::timed_out, "no offset of " + to_string(where) + ": " + why});
+    finish(one, {client_errc::timed_out, "could not fetch the committed offset of " + to_string(where) + ": " + why});
   }
   std::erase_if(calls_, [](const call& one) { return one.missing.empty(); });
 }

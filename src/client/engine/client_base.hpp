@@ -50,9 +50,9 @@ void guarded(const log_handler& log, std::string_view what, Function&& function)
   try {
     std::forward<Function>(function)();
   } catch (const std::exception& thrown) {
-    if (log) log(log_level::error, std::string(what) + " threw: " + thrown.what());
+    if (log) log(log_level::error, std::string(what) + " threw an exception: " + thrown.what());
   } catch (...) {
-    if (log) log(log_level::error, std::string(what) + " threw");
+    if (log) log(log_level::error, std::string(what) + " threw an exception");
   }
 }
 

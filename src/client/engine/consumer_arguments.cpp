@@ -24,13 +24,13 @@ bool is_text(std::string_view text) {
 
 error check_topic(const std::string& topic) {
   if (topic.empty()) return invalid("the name of a topic is empty");
-  if (!is_text(topic)) return invalid("the name of a topic is no UTF-8, or is too long");
+  if (!is_text(topic)) return invalid("the name of a topic is too long or is not valid UTF-8");
   return {};
 }
 
 error check_partition(const topic_partition& partition) {
   if (error bad = check_topic(partition.topic)) return bad;
-  if (partition.partition < 0) return invalid(to_string(partition) + ": partitions count from 0");
+  if (partition.partition < 0) return invalid(to_string(partition) + ": the partition number is negative");
   return {};
 }
 
@@ -54,10 +54,10 @@ error check_position(const topic_partition& partition, position from) {
   if (error bad = check_partition(partition)) return bad;
   const bool is_offset = from.what() == position::kind::absolute;
   if (is_offset && from.value() < 0) {
-    return invalid(to_string(partition) + ": no offset is " + std::to_string(from.value()));
+    return invalid(to_string(partition) + ": invalid offset " + std::to_string(from.value()));
   }
   if (from.what() == position::kind::timestamp && from.value() < -1) {
-    return invalid(to_string(partition) + ": no record is of the time " + std::to_string(from.value()));
+    return invalid(to_string(partition) + ": invalid timestamp " + std::to_string(from.value()));
   }
   return {};
 }
@@ -65,8 +65,9 @@ error check_position(const topic_partition& partition, position from) {
 error positions_of(std::span<const group_offset> offsets, group::offsets::positions& out) {
   for (const group_offset& one : offsets) {
     if (error bad = check_partition(one.partition)) return bad;
-    if (one.offset < 0) return invalid(to_string(one.partition) + ": no offset is " + std::to_string(one.offset));
-    if (!is_text(one.metadata)) return invalid(to_string(one.partition) + ": the metadata are no UTF-8, or too long");
+    if (one.offset < 0) return invalid(to_string(one.partition) + ": invalid offset " + std::to_string(one.offset));
+    if (!is_text(one.metadata))
+      return invalid(to_string(one.partition) + ": the metadata is too long or is not valid UTF-8");
     out[one.partition] = {one.offset, one.leader_epoch, one.metadata};
   }
   return {};

@@ -34,7 +34,8 @@ error consumer_engine::assign_by_application(Event event, const Fill& fill) {
   {
     const auto guard = lock();
     if (!partitions_.begin_assignment()) {
-      return {client_errc::invalid_state, "topics are subscribed to; unsubscribe() before assigning partitions"};
+      return {client_errc::invalid_state,
+              "the consumer is subscribed to topics; call unsubscribe() before assigning partitions"};
     }
     fetched_.clear();
     inbox_.forget_refusal();
@@ -82,7 +83,7 @@ error consumer_engine::prepare_subscription(const std::set<std::string>& topics)
   const auto guard = lock();
   if (!partitions_.subscribe(topics)) {
     return {client_errc::invalid_state,
-            "partitions are assigned by hand; assign({}) or unsubscribe() before subscribing"};
+            "partitions are assigned manually; call assign({}) or unsubscribe() before subscribing"};
   }
   inbox_.forget_refusal();
   fetched_.look_again();

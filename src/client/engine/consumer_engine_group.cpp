@@ -58,7 +58,7 @@ void consumer_engine::on_automatic_commit(const error& failure) {
   if (of_rebalance) return;
   if (std::exchange(reported_unstored_, static_cast<bool>(failure)) || !failure) return;
   locked([&] { inbox_.add_error(failure, hearing::everything, true); });
-  if (config_.log) config_.log(log_level::warning, std::string("positions are not stored: ") + failure.what());
+  if (config_.log) config_.log(log_level::warning, std::string("could not commit offsets: ") + failure.what());
   wake_waiter();
 }
 
@@ -127,12 +127,12 @@ void consumer_engine::on_assigned(assignment_change& news) {
           if (news.made_again.contains(where)) {
             fetched_.add_failure(
                 where, made.version,
-                {client_errc::topic_recreated, to_string(where) + ": the topic was recreated while it was read"});
+                {client_errc::topic_recreated, to_string(where) + ": the topic was recreated while it was being read"});
           }
         } else if (config_.offset_reset == offset_reset::none) {
           fetched_.add_failure(where, made.version,
-                               {client_errc::no_such_offset, "the group has stored no offset of " + to_string(where) +
-                                                                 ", and auto.offset.reset is none"});
+                               {client_errc::no_such_offset, "the group has no committed offset for " +
+                                                                 to_string(where) + ", and auto.offset.reset is none"});
           added.partitions.push_back({.partition = where, .from = from, .version = made.version, .is_stopped = true});
           continue;
         } else {

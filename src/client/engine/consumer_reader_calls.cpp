@@ -19,14 +19,14 @@ error consumer_reader::subscribe_matching(std::string pattern, topic_matcher own
   if (pattern.empty()) return {client_errc::invalid_argument, "an empty pattern matches no topic"};
   std::string problem;
   if (config_.group_protocol != group_protocol::consumer && !own && !matcher_of(pattern, problem)) {
-    return {client_errc::invalid_argument, "the pattern " + pattern + ": " + problem};
+    return {client_errc::invalid_argument, "invalid pattern " + pattern + ": " + problem};
   }
   return join_group({{}, std::move(pattern), std::move(own)});
 }
 
 error consumer_reader::join_group(event::topics_subscribed wanted) {
   if (error ended = end_of_use()) return ended;
-  if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing needs group.id"};
+  if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing requires group.id"};
   if (error refused = prepare_subscription(wanted.topics)) return refused;
   runtime_->post(std::move(wanted));
   return {};

@@ -95,7 +95,7 @@ class poll_waiter {
   std::atomic<bool> abandoned_{false};
   std::atomic<bool> closed_{false};
   std::atomic<std::uint32_t> wakeups_{0};
-  static_assert(std::atomic<std::uint32_t>::is_always_lock_free, "a signal's handler counts it up");
+  static_assert(std::atomic<std::uint32_t>::is_always_lock_free, "a signal handler increments it");
 
   mutable std::mutex mutex_;  // guards what follows, and the engine's table, queue and inbox
   bool listening_ = false;    // a thread is in wait()

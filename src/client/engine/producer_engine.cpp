@@ -202,24 +202,24 @@ const producer_engine::topic_route* producer_engine::route_to(std::string_view t
 error producer_engine::no_partition(const topic_route& route, const message& record, std::int32_t partition) const {
   const std::string topic = "topic " + std::string(record.topic);
   if (!record.partition && config_.partitioner == partitioning::manual && !config_.custom_partitioner) {
-    return {client_errc::invalid_argument, "a record for " + topic + " names no partition, and partitioner is manual"};
+    return {client_errc::invalid_argument, "a record for " + topic + " has no partition, but partitioner is manual"};
   }
   return {client_errc::invalid_argument, topic + " has " + std::to_string(route.queues.size()) +
-                                             " partitions, none with number " + std::to_string(partition)};
+                                             " partitions, so there is no partition " + std::to_string(partition)};
 }
 
 error producer_engine::why_impossible(const message& record) const {
-  if (record.topic.empty()) return {client_errc::invalid_argument, "a record's topic has no name"};
+  if (record.topic.empty()) return {client_errc::invalid_argument, "the record's topic name is empty"};
   if (record.topic.size() > topic_name_max) {
-    return {client_errc::invalid_argument, "a topic's name of " + std::to_string(record.topic.size()) +
-                                               " bytes is longer than " + std::to_string(topic_name_max)};
+    return {client_errc::invalid_argument, "the topic name is " + std::to_string(record.topic.size()) +
+                                               " bytes long, but the limit is " + std::to_string(topic_name_max)};
   }
   if (protocol::replace_malformed_utf8(record.topic) != record.topic) {
-    return {client_errc::invalid_argument, "a topic's name is not UTF-8"};
+    return {client_errc::invalid_argument, "the topic name is not valid UTF-8"};
   }
   if (record.partition && *record.partition < 0) {
     return {client_errc::invalid_argument, "partition " + std::to_string(*record.partition) + " of topic " +
-                                               std::string(record.topic) + ": numbers begin at 0"};
+                                               std::string(record.topic) + ": the partition number is negative"};
   }
   if (record.timestamp < -1) return why_refused({accumulator::append_status::impossible_time}, record);
   if (records_.exceeds_limit(record)) return why_refused({accumulator::append_status::too_large}, record);
@@ -263,15 +263,15 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
   if (refused.status == accumulator::append_status::closed) return producer_closed();
   if (refused.status == accumulator::append_status::paused) return why_not_admitted();
   if (refused.status == accumulator::append_status::impossible_time) {
-    return {client_errc::invalid_argument, "timestamp " + std::to_string(record.timestamp) + " of a record for topic " +
-                                               std::string(record.topic) +
-                                               ": Kafka has none before 1970; -1 means now"};
+    return {client_errc::invalid_argument,
+            "timestamp " + std::to_string(record.timestamp) + " of a record for topic " + std::string(record.topic) +
+                ": Kafka does not support timestamps before 1970; use -1 for the current time"};
   }
   std::size_t bytes = record.key.size() + record.value.size();
   for (const bytes_view piece : record.value_pieces) bytes += piece.size();
   std::string cause = "a record of " + std::to_string(bytes) + " bytes for topic " + std::string(record.topic);
   if (refused.wanted_bytes > 0) {
-    cause += " takes a buffer of " + std::to_string(refused.wanted_bytes) + " bytes, and buffer.memory has " +
+    cause += " needs a buffer of " + std::to_string(refused.wanted_bytes) + " bytes, but buffer.memory is " +
              std::to_string(config_.buffer_memory);
   } else {
     cause += " is larger than max.request.size (" + std::to_string(records_.limits().record) + ")";
@@ -281,7 +281,7 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
 
 error producer_engine::why_not_admitted() const {
   if (closing_) return producer_closed();
-  return {client_errc::invalid_state, "a transactional producer sends between begin and commit or abort"};
+  return {client_errc::invalid_state, "a transactional producer can send only inside a transaction"};
 }
 
 producer_engine::taken producer_engine::try_append(std::span<const message> records, delivery_callback* done,
@@ -357,7 +357,7 @@ error producer_engine::topic_timed_out(const message& record) const {
       std::cmp_greater_equal(*record.partition, route->queues.size())) {
     return no_partition(*route, record, *record.partition);
   }
-  std::string cause = "topic " + std::string(record.topic) + " is not known after max.block.ms";
+  std::string cause = "topic " + std::string(record.topic) + " was not found in the metadata within max.block.ms";
   if (route && route->failure) {
     cause += ": " + route->failure.message();
   } else {

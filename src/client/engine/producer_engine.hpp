@@ -367,7 +367,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   return {client_errc::closed, "the producer was closed"};
 }
 [[nodiscard]] inline error buffer_timed_out() {
-  return {client_errc::buffer_full, "buffer.memory was used up for longer than max.block.ms"};
+  return {client_errc::buffer_full, "buffer.memory was exhausted for longer than max.block.ms"};
 }
 
 }  // namespace kafka::client

@@ -10,7 +10,7 @@ namespace kafka::client {
 namespace {
 
 error still_waiting() {
-  return {client_errc::timed_out, "records still wait for their topics or for room"};
+  return {client_errc::timed_out, "records are still waiting for topic metadata or buffer space"};
 }
 
 }  // namespace
@@ -130,7 +130,7 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   lock_type lock(mutex_);
   if (std::holds_alternative<transaction_call::init>(call) && !choose_transactions()) {
     lock.unlock();
-    done({client_errc::invalid_state, "init_transactions after a send without a transaction"});
+    done({client_errc::invalid_state, "init_transactions was called after a non-transactional send"});
     return 0;
   }
   const bool begins = std::holds_alternative<transaction_call::begin>(call);

@@ -38,8 +38,8 @@ bool add_to_run(producer_batch& run, const message& record, const record_note& n
 }
 
 error unknown_partition(const declared_topic& topic, std::size_t count) {
-  return {client_errc::invalid_argument,
-          "topic " + topic.name() + " has " + std::to_string(count) + " partitions, and the record is for another"};
+  return {client_errc::invalid_argument, "topic " + topic.name() + " has " + std::to_string(count) +
+                                             " partitions, and the record's partition is not one of them"};
 }
 
 }  // namespace
@@ -183,7 +183,8 @@ void producer_engine::fail_run(waiting_record& run, const error& why) {
 error producer_engine::run_timed_out(const waiting_record& run) const {
   const auto* const known = table_->find(run.topic->name_);
   const error& last = known && known->second->failure ? known->second->failure : unreachable_;
-  return {client_errc::timed_out, "topic " + run.topic->name_ + " is not known after delivery.timeout.ms" +
+  return {client_errc::timed_out, "topic " + run.topic->name_ +
+                                      " was not found in the metadata within delivery.timeout.ms" +
                                       (last ? ": " + last.message() : std::string())};
 }
 

@@ -27,7 +27,7 @@ bool producer_engine::append(std::span<const message> records, delivery_callback
   if (first.status == engine_status::accepted) return true;
   if (first.status == engine_status::failed) return false;
   if (runtime_->inside()) {
-    failure = {client_errc::would_deadlock, "a send from inside a callback would have to wait"};
+    failure = {client_errc::would_deadlock, "a send from inside a callback would have to block"};
     return false;
   }
   blocked_sender sender;
@@ -121,9 +121,9 @@ engine_status producer_engine::append_enqueued(const message& record, delivery_c
   try {
     return append_admitted({&record, 1}, &done, false, failure, since).status;
   } catch (const std::exception& thrown) {
-    failure = {client_errc::handler_failed, std::string("choosing the partition of a record threw: ") + thrown.what()};
+    failure = {client_errc::handler_failed, std::string("the partitioner threw an exception: ") + thrown.what()};
   } catch (...) {
-    failure = {client_errc::handler_failed, "choosing the partition of a record threw"};
+    failure = {client_errc::handler_failed, "the partitioner threw an exception"};
   }
   return engine_status::failed;
 }
@@ -156,7 +156,7 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
   }
   if (!failure && transaction_failed_) failure = transaction_failure_;
   if (!failure) {
-    failure = {client_errc::buffer_full, "records with more than buffer.memory wait for their topics or for room"};
+    failure = {client_errc::buffer_full, "the records waiting for topic metadata or buffer space exceed buffer.memory"};
   }
   fail_records(std::move(callback), failure);
   return 0;
@@ -177,7 +177,7 @@ bool producer_engine::withdraw(std::uint64_t turn) {
   if (!record) return false;
   runtime_->wake();  // for the records and calls after it
   // Not `cancelled`: the transaction's other operations would end with operation_aborted, as if they were meant.
-  fail_transaction({broker_errc::transaction_abortable, "a record of the transaction was cancelled"});
+  fail_transaction({broker_errc::transaction_abortable, "a record in the transaction was cancelled"});
   if (record != in_hand_) return true;
   record->removed_for = cancelled_by_user();
   return false;

@@ -14,10 +14,10 @@ constexpr std::size_t problems_max = 100;
 constexpr std::size_t failed_ranges_max = 10'000;
 
 void check_for_sharing(const consumer_config& config) {
-  if (config.group_id.empty()) throw error(client_errc::invalid_config, "a share consumer needs group.id");
+  if (config.group_id.empty()) throw error(client_errc::invalid_config, "a share consumer requires group.id");
   const auto refuse = [&](const std::string& key) {
     throw error(client_errc::invalid_config,
-                key + " cannot be set for a share consumer: set share." + key + " of the group " + config.group_id);
+                key + " cannot be set for a share consumer: set share." + key + " on the group " + config.group_id);
   };
   if (config.offset_reset != offset_reset::latest) refuse("auto.offset.reset");
   if (config.read_committed) refuse("isolation.level");
@@ -122,7 +122,8 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
 
 share_engine::poll_result share_engine::poll(poll_request request, steady_time until,
                                              const std::function<bool()>& interrupted) {
-  if (runtime_->inside()) return {{}, {client_errc::would_deadlock, "poll inside a callback of the consumer"}, true};
+  if (runtime_->inside())
+    return {{}, {client_errc::would_deadlock, "poll was called from inside a consumer callback"}, true};
   request.demand.until = until;
   poll_result out;
   while (!interrupted() && !take_wakeup()) {
@@ -213,7 +214,7 @@ void share_engine::fail_flushes(const error& why) {
 }
 
 error share_engine::flush_and_wait(steady_time until, const std::stop_token& stop) {
-  if (runtime_->inside()) return {client_errc::would_deadlock, "flush inside a callback of the consumer"};
+  if (runtime_->inside()) return {client_errc::would_deadlock, "flush was called from inside a consumer callback"};
   const auto over = std::make_shared<promised<error>>();
   const std::stop_callback cancel(stop, [&] { over->set(client_errc::cancelled); });
   flush(until, [over](error why) { over->set(std::move(why)); });

@@ -21,7 +21,7 @@ std::size_t size_of(const std::vector<protocol::record_batch>& batches) {
 error cannot_open(const protocol::record_batch& batch, const topic_partition& where, const error& why) {
   return why
       .with_context("fetch of " + to_string(where) + ", offsets " + std::to_string(batch.base_offset()) + " to " +
-                    std::to_string(batch.last_offset()) + ", seek beyond them to go on")
+                    std::to_string(batch.last_offset()) + " (seek past them to continue)")
       .with_partition(where, batch.next_offset());
 }
 

@@ -17,7 +17,7 @@ namespace kafka::client {
 wakeup_pipe::wakeup_pipe() {
   int ends[2];
   if (::pipe2(ends, O_CLOEXEC | O_NONBLOCK) != 0)
-    throw error(std::error_code(errno, std::system_category()), "a pipe to wake pollers");
+    throw error(std::error_code(errno, std::system_category()), "could not create the wakeup pipe");
   read_end_ = ends[0];
   write_end_ = ends[1];
 }

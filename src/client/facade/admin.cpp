@@ -30,7 +30,7 @@ admin::~admin() = default;
 std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> operation, error* failure) {
   client::completed_call over;
   if (engine_->running().inside()) {
-    over.failure = {client_errc::would_deadlock, "a blocking admin call from inside a callback"};
+    over.failure = {client_errc::would_deadlock, "a blocking admin call was made from inside a callback"};
   } else {
     const auto result = std::make_shared<client::promised<client::completed_call>>();
     engine_->call(std::move(operation),

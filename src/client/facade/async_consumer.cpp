@@ -134,13 +134,13 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
       self->timer_.async_wait([self](const boost::system::error_code& stopped) {
         if (stopped || self->ended_) return;
         const bool is_member = !self->engine_->config().group_id.empty();
-        self->end(is_member ? error(client_errc::timed_out, "the group could not be left in time") : error());
+        self->end(is_member ? error(client_errc::timed_out, "timed out leaving the group") : error());
       });
       self->engine_->leave(until, [weak = std::weak_ptr(self)] {
         const auto alive = weak.lock();
         if (!alive || alive->ended_) return;
         const bool is_cut_short = alive->engine_->is_closed() && alive->engine_->is_abandoned();
-        alive->end(is_cut_short ? error(client_errc::closed, "the consumer ended before it had left its group")
+        alive->end(is_cut_short ? error(client_errc::closed, "the consumer shut down before it had left its group")
                                 : error());
       });
     });

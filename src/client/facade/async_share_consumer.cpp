@@ -24,7 +24,7 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
         timer_(client::strand_of(engine_->running())) {}
 
   void start(steady_time until) {
-    if (!engine_->begin_poll()) return void(done_->fail({client_errc::invalid_state, "another poll waits"}));
+    if (!engine_->begin_poll()) return void(done_->fail({client_errc::invalid_state, "another poll is in progress"}));
     until_ = until;
     if (done_->may_be_cancelled()) allow_cancellation();
     boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {

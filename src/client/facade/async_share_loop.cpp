@@ -233,9 +233,9 @@ void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run
                                record_handler handler, error* failure) {
   error refusal;
   if (options.concurrency == 0 || !handler) {
-    refusal = {client_errc::invalid_argument, "a handler and a concurrency of at least 1 are needed"};
+    refusal = {client_errc::invalid_argument, "a handler and a concurrency of at least 1 are required"};
   } else if (!engine->begin_poll()) {
-    refusal = {client_errc::invalid_state, "another poll waits"};
+    refusal = {client_errc::invalid_state, "another poll is in progress"};
   }
   const loop_operation operation = client::async_operation<>::open(*engine, std::move(done), failure);
   if (refusal) return void(operation->fail(std::move(refusal)));

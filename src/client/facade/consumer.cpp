@@ -160,7 +160,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
       const auto left = std::make_shared<promised<bool>>();
       engine_->leave(until, [left] { left->set(true); });
       if (!left->wait_until(until) && !engine_->config().group_id.empty()) {
-        result = {client_errc::timed_out, "the group could not be left in time"};
+        result = {client_errc::timed_out, "timed out leaving the group"};
       }
     }
     end();
@@ -202,7 +202,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     std::tuple<Told...> out;
     error& failure = std::get<0>(out);
     if (engine_->running().inside()) {
-      failure = {client_errc::would_deadlock, "a blocking call from inside a callback"};
+      failure = {client_errc::would_deadlock, "a blocking call was made from inside a callback"};
       return out;
     }
     const std::uint32_t wakeups = engine_->wakeups();
@@ -218,7 +218,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
         failure = {client_errc::timed_out, late};
         break;
       case consumer_engine::ending::interrupted:
-        failure = {client_errc::cancelled, "interrupted while it waited; what was asked for may be done all the same"};
+        failure = {client_errc::cancelled, "the call was interrupted while waiting; the operation may still complete"};
         break;
     }
     return out;
@@ -400,7 +400,7 @@ void consumer::run_batches(const std::function<void(const records& batch)>& hand
 }
 void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {
-  if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel needs a thread");
+  if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel requires at least one thread");
   facade_->run_parallel(threads, handler, std::move(stop), on_error);
 }
 

@@ -26,7 +26,7 @@ namespace kafka::client {
                                                          error& failure) {
   std::vector<assignment> out;
   for (const auto& [where, time] : times) {
-    if (time < 0) failure = {client_errc::invalid_argument, to_string(where) + ": a negative time"};
+    if (time < 0) failure = {client_errc::invalid_argument, to_string(where) + ": the timestamp is negative"};
     out.push_back({where.topic, where.partition, position::since(time)});
   }
   return out;

@@ -24,7 +24,7 @@ class producer_facade {
   delivery send(const message& record, error& failure) {
     failure = {};
     if (engine_->running().inside()) {
-      failure = {client_errc::would_deadlock, "a blocking send from inside a callback"};
+      failure = {client_errc::would_deadlock, "a blocking send was called from inside a callback"};
       return {};
     }
     const auto result = std::make_shared<promised<delivery_result>>();
@@ -62,7 +62,7 @@ class producer_facade {
   }
 
   error flush(std::chrono::milliseconds timeout) {
-    if (engine_->running().inside()) return {client_errc::would_deadlock, "flush from inside a callback"};
+    if (engine_->running().inside()) return {client_errc::would_deadlock, "flush was called from inside a callback"};
     // Keeps its own time, because a callback of the user may hold up the strand.
     const steady_time until = after(timeout);
     const auto over = std::make_shared<promised<error>>();
@@ -84,7 +84,7 @@ class producer_facade {
 
   void transact(transaction_call::any call, std::chrono::milliseconds timeout, error& failure) {
     if (engine_->running().inside()) {
-      failure = {client_errc::would_deadlock, "a transaction call from inside a callback"};
+      failure = {client_errc::would_deadlock, "a transaction call was made from inside a callback"};
       return;
     }
     const auto over = std::make_shared<promised<error>>();

@@ -82,7 +82,8 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
   if (engine_->running().inside()) {
     engine_->leave(client::after(timeout),
                    [engine = engine_](const error&) { engine->shut_down(client_errc::closed, nullptr); });
-    return {client_errc::would_deadlock, "the consumer closes after its callback has returned"};
+    return {client_errc::would_deadlock,
+            "close was called from inside a callback; the consumer will close after the callback returns"};
   }
   const auto over = std::make_shared<client::promised<error>>();
   engine_->leave(client::after(timeout), [over](error why) { over->set(std::move(why)); });

@@ -26,7 +26,8 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
   const std::string broker = std::to_string(cluster.describe_cluster().brokers.at(0).id);
   if (const int common = look_up({config_resource::kind::broker, broker}, "group.share.delivery.count.limit"))
     return common;
-  throw error(client_errc::unsupported_version, "broker " + broker + " has no group.share.delivery.count.limit");
+  throw error(client_errc::unsupported_version,
+              "broker " + broker + " does not report group.share.delivery.count.limit");
 }
 
 share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,

@@ -19,7 +19,7 @@ constexpr std::size_t share_threads_max = 4096;
 
 void share_workers::run(std::size_t threads) {
   if (threads == 0 || threads > share_threads_max || !handler_)
-    throw error(client_errc::invalid_argument, "a handler and 1 to 4096 threads are needed");
+    throw error(client_errc::invalid_argument, "a handler and 1 to 4096 threads are required");
   if (engine_.is_closed()) throw error(client_errc::closed, "the consumer was closed");
   const std::stop_callback wake(stop_, [this] {
     engine_.stop_acquiring();

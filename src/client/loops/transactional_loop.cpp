@@ -25,12 +25,12 @@ error invalid(const char* why) {
 }
 
 transactional_processor_config checked(transactional_processor_config config) {
-  if (config.consumer.group_id.empty()) throw invalid("a transactional processor needs group.id");
-  if (config.producer.transactional_id.empty()) throw invalid("a transactional processor needs transactional.id");
-  if (config.topics.empty()) throw invalid("a transactional processor needs topics to read");
-  if (config.batch_records_max == 0) throw invalid("batch_records_max: at least 1");
+  if (config.consumer.group_id.empty()) throw invalid("a transactional processor requires group.id");
+  if (config.producer.transactional_id.empty()) throw invalid("a transactional processor requires transactional.id");
+  if (config.topics.empty()) throw invalid("a transactional processor requires topics to read");
+  if (config.batch_records_max == 0) throw invalid("batch_records_max: must be at least 1");
   if (config.batch_time_max < 0ms || config.batch_time_max >= config.producer.transaction_timeout) {
-    throw invalid("batch_time_max: from 0 to less than transaction.timeout.ms");
+    throw invalid("batch_time_max: must be at least 0 and less than transaction.timeout.ms");
   }
   return config;
 }
@@ -124,7 +124,7 @@ void transactional_loop::on_revoked(const std::vector<topic_partition>& partitio
 void transactional_loop::on_lost(const std::vector<topic_partition>& partitions) {
   // The new owner reads the same records, so ours must not count. The group would refuse them anyway.
   forget(partitions);
-  if (open_) give_up({broker_errc::illegal_generation, "the partitions went to others during the transaction"});
+  if (open_) give_up({broker_errc::illegal_generation, "the partitions were reassigned during the transaction"});
 }
 
 void transactional_loop::forget(const std::vector<topic_partition>& partitions) {
@@ -302,7 +302,7 @@ bool transactional_loop::handle(const transactional_processor::record_handler& h
 }
 
 void transactional_loop::send(const message& record) {
-  if (!open_) throw error(client_errc::invalid_state, "a record sent outside of its handler");
+  if (!open_) throw error(client_errc::invalid_state, "send was called outside the processor's handler");
   if (send_failure_) throw error(send_failure_);
   try {
     producer_->send(record, detached);

@@ -18,7 +18,7 @@ constexpr protocol::read_limits own_bytes{.decompressed_bytes_max = SIZE_MAX >> 
 error open_own(producer_batch& batch, buffer_pool& pool, protocol::record_batch& read, protocol::batch_records& out) {
   protocol::record_batch_reader reader(batch.sealed_bytes.bytes(), own_bytes);
   if (reader.next() != protocol::record_batch_reader::step::batch) {
-    return {client_errc::corrupt_batch, "a batch of this producer cannot be read back"};
+    return {client_errc::corrupt_batch, "the producer could not decode its own batch to split it"};
   }
   read = reader.batch();
   return read.open(pool, out);
@@ -59,7 +59,7 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
     for (const header& one : record.headers) headers.push_back(one);
     places.emplace_back(part, parts[part]->writer.record_count());
     if (!parts[part]->writer.append(record.timestamp, record.key, record.value, headers)) {
-      return {client_errc::limit_exceeded, "a part of a batch is larger than the whole"};
+      return {client_errc::limit_exceeded, "a part of a split batch is larger than the original batch"};
     }
     if (!batch.opaques.empty()) parts[part]->opaques.push_back(batch.opaques[places.size() - 1]);
     if (!batch.notes.empty())

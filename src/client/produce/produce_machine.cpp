@@ -109,16 +109,16 @@ void produce_machine::expire(partition_state& state, steady_time now) {
     const auto& line = state.line.batches();
     const auto asked = std::find_if(line.begin(), line.end(), [](const batch_ptr& one) { return one->under_way; });
     if (oldest->under_way) {
-      cause += "; broker " + std::to_string(oldest->node_id) + " has not answered";
+      cause += "; broker " + std::to_string(oldest->node_id) + " has not responded";
     } else if (asked != line.end()) {
-      cause += "; broker " + std::to_string((*asked)->node_id) + " has not answered an earlier request";
+      cause += "; broker " + std::to_string((*asked)->node_id) + " has not responded to an earlier request";
     }
     const error* last = oldest->last_error ? &oldest->last_error : &identity_.last_error();
     if (!*last && connection_failure_) last = connection_failure_;
     if (*last) cause += "; last error: " + last->message();
     const auto paused = paused_until_.find(oldest->node_id);
     if (paused != paused_until_.end() && paused->second > oldest->opened_at) {
-      cause += "; broker " + std::to_string(oldest->node_id) + " throttles this client (a quota)";
+      cause += "; broker " + std::to_string(oldest->node_id) + " is throttling this client (quota exceeded)";
     }
     const auto shared =
         std::find_if(line.begin(), line.end(), [&](const batch_ptr& one) { return one.get() == oldest; });
@@ -133,7 +133,7 @@ void produce_machine::end_failed_batches(partition_state& state, steady_time now
   for (const batch_ptr& batch : ended.lost) {
     batch->stamp = {};  // already removed from the line
     error why = batch->last_error ? batch->last_error : error(client_errc::timed_out);
-    why = why.with_context("whether it was written cannot be found out any more: the sequence was interrupted");
+    why = why.with_context("the sequence was interrupted, so it is unknown whether the batch was written");
     give_up(state, batch, std::move(why), now);
   }
   if (!ended.wants_epoch) return;

@@ -255,7 +255,8 @@ std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, st
   }
   for (sent_batch& sent : request.batches) {
     if (sent.is_answered) continue;
-    error silent(client_errc::malformed_response, "Produce to " + answer.broker + ": no answer for the partition");
+    error silent(client_errc::malformed_response,
+                 "Produce to " + answer.broker + ": the response omits this partition");
     on_again(sent, produce_verdict::unknown, std::move(silent), cluster, now);
   }
   std::vector<node> named;

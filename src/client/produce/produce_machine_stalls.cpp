@@ -7,16 +7,17 @@ namespace kafka::client {
 error produce_machine::why_stalled(const producer_batch& batch, const broker_directory& brokers,
                                    steady_time now) const {
   if (brokers.throttles(batch.node_id, now)) {
-    return {broker_errc::throttling_quota_exceeded, brokers.describe(batch.node_id) + " throttles this client"};
+    return {broker_errc::throttling_quota_exceeded, brokers.describe(batch.node_id) + " is throttling this client"};
   }
   if (batch.last_error) return batch.last_error;
   if (identity_.last_error()) return identity_.last_error();
   if (batch.under_way) {
-    return {client_errc::timed_out, "Produce to " + brokers.describe(batch.node_id) + " is not answered"};
+    return {client_errc::timed_out, "Produce to " + brokers.describe(batch.node_id) + " has received no response"};
   }
   if (connection_failure_ && *connection_failure_) return *connection_failure_;
-  return {client_errc::timed_out, transaction_ ? "the transaction coordinator has not accepted the partition"
-                                               : "the records wait for a response about this producer"};
+  return {client_errc::timed_out,
+          transaction_ ? "the transaction coordinator has not accepted the partition"
+                       : "the records are waiting for the producer id or for the response to an earlier request"};
 }
 
 void produce_machine::check_stalls(const broker_directory& brokers, steady_time now, steady_time::duration step,

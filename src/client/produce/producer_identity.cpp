@@ -39,7 +39,8 @@ bool producer_identity::on_reply(reply& answer, steady_time now) {
     why = {static_cast<broker_errc>(response->error_code), "InitProducerId to " + answer.broker};
   }
   if (!why && response->producer_id < 0) {
-    why = {client_errc::malformed_response, "InitProducerId to " + answer.broker + ": no producer id"};
+    why = {client_errc::malformed_response,
+           "InitProducerId to " + answer.broker + ": the response contains no producer id"};
   }
   asks_again_ = false;
   refusal_ = {};
@@ -52,7 +53,7 @@ bool producer_identity::on_reply(reply& answer, steady_time now) {
   const backoff pause{config_.retry_backoff, config_.retry_backoff_max};
   retry_at_ = now + pause.wait(failures_++, random_);
   if (why == client_errc::unsupported_version) {
-    why = why.with_context("the broker knows no idempotent producers; enable.idempotence=false does without");
+    why = why.with_context("the broker does not support idempotent producers; set enable.idempotence=false");
   }
   if (is_definite(why)) refusal_ = std::move(why);
   return true;

@@ -104,15 +104,15 @@ void transaction::start_init() {
   if (state_ == state::fresh) {
     state_ = state::initializing;
   } else if (state_ != state::initializing && !claim(unclaimed::init)) {
-    finish({client_errc::invalid_state, "transactions were initialized before"});
+    finish({client_errc::invalid_state, "transactions are already initialized"});
   }
 }
 
 void transaction::start_begin() {
   if (state_ != state::ready) {
     return finish({client_errc::invalid_state, state_ == state::fresh || state_ == state::initializing
-                                                   ? "begin before init_transactions"
-                                                   : "begin before the last transaction has ended"});
+                                                   ? "begin was called before init_transactions"
+                                                   : "begin was called before the previous transaction ended"});
   }
   state_ = state::open;
   unclaimed_ = unclaimed::nothing;
@@ -126,14 +126,16 @@ void transaction::start_begin() {
 }
 
 void transaction::start_offsets(transaction_call::send_offsets&& call) {
-  if (state_ != state::open) return finish({client_errc::invalid_state, "send_offsets outside of a transaction"});
+  if (state_ != state::open)
+    return finish({client_errc::invalid_state, "send_offsets was called outside a transaction"});
   if (abort_reason_) return finish(abort_reason_);
-  if (call.group.group_id.empty()) return finish({client_errc::invalid_argument, "send_offsets: no group id"});
+  if (call.group.group_id.empty())
+    return finish({client_errc::invalid_argument, "send_offsets: the group id is empty"});
   if (call.offsets.empty()) return finish();
   for (const group_offset& one : call.offsets) {
     if (one.offset >= 0 && !one.partition.topic.empty()) continue;
     return finish({client_errc::invalid_argument, "send_offsets: " + std::to_string(one.offset) + " for partition " +
-                                                      to_string(one.partition) + " is no position"});
+                                                      to_string(one.partition) + " is not a valid position"});
   }
   // The response to an earlier call, which timed out or was cancelled, says nothing about other offsets.
   if (offsets_ && !is_same(*offsets_, call) && !(withdraw(asked::offsets_added) && withdraw(asked::offsets))) {
@@ -143,8 +145,9 @@ void transaction::start_offsets(transaction_call::send_offsets&& call) {
     const auto earlier = offsets_unheard_.find({call.group.group_id, one.partition});
     if (earlier == offsets_unheard_.end() || earlier->second == one.offset) continue;
     return must_abort({client_errc::request_timed_out,
-                       "send_offsets: an earlier request, with " + std::to_string(earlier->second) + " for " +
-                           to_string(one.partition) + ", got no answer; should it come late, it would undo this one"});
+                       "send_offsets: an earlier request with offset " + std::to_string(earlier->second) + " for " +
+                           to_string(one.partition) +
+                           " received no response, and could overwrite this offset if it reaches the broker late"});
   }
   offsets_ = std::move(call);
   offsets_cancelled_ = false;
@@ -154,7 +157,7 @@ void transaction::start_end(const transaction_call::end& call) {
   if (state_ == state::committing || state_ == state::aborting || state_ == state::renewing) {
     if (call.commit == commit_) return;  // repeated after a timeout: the latest call gets the result
     return finish({client_errc::invalid_state,
-                   commit_ ? "the outcome of commit is not known yet: only commit can be asked for again"
+                   commit_ ? "the outcome of the commit is not known yet; the only allowed call is to retry the commit"
                            : "the transaction is being aborted"});
   }
   if (state_ != state::open) return finish({client_errc::invalid_state, "there is no transaction to end"});
@@ -341,7 +344,7 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
   stepped_at_ = now;
   if (call_ && now >= call_->deadline) {
     const error late(client_errc::timed_out,
-                     "the transaction call was not over in time" +
+                     "the transaction call did not complete in time" +
                          (last_error_ ? "; last error: " + last_error_.message() : std::string()));
     const bool names_cause = librdkafka_retries_ && state_ == state::initializing && id_error_;
     finish(names_cause ? id_error_.with_severity(error_class::retriable) : late.with_outcome(outcome_so_far()));

@@ -109,14 +109,14 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
   const bool is_unclear = what == asked::end && !means_not_committed(code) && !librdkafka_retries_;
   if (state_ == state::committing && (may_be_ended_ || is_unclear)) {
     // The cause of this error may have arisen after an earlier request was applied.
-    why = why.with_context("whether the transaction was committed is not known");
+    why = why.with_context("it is unknown whether the transaction was committed");
     return fail_fatally(why, write_outcome::unknown);
   }
   const bool fenced = is_fenced(code);
   const bool overdue = now - opened_at_ >= config_.transaction_timeout;
   if (overdue && (fenced || code == broker_errc::invalid_txn_state)) {
     why =
-        why.with_context("the transaction took longer than transaction.timeout.ms, so that its coordinator aborted it");
+        why.with_context("the coordinator aborted the transaction because it took longer than transaction.timeout.ms");
   }
   // The coordinator may only have aborted the transaction because of its timeout. There is no way to find out:
   // InitProducerId with an old epoch aborts any open transaction before it checks the epoch, even that of a later
@@ -142,7 +142,8 @@ std::vector<node> transaction::on_coordinator(asked what, const protocol::find_c
     return {};
   }
   if (response.node_id < 0) {
-    last_error_ = {broker_errc::coordinator_not_available, "FindCoordinator to " + broker + " names none"};
+    last_error_ = {broker_errc::coordinator_not_available,
+                   "FindCoordinator to " + broker + ": the response contains no coordinator"};
     retry(config_.connection.retry_backoff, now);
     return {};
   }
@@ -160,7 +161,8 @@ void transaction::on_producer_id(const protocol::init_producer_id_response& resp
     return;
   }
   if (response.producer_id < 0) {
-    last_error_ = {client_errc::malformed_response, "InitProducerId to " + whole.broker + " gives no id"};
+    last_error_ = {client_errc::malformed_response,
+                   "InitProducerId to " + whole.broker + ": the response contains no producer id"};
     return retry(config_.connection.retry_backoff, now);
   }
   failures_ = 0;
@@ -229,7 +231,8 @@ void transaction::on_offsets(const protocol::txn_offset_commit_response& respons
   }
   if (again) return;
   if (answered == 0) {
-    last_error_ = {client_errc::malformed_response, "TxnOffsetCommit to " + whole.broker + " names no partition"};
+    last_error_ = {client_errc::malformed_response,
+                   "TxnOffsetCommit to " + whole.broker + ": the response contains no partitions"};
     return retry(config_.connection.retry_backoff, now);
   }
   failures_ = 0;

@@ -40,12 +40,13 @@ std::shared_ptr<net::tls_source> make_tls(const security_config& security) {
 void warn_of(const security_config& security, const log_handler& log) {
   if (!log) return;
   if (forgot_protocol(security)) {
-    log(log_level::warning, "TLS or a login is configured, but security.protocol is PLAINTEXT: neither is used");
+    log(log_level::warning,
+        "TLS or SASL settings are configured but are ignored because security.protocol is PLAINTEXT");
   }
   if (has_tls(security.protocol) && !security.check_certificate) {
     log(log_level::warning,
-        "enable.ssl.certificate.verification is false: anybody may pretend to be a broker. If only names do not match, "
-        "ssl.endpoint.identification.algorithm=none is enough");
+        "enable.ssl.certificate.verification is false, so anyone can impersonate a broker. If the only problem is a "
+        "host name mismatch, set ssl.endpoint.identification.algorithm=none instead");
   }
 }
 

@@ -107,7 +107,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   };
 
   static error silence_of(const std::string& source) {
-    return error_parts::lacking_token({client_errc::connect_failed, source + " has not answered yet"});
+    return error_parts::lacking_token({client_errc::connect_failed, source + " has not responded yet"});
   }
 
   static instant now() {
@@ -156,9 +156,11 @@ class token_service final : public token_supply, public std::enable_shared_from_
     try {
       provider_(asked.request, answer);
     } catch (const std::exception& thrown) {
-      answer({client_errc::authentication_failed, std::string("the token provider threw: ") + thrown.what()}, {});
+      answer(
+          {client_errc::authentication_failed, std::string("the token provider threw an exception: ") + thrown.what()},
+          {});
     } catch (...) {
-      answer({client_errc::authentication_failed, "the token provider threw"}, {});
+      answer({client_errc::authentication_failed, "the token provider threw an exception"}, {});
     }
   }
 
@@ -224,7 +226,7 @@ std::shared_ptr<const net::http_fetch_options> fetch_options(const security_conf
 error with_setting(const error& why) {
   const remedy known = error_parts::remedy_of(why);
   if (!why.retriable() || known == remedy::proxy || known == remedy::protocol) return why;
-  return error_parts::mended_by(known, why, "; see whether sasl.oauthbearer.token.endpoint.url is right");
+  return error_parts::mended_by(known, why, "; check sasl.oauthbearer.token.endpoint.url");
 }
 
 token_service::fetcher from_oidc(const security_config& config, token_endpoint from,

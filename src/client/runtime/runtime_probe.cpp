@@ -55,7 +55,8 @@ error probe::exchange(net::request question, std::chrono::milliseconds timeout, 
   question.deadline = deadline_after(std::chrono::steady_clock::now(), timeout);
   answer_.reset();
   connection_->send(std::move(question));
-  if (!loop_.until([this] { return answer_ || end_; })) return {client_errc::timed_out, "no time is left"};
+  if (!loop_.until([this] { return answer_ || end_; }))
+    return {client_errc::timed_out, "no response before the timeout"};
   if (!answer_) return end_;
   answer = std::move(*answer_);
   return {};

@@ -86,7 +86,8 @@ class probe final : net::connection_owner {
   [[nodiscard]] error ask(const Request& question, std::chrono::milliseconds timeout,
                           typename Request::response& answer, std::int16_t last_version = INT16_MAX) {
     const auto version = conversation().greeting().versions().best(Request::api.key, last_version);
-    if (!version) return {client_errc::unsupported_version, std::string("the broker does not take ") + Request::name};
+    if (!version)
+      return {client_errc::unsupported_version, std::string("the broker does not support ") + Request::name};
     net::request sent{.id = ++last_request_, .key = Request::api.key, .version = *version};
     if (error bad = protocol::encode(question, *version, sent.body)) return bad;
     shared_bytes body;

@@ -56,11 +56,12 @@ void token_source::answered(std::uint64_t number, const error& why, const bearer
   if (!is_asking_ || number != number_) return;
   is_asking_ = false;
   if (why) return fail(error_parts::lacking_token(why), now, pause);
-  if (token.value.empty()) return fail({client_errc::invalid_argument, "the token provider gave an empty token"}, now);
+  if (token.value.empty())
+    return fail({client_errc::invalid_argument, "the token provider returned an empty token"}, now);
   const bool has_expiry = token.expires != std::chrono::system_clock::time_point();
   if (has_expiry && token.expires <= now.wall) {
     const error old(client_errc::authentication_failed,
-                    "the token provider gave a token that has expired: is this machine's clock right?");
+                    "the token provider returned an expired token; check the system clock");
     return fail({old.code(), old.cause(), error_class::retriable}, now);
   }
   take(token, now);
@@ -96,14 +97,14 @@ void token_source::tick(instant now) {
   if (is_asking_ && now.steady >= answer_until_) {
     is_asking_ = false;
     fail({client_errc::timed_out,
-          "the token provider gave no answer within " + std::to_string(patience_.count()) + " ms"},
+          "the token provider did not respond within " + std::to_string(patience_.count()) + " ms"},
          now);
   }
   const auto is_late = [&now](const waiter& one) { return one.until <= now.steady; };
   for (const waiter& one : waiters_) {
     if (!is_late(one)) continue;
     const error why =
-        last_failure_ ? last_failure_ : error(client_errc::timed_out, "the token provider has not answered");
+        last_failure_ ? last_failure_ : error(client_errc::timed_out, "the token provider has not responded");
     events_.emplace_back(answer{one.who, why, {}});
   }
   std::erase_if(waiters_, is_late);

@@ -61,7 +61,8 @@ class acquisition_reader {
     // Brokers also acquire offsets that compaction has removed, and send no batch for them. After damaged bytes,
     // though, the offsets may have records, which as gaps would never come again.
     if (corrupt || batches.valid_bytes() != records.size())
-      give_up(INT64_MAX, {client_errc::malformed_response, "they are acquired, but not in the response"});
+      give_up(INT64_MAX,
+              {client_errc::malformed_response, "the records were acquired but are missing from the response"});
     answer_below(INT64_MAX, acknowledged::gap);
   }
 
@@ -104,7 +105,8 @@ class acquisition_reader {
     protocol::record_ref record;
     for (; has_below(batch.next_offset()) && walk.next(record); chunk.cursor = walk) {
       const std::int64_t first = record.offset;
-      if (first > batch.last_offset()) return {client_errc::corrupt_batch, "a record lies behind its batch"};
+      if (first > batch.last_offset())
+        return {client_errc::corrupt_batch, "a record's offset is after the last offset of its batch"};
       answer_below(first, acknowledged::gap);
       if (ranges_.empty() || first < ranges_.front().first_offset) continue;
       const std::int64_t limit = std::min(ranges_.front().last_offset, batch.last_offset());
@@ -140,7 +142,7 @@ acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
   if (are_possible(fetched.acquired_records)) {
     acquisition_reader(joined(fetched.acquired_records), out).read(fetched.records, limits, pool);
   } else {
-    out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are impossible");
+    out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are invalid");
   }
   return out;
 }

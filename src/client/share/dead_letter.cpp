@@ -18,7 +18,7 @@ std::string reason_of(const std::exception_ptr& thrown, bool is_rejected) {
   } catch (const std::exception& known) {
     return known.what();
   } catch (...) {
-    return "the handler threw";
+    return "the handler threw an exception";
   }
 }
 
@@ -26,7 +26,8 @@ std::string reason_of(const std::exception_ptr& thrown, bool is_rejected) {
 
 void dead_letter::check(const dead_letter_options& options, bool has_handler) {
   if (options.topic.empty() || options.attempts < 1 || !has_handler)
-    throw error(client_errc::invalid_argument, "dead letters need a topic, a number of attempts and a handler");
+    throw error(client_errc::invalid_argument,
+                "dead-letter handling requires a topic, a number of attempts and a handler");
 }
 
 dead_letter::dead_letter(const dead_letter_options& options, const acquired_record& record)
@@ -100,8 +101,8 @@ void dead_letter::on_written(const error& failure, steady_time now) {
 void dead_letter::keep_unwritten(const error& failure, int writes, steady_time::duration pause) {
   const bool is_kept = lease_.keep(record_.offset(), state_, unwritten_letter{reason_, failure, writes, pause}) &&
                        !lease_.from->link->is_closed;
-  throw failure.with_context("the dead letter for " + options_.topic + " is not written, and the record " +
-                             (is_kept ? "stays locked" : "was released by closing"));
+  throw failure.with_context("could not write to the dead-letter topic " + options_.topic + "; the record " +
+                             (is_kept ? "stays locked" : "was released when the consumer closed"));
 }
 
 }  // namespace kafka::client

@@ -41,7 +41,7 @@ void share_ledger::start_lock(share_lease& lease, steady_time since, std::chrono
 
 void share_ledger::supersede(const share_key& key, std::int64_t first, std::int64_t last) {
   const auto end = [](share_lease& lease) {
-    mark_lost(lease, {client_errc::lock_expired, "the broker has delivered records again"});
+    mark_lost(lease, {client_errc::lock_expired, "the broker has redelivered the records"});
   };
   for (const auto& lease : leases_) {
     if (lease->from->key != key) continue;
@@ -227,10 +227,11 @@ void share_ledger::report_given_up(const share_lease& lease, std::int64_t first,
   if (!lease.may_be_last()) return;
   const std::string offsets = first == last ? "offset " + std::to_string(first)
                                             : "offsets " + std::to_string(first) + " to " + std::to_string(last);
-  const std::string what = "closing gives up " + offsets + " of " + to_string(lease.from->partition()) +
-                           " at delivery " + std::to_string(lease.deliveries) + ", which may be the last, ";
-  const error lost = lease.letter ? lease.letter->failure.with_context(what + "without a dead letter")
-                                  : error(client_errc::closed, what + std::string(why));
+  const std::string what = "closing the consumer releases " + offsets + " of " + to_string(lease.from->partition()) +
+                           " on delivery attempt " + std::to_string(lease.deliveries) + ", which may be the last, ";
+  const error lost = lease.letter
+                         ? lease.letter->failure.with_context(what + "without writing to the dead-letter topic")
+                         : error(client_errc::closed, what + std::string(why));
   context_.out.log.push_back({log_level::error, lost.message()});
   if (!context_.out.given_up) context_.out.given_up = lost.with_partition(lease.from->partition());
 }
@@ -244,7 +245,7 @@ void share_ledger::release_open(const std::shared_ptr<share_lease>& lease) {
     at = std::find_if_not(at + 1, end, is_open);
     const std::int64_t last = lease->first_offset + (at - begin) - 1;
     queue(lease, {first, last, acknowledged::unused});
-    report_given_up(*lease, first, last, "while a handler or the write of a dead letter is in progress");
+    report_given_up(*lease, first, last, "while a handler or a write to the dead-letter topic is in progress");
   }
 }
 
@@ -254,7 +255,7 @@ void share_ledger::release_all() {
     lease->news = share_lease::attention::changed;
     if (const auto first = lease->first_unshown()) {
       lease->withdraw();
-      report_given_up(*lease, *first, lease->last_offset(), "before the program has got it");
+      report_given_up(*lease, *first, lease->last_offset(), "before the application has received it");
     }
     // With dead letters, the states of records in work stay as they are: the handler may still fail the record, and at
     // its last delivery the letter must then be written.
@@ -316,7 +317,7 @@ bool share_ledger::on_answer(const std::map<share_key, error>& results, steady_t
     const auto found = results.find(key);
     const error why = found != results.end()
                           ? found->second
-                          : error(client_errc::malformed_response, "the broker did not answer for the partition");
+                          : error(client_errc::malformed_response, "the response omits this partition");
     const bool is_refused = why == broker_errc::invalid_record_state || why == broker_errc::invalid_request;
     if (is_refused && mixed.contains(key)) {
       one.goes_alone = true;
@@ -350,7 +351,7 @@ void share_ledger::finish(const entry& one, const error& why) {
   if (one.what == acknowledged::renew && !one.lease->is_lost) {
     const bool was_reported = std::exchange(context_.has_reported_renewal, static_cast<bool>(why));
     if (why && !was_reported)
-      context_.report(why.with_context("locks in " + to_string(one.lease->from->partition()) + " are not renewed"));
+      context_.report(why.with_context("could not renew the locks in " + to_string(one.lease->from->partition())));
   }
   if (one.what > (one.lease->reports_renewal ? acknowledged::renew : acknowledged::reject)) return;
   decided_range result{one.lease->from->partition(), one.first, one.last, static_cast<decision>(one.what), why};

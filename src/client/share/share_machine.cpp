@@ -66,8 +66,8 @@ void share_machine::follow_user(const turn& core) {
   if (std::exchange(is_resting_, rests) == rests && !is_new) return;
   if (rests)
     context_.out.log.push_back(
-        {log_level::warning, "no poll and no decision for max.poll.interval.ms: leaving share group " +
-                                 context_.config.group_id + " until the next one"});
+        {log_level::warning, "no poll or acknowledgement within max.poll.interval.ms; leaving share group " +
+                                 context_.config.group_id + " until the next poll or acknowledgement"});
   member_.subscribe(rests ? std::set<std::string>() : topics_);
 }
 
@@ -85,7 +85,7 @@ void share_machine::place_partitions(const turn& core) {
     const partition_view* const known = topic ? view.find(topic->name, key.second) : nullptr;
     if (!known || known->leader < 0) {
       unplaced_.emplace(to_string(topic_partition{topic ? topic->name : key.first.str(), key.second}),
-                        error(broker_errc::leader_not_available, "metadata name no leader"));
+                        error(broker_errc::leader_not_available, "the metadata lists no leader"));
       continue;
     }
     if (auto& name = context_.names[key.first]; !name) name = std::make_shared<std::string>(topic->name);
@@ -147,8 +147,8 @@ void share_machine::end_flushes() {
     context_.out.flushes.emplace_back(
         one.operation, open == sessions_.end()
                            ? error()
-                           : error(client_errc::timed_out,
-                                   "broker " + std::to_string(open->first) + " has not stored all decisions yet"));
+                           : error(client_errc::timed_out, "broker " + std::to_string(open->first) +
+                                                               " has not confirmed all acknowledgements yet"));
     return true;
   });
 }
@@ -219,7 +219,7 @@ void share_machine::step(const turn& core) {
   const bool is_over = sessions_.empty() && member_.is_gone();
   has_ended_ = is_over || context_.has_reached(*close_by_);
   if (has_ended_)
-    context_.out.end = is_over ? error() : error(client_errc::timed_out, "the share group could not be left in time");
+    context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
 }
 
 std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, steady_time now) {

@@ -72,7 +72,8 @@ std::vector<node> share_member::on_reply(reply& answer) {
   } else if (sent_epoch_ < 0) {
     end_membership();
   } else if (beat->member_epoch <= 0) {
-    on_failure({client_errc::malformed_response, "ShareGroupHeartbeat to " + answer.broker + " has no epoch"});
+    on_failure({client_errc::malformed_response,
+                "ShareGroupHeartbeat to " + answer.broker + ": the response contains no member epoch"});
   } else {
     on_heartbeat(*beat);
   }
@@ -116,8 +117,10 @@ void share_member::on_failure(const error& why) {
   if (is_final) {
     if (!topics_.empty())
       context_.out.refusal =
-          is_unsupported ? why.with_context("share groups need Kafka 4.2, and its feature share.version at 1 or more")
-                         : why;
+          is_unsupported
+              ? why.with_context(
+                    "share groups require Kafka 4.2 or later, with the feature share.version set to 1 or higher")
+              : why;
     subscribe({});
     return end_membership();
   }

@@ -58,7 +58,7 @@ void share_session::read(const std::set<share_key>& partitions, const cluster_vi
     if (view.find(*from.topic)->id != from.key.first) return client_errc::topic_recreated;
     if (known->leader < 0 || known->leader == node_) return {};
     return {broker_errc::not_leader_or_follower,
-            "the locks ended when broker " + std::to_string(known->leader) + " became the leader"};
+            "the locks were lost when broker " + std::to_string(known->leader) + " became the leader"};
   });
 }
 
@@ -74,7 +74,7 @@ void share_session::lose(const error& why) {
 
 void share_session::look(const turn& core) {
   if (request_ == 0 && connection_ != 0 && !core.brokers.find(connection_)) {
-    lose({client_errc::connection_lost, "the locks ended with the connection to " + core.brokers.describe(node_)});
+    lose({client_errc::connection_lost, "the locks were lost with the connection to " + core.brokers.describe(node_)});
     send_at_ = context_.after_failure(failures_);
   }
   if (ledger_.empty()) return;
@@ -121,7 +121,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
     return false;
   if (context_.config.exact_records && version_ < 2) {
     failure_ = {client_errc::unsupported_version,
-                "share.acquire.mode=record_limit needs Kafka 4.2 at " + core.brokers.describe(node_)};
+                "share.acquire.mode=record_limit requires Kafka 4.2 or later on " + core.brokers.describe(node_)};
     return false;
   }
   share_ledger::ranges named = ledger_.send();
@@ -305,8 +305,9 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
 void share_session::acquire(const share_key& key, share_fetch_response::partition& fetched, const reply& answer) {
   const auto name = context_.names.find(key.first);
   if (name == context_.names.end() || key.second < 0) {
-    return context_.report({client_errc::malformed_response,
-                            "ShareFetch to " + answer.broker + " has records of a partition that nobody asked for"});
+    return context_.report(
+        {client_errc::malformed_response,
+         "ShareFetch to " + answer.broker + " returned records for a partition that was not requested"});
   }
   acquisition read = read_acquisition(
       fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.link}),
@@ -333,16 +334,17 @@ void share_session::find_stalls(outage_reporter::findings& out) {
       out.emplace(name(), failure_ ? failure_ : one.failure);
     } else if (request_ != 0 && context_.now - sent_at_ > wait_ + stall_check) {
       out.emplace(name(),
-                  error(client_errc::request_timed_out, "broker " + std::to_string(node_) + " has not answered yet"));
+                  error(client_errc::request_timed_out, "broker " + std::to_string(node_) + " has not responded yet"));
     } else if (one.acquired_at < context_.now - stall_patience && fetch_at_ > one.acquired_at) {
       one.acquired_at = never;
       const std::int64_t oldest = ledger_.first_undecided(key);
       if (oldest > one.last_offset - record_locks_min + 1) continue;
       context_.out.log.push_back(
-          {log_level::warning,
-           "offset " + std::to_string(oldest) + " of " + name() + " has no decision, and nothing comes after offset " +
-               std::to_string(one.last_offset) +
-               ": a partition delivers only share.partition.max.record.locks offsets from its oldest open one"});
+          {log_level::warning, "offset " + std::to_string(oldest) + " of " + name() +
+                                   " is unacknowledged, and no records are arriving after offset " +
+                                   std::to_string(one.last_offset) +
+                                   "; a partition delivers at most share.partition.max.record.locks offsets, counted "
+                                   "from its oldest unacknowledged record"});
     }
   }
 }

@@ -52,7 +52,8 @@ shared_bytes make_marker(protocol::producer_stamp producer, bool committed, wall
   seal.control = true;
   protocol::sealed_batch batch;
   const error failure = writer.seal(seal, batch);
-  if (!fits || failure) throw std::invalid_argument("fake cluster: cannot make a marker: " + failure.message());
+  if (!fits || failure)
+    throw std::invalid_argument("fake cluster: cannot create a transaction marker: " + failure.message());
   return batch.bytes();
 }
 

@@ -11,7 +11,7 @@ namespace kafka::protocol {
 namespace codec {
 
 error over_limit() {
-  return {client_errc::limit_exceeded, "the batch decompresses to more than the limit"};
+  return {client_errc::limit_exceeded, "the decompressed batch exceeds the size limit"};
 }
 
 error corrupt(const char* why) {
@@ -38,7 +38,7 @@ bool compression_supported(compression codec) noexcept {
 
 error compression_unsupported(compression codec) {
   constexpr auto text = [](const char* name, const char* option) {
-    return std::string(name) + " compression is not in this build; configure with -D" + option + "=ON";
+    return std::string(name) + " compression is not included in this build; configure with -D" + option + "=ON";
   };
   switch (codec) {
     case compression::none:
@@ -53,7 +53,7 @@ error compression_unsupported(compression codec) {
       return {client_errc::unsupported_feature, text("zstd", "KAFKA_WITH_ZSTD")};
   }
   return {client_errc::unsupported_feature,
-          "compression codec " + std::to_string(static_cast<int>(codec)) + " is not known"};
+          "compression codec " + std::to_string(static_cast<int>(codec)) + " is unknown"};
 }
 
 compression_levels compression_level_range(compression codec) noexcept {

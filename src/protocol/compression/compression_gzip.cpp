@@ -118,9 +118,9 @@ error gzip_decompress(std::span<const std::byte> input, bounded_output& out) {
     } else if (result == Z_MEM_ERROR) {
       throw std::bad_alloc();
     } else if (result != Z_OK && result != Z_BUF_ERROR) {
-      return corrupt("gzip: the data are damaged");
+      return corrupt("gzip: the data is corrupt");
     } else if (stream.avail_in == 0 && stream.avail_out != 0) {
-      return corrupt("gzip: the data end too early");
+      return corrupt("gzip: the data is truncated");
     }
   }
 }

@@ -104,7 +104,7 @@ error feed(LZ4F_dctx* context, std::span<const std::byte> input, bounded_output&
     std::size_t written = room.size();
     std::size_t read = input.size();
     hint = LZ4F_decompress(context, room.data(), &written, input.data(), &read, nullptr);
-    if (LZ4F_isError(hint) != 0) return corrupt("lz4: the data are damaged");
+    if (LZ4F_isError(hint) != 0) return corrupt("lz4: the data is corrupt");
     if (!out.commit(written)) return over_limit();
     input = input.subspan(read);
   }
@@ -144,19 +144,19 @@ error lz4_compress(int level, std::span<const std::byte> input, growable_buffer&
 }
 
 error lz4_decompress(std::span<const std::byte> input, bool check_header, bounded_output& out) {
-  if (input.size() < header_size_min) return corrupt("lz4: the data end inside the frame header");
-  if (load(input.data()) != frame_magic) return corrupt("lz4: the data do not begin with a frame");
+  if (input.size() < header_size_min) return corrupt("lz4: the frame header is truncated");
+  if (load(input.data()) != frame_magic) return corrupt("lz4: the data does not begin with a frame");
   decompressor_use context;
   std::size_t hint = 1;
   if (!check_header) {
     std::array<std::byte, header_size_max> header{};
     const std::size_t size = corrected_header(input, header);
-    if (size == 0) return corrupt("lz4: the data end inside the frame header");
+    if (size == 0) return corrupt("lz4: the frame header is truncated");
     if (error failed = feed(context.get(), std::span(header).first(size), out, hint)) return failed;
     input = input.subspan(size);
   }
   if (error failed = feed(context.get(), input, out, hint)) return failed;
-  if (hint != 0) return corrupt("lz4: the data end too early");
+  if (hint != 0) return corrupt("lz4: the data is truncated");
   context.keep();
   return {};
 }

@@ -39,9 +39,9 @@ error decompress_block(std::span<const std::byte> block, bounded_output& out) {
   std::size_t size = 0;
   if (!snappy::GetUncompressedLength(bytes, block.size(), &size)) return corrupt("snappy: a block has no length");
   if (size > out.left()) return over_limit();
-  if (size / expansion_max > block.size()) return corrupt("snappy: a block claims to be longer than it can be");
+  if (size / expansion_max > block.size()) return corrupt("snappy: a block declares an impossible uncompressed length");
   if (!snappy::RawUncompress(bytes, block.size(), reinterpret_cast<char*>(out.room(size).data())))
-    return corrupt("snappy: a block is damaged");
+    return corrupt("snappy: a block is corrupt");
   static_cast<void>(out.commit(size));
   return {};
 }
@@ -74,10 +74,10 @@ error snappy_decompress(std::span<const std::byte> input, bounded_output& out) {
       input = input.subspan(header_size);
       continue;
     }
-    if (input.size() < 4) return corrupt("snappy: the data end inside a block's length");
+    if (input.size() < 4) return corrupt("snappy: a block's length is truncated");
     const std::uint32_t size = load_big_endian(input.data());
     input = input.subspan(4);
-    if (size > input.size()) return corrupt("snappy: the data end inside a block");
+    if (size > input.size()) return corrupt("snappy: a block is truncated");
     if (error failed = decompress_block(input.first(size), out)) return failed;
     input = input.subspan(size);
   }

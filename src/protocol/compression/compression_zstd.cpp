@@ -75,12 +75,12 @@ error zstd_decompress(std::span<const std::byte> input, bounded_output& out) {
     const auto room = out.room();
     ZSTD_outBuffer piece{room.data(), room.size(), 0};
     hint = ZSTD_decompressStream(context.get(), &piece, &in);
-    if (ZSTD_isError(hint) != 0) return corrupt("zstd: the data are damaged");
+    if (ZSTD_isError(hint) != 0) return corrupt("zstd: the data is corrupt");
     if (!out.commit(piece.pos)) return over_limit();
     room_left = piece.pos < piece.size;
     if (hint == 0 && in.pos == in.size) return {};
   }
-  return corrupt("zstd: the data end too early");
+  return corrupt("zstd: the data is truncated");
 }
 
 }  // namespace kafka::protocol::codec

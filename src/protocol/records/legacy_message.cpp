@@ -40,7 +40,7 @@ bool legacy_message_is_cut_off(std::span<const std::byte> bytes) noexcept {
 }
 
 const char* read_legacy_message(std::span<const std::byte> bytes, legacy_message& out) noexcept {
-  if (legacy_message_is_cut_off(bytes)) return "a message is cut off";
+  if (legacy_message_is_cut_off(bytes)) return "a message is truncated";
   out.offset = boost::endian::load_big_s64(raw(bytes));
   const std::int32_t size = boost::endian::load_big_s32(raw(bytes) + 8);
   if (size < static_cast<std::int32_t>(legacy_body_bytes_min)) return "a message's size is too small";

@@ -36,7 +36,7 @@ const char* contradiction(const record_batch_header& header, bool lenient) noexc
   if (header.record_count < 0) return "the batch's record count is negative";
   if (lenient) return nullptr;
   if (__builtin_add_overflow(header.base_offset, std::int64_t{header.last_offset_delta} + 1, &next))
-    return "the batch's last offset is beyond 64 bits";
+    return "the batch's last offset overflows 64 bits";
   if (header.record_count > std::int64_t{header.last_offset_delta} + 1)
     return "the batch's record count is greater than its range of offsets";
   return nullptr;
@@ -74,7 +74,7 @@ error record_batch::open(buffer_pool& pool, batch_records& out) const {
     if (error failed = decompressed(header_, compressed, pool, limits_, opened.bytes_)) return failed;
   }
   if (static_cast<std::size_t>(header_.record_count) > opened.bytes_.size() / record_bytes_min)
-    return corrupt("the batch holds fewer bytes than its record count needs");
+    return corrupt("the batch is too short for its record count");
   opened.cursor_ = record_cursor(header_, opened.bytes_.span(), limits_.lenient);
   out = std::move(opened);
   return {};
@@ -105,18 +105,18 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
       break;
     }
     if (const char* why = read_legacy_message(rest, inner)) return corrupt(why);
-    if (!legacy_crc_matches(rest.first(inner.size))) return corrupt("the CRC of a message inside another is wrong");
+    if (!legacy_crc_matches(rest.first(inner.size))) return corrupt("the CRC of a nested message is wrong");
     if ((inner.attributes & batch_attributes::codec_mask) != 0)
-      return corrupt("a compressed message holds another compressed one");
+      return corrupt("a compressed message contains another compressed message");
   }
-  if (inner.size == 0) return corrupt("a compressed message holds no messages");
+  if (inner.size == 0) return corrupt("a compressed message contains no messages");
   // In format 1, inner offsets count from the first inner message (KIP-31). If the wrapper has offset 0 but its last
   // message does not, the producer did not set the wrapper's offset, and the inner offsets are used unchanged.
   std::int64_t offset_base = 0;
   if (header_.magic == 1 && wrapper.offset != 0) {
     if (wrapper.offset < inner.offset) return corrupt("a compressed message's offset is less than its last record's");
     if (__builtin_sub_overflow(wrapper.offset, inner.offset, &offset_base))
-      return corrupt("a message's offset is beyond 64 bits");
+      return corrupt("a message's offset overflows 64 bits");
   }
   std::optional<timestamp_ms> log_append_time;
   if (header_.timestamp_kind() == timestamp_type::log_append_time) log_append_time = wrapper.timestamp;
@@ -146,10 +146,10 @@ record_batch_reader::step record_batch_reader::next() {
   const std::int32_t length = load_s32(rest, 8);
   if (length < static_cast<std::int32_t>(legacy_body_bytes_min) ||
       length > std::numeric_limits<std::int32_t>::max() - static_cast<std::int32_t>(batch_length_end))
-    return fail(0, corrupt("a batch's length is " + std::to_string(length)));
+    return fail(0, corrupt("a batch has the invalid length " + std::to_string(length)));
   if (rest.size() <= magic_position) return step::end;
   const int magic = static_cast<std::int8_t>(rest[magic_position]);
-  if (magic < 0 || magic > 2) return fail(0, corrupt("a batch's format is " + std::to_string(magic)));
+  if (magic < 0 || magic > 2) return fail(0, corrupt("a batch has the unknown format " + std::to_string(magic)));
   const std::size_t size = batch_length_end + static_cast<std::size_t>(length);
   if (size > rest.size()) return step::end;
 
@@ -189,7 +189,7 @@ record_batch_reader::step record_batch_reader::next_message(std::size_t size) {
                 corrupt("the CRC of the message at offset " + std::to_string(failure_.base_offset) + " is wrong"));
   legacy_message message;
   if (const char* why = read_legacy_message(bytes, message)) return fail(size, corrupt(why));
-  if (failure_.next_offset == -1) return fail(size, corrupt("a message's offset is beyond 64 bits"));
+  if (failure_.next_offset == -1) return fail(size, corrupt("a message's offset overflows 64 bits"));
   record_batch_header header;
   header.base_offset = message.offset;
   header.batch_length = static_cast<std::int32_t>(size - batch_length_end);

@@ -186,7 +186,7 @@ std::size_t record_batch_writer::record_bytes_max(bytes_view key, std::size_t va
 }
 
 error record_batch_writer::seal(const record_batch_seal& seal, sealed_batch& out) {
-  if (!buffer_) return {client_errc::invalid_argument, "the batch is sealed already"};
+  if (!buffer_) return {client_errc::invalid_argument, "the batch is already sealed"};
   std::size_t bytes = size();
   unique_buffer finished;
   if (seal.codec != compression::none) {

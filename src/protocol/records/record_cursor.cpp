@@ -116,7 +116,7 @@ record_cursor::step record_cursor::step_carefully(record_cursor from) noexcept {
   } else if (after.remaining_ > 0) {
     failure = after.read_record(made.record);
   } else {
-    if (after.at_ != after.end_) after.failure_ = "bytes are left behind the last record";
+    if (after.at_ != after.end_) after.failure_ = "there are extra bytes after the last record";
     after.at_ = after.end_;
     return made;
   }
@@ -142,7 +142,7 @@ const char* record_cursor::read_record(record_ref& out) noexcept {
   if (!at) return "a record's timestamp or offset is malformed";
   out.timestamp = plus_timestamp(unzigzag_long(timestamp_bits));
   if (__builtin_add_overflow(base_offset_, std::int64_t{unzigzag(bits)}, &out.offset) && !offsets_wrap_)
-    return "a record's offset is beyond 64 bits";
+    return "a record's offset overflows 64 bits";
 
   at = read_delimited(at, end, out.key);
   if (at) at = read_delimited(at, end, out.value);
@@ -162,7 +162,7 @@ const char* record_cursor::read_record(record_ref& out) noexcept {
 const char* record_cursor::read_message(record_ref& out) noexcept {
   legacy_message message;
   if (const char* why = read_legacy_message({at_, end_}, message)) return why;
-  if (__builtin_add_overflow(base_offset_, message.offset, &out.offset)) return "a message's offset is beyond 64 bits";
+  if (__builtin_add_overflow(base_offset_, message.offset, &out.offset)) return "a message's offset overflows 64 bits";
   const bool own_timestamp = message.magic == 0 || timestamp_delta_mask_ != 0;
   out.timestamp = own_timestamp ? message.timestamp : base_timestamp_;
   out.key = message.key;

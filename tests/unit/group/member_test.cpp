@@ -696,7 +696,7 @@ TEST_CASE("an assignor that gives a partition to two members ends the matter bef
   group.self.set_topics({{"t", {.partitions = 1}}}, true, group.now);
   group.expect_silence();
   REQUIRE(group.news(kind::failed).empty());
-  REQUIRE(group.why.message().find("given to two members") != std::string::npos);
+  REQUIRE(group.why.message().find("assigned to two members") != std::string::npos);
 }
 
 TEST_CASE("a rebalance during SyncGroup begins anew") {

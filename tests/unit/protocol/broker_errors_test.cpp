@@ -45,7 +45,7 @@ TEST_CASE("a code that only newer brokers know keeps its number and is not retri
     const auto unknown = static_cast<broker_errc>(code);
     CHECK(broker_error_name(unknown) == "UNKNOWN_CODE");
     CHECK_FALSE(is_retriable(unknown));
-    CHECK(broker_category().message(code) == "The broker answered with error code " + std::to_string(code));
+    CHECK(broker_category().message(code) == "The broker returned error code " + std::to_string(code));
     CHECK(make_error_code(unknown).value() == code);
   }
 }

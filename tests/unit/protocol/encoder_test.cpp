@@ -67,11 +67,11 @@ TEST_CASE("a message is written field by field, in the way of its version") {
 TEST_CASE("a value that the version cannot carry is an error that names its field") {
   probe message;
   message.needed = 5;
-  CHECK(encoded(message, 0) == "Probe version 0: Needed has a value that this version cannot carry");
+  CHECK(encoded(message, 0) == "Probe version 0: Needed has a value that this version cannot encode");
   CHECK(encoded(message, 1) == "000000000005");
   message.needed = -1;
   message.first = 1;
-  CHECK(encoded(message, 1) == "Probe version 1: First has a value that this version cannot carry");
+  CHECK(encoded(message, 1) == "Probe version 1: First has a value that this version cannot encode");
   encoded_message out;
   CHECK(encode(message, 1, out) == client_errc::value_not_encodable);
 }
@@ -136,17 +136,17 @@ TEST_CASE("unknown tagged fields must be in order, once each, and other than the
     return encoded(message, 2);
   };
   CHECK(attempt({unknown(5, ""), unknown(6, "")}) == "01ffffffff000205000600");
-  CHECK(attempt({unknown(6, ""), unknown(5, "")}).ends_with("are not in order of their tags"));
-  CHECK(attempt({unknown(5, ""), unknown(5, "")}).ends_with("are not in order of their tags"));
+  CHECK(attempt({unknown(6, ""), unknown(5, "")}).ends_with("are not sorted by tag"));
+  CHECK(attempt({unknown(5, ""), unknown(5, "")}).ends_with("are not sorted by tag"));
   CHECK(attempt({unknown(4, "")}) == "Probe version 2: Second is also among the unknown tags");
-  CHECK(attempt({unknown(INT32_MAX, "")}).ends_with("have a tag that Kafka cannot hold"));
+  CHECK(attempt({unknown(INT32_MAX, "")}).ends_with("have a tag that is too large for Kafka"));
   CHECK(attempt({unknown(INT32_MAX - 1, "")}).ends_with("01feffffff0700"));
 }
 
 TEST_CASE("unknown tagged fields are an error in a version without tags, not dropped") {
   probe message;
   message.unknown_tagged_fields = {unknown(9, "z")};
-  CHECK(encoded(message, 1) == "Probe version 1: tagged fields need a flexible version");
+  CHECK(encoded(message, 1) == "Probe version 1: tagged fields require a flexible version");
 }
 
 TEST_CASE("large byte fields are handed on as they are, small ones copied") {

@@ -25,7 +25,7 @@ TEST_CASE("an error says name, sentence and cause in one line") {
   const error failure(broker_errc::request_timed_out, "produce to orders-3 at b1:9092 (id 1)");
   CHECK(failure);
   CHECK(failure.message() ==
-        "REQUEST_TIMED_OUT: The broker could not finish the request within the time that the request allows "
+        "REQUEST_TIMED_OUT: The broker could not complete the request within the request's timeout "
         "(produce to orders-3 at b1:9092 (id 1))");
   CHECK(std::string(failure.what()) == failure.message());
   CHECK(error(client_errc::closed).message() == "closed: The client is closed");
@@ -41,7 +41,7 @@ TEST_CASE("an error stays one line, whatever a broker says") {
 }
 
 TEST_CASE("an unknown code of a broker, and a code of somebody else, are told by number") {
-  CHECK(error(static_cast<broker_errc>(200)).message() == "UNKNOWN_CODE_200: The broker answered with error code 200");
+  CHECK(error(static_cast<broker_errc>(200)).message() == "UNKNOWN_CODE_200: The broker returned error code 200");
   const error foreign(std::make_error_code(std::errc::connection_refused), "connect");
   CHECK(foreign.message().find("generic:111: ") == 0);
   CHECK(foreign.severity() == error_class::fatal);

@@ -77,7 +77,7 @@ TEST_CASE("calls fail for good, with every cause, when all bootstrap servers hav
   CHECK_FALSE(cluster.reason().retriable());
   CHECK_THAT(cluster.reason().cause(), Contains("a:1: Connection refused"));
   CHECK_THAT(cluster.reason().cause(),
-             Contains("b:2: Connection refused") && Contains("; see whether the broker runs"));
+             Contains("b:2: Connection refused") && Contains("; check that the broker is running"));
 }
 
 TEST_CASE("of silent servers each gets one attempt") {
@@ -105,7 +105,7 @@ TEST_CASE("while calls wait for a first broker, one line says why") {
   const std::vector<std::string> lines = cluster.errors();
   REQUIRE(lines.size() == 1);
   CHECK_THAT(lines[0], Contains("a:1: Connection refused") && Contains("b:2: Connection refused") &&
-                           Contains("; see whether the broker runs"));
+                           Contains("; check that the broker is running"));
 }
 
 TEST_CASE("a token that cannot be had ends the first contact, one that takes its time does not") {

@@ -244,7 +244,7 @@ TEST_CASE_METHOD(fixture, "a broker that throttles all the time is logged once a
   REQUIRE(out.log.size() == 1);
   REQUIRE(out.log.front() ==
           action::write_log{log_level::warning,
-                            "a:1 (id 1) throttles this client for 250 ms, because it uses up its quota"});
+                            "a:1 (id 1) is throttling this client for 250 ms because the client exceeded its quota"});
   const auto reported = directory.take_conditions();
   REQUIRE(reported.size() == 1);
   REQUIRE(reported.front().throttled_until == start + 2s);
