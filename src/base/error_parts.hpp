@@ -29,7 +29,7 @@ enum class remedy : std::uint8_t {
   renewal,          ///< of the peer's certificate; or this machine's clock is wrong
   own_certificate,  ///< another one
   keystore,         ///< a certificate of our own
-  patience,         ///< the peer is busy or broken
+  retry_later,      ///< the peer is busy or broken
   value,            ///< a setting's value, which the cause repeats
   continued_value,  ///< a backslash at the end of the line before
 };

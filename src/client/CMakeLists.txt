@@ -138,7 +138,7 @@ target_sources(asio_kafka_compact PRIVATE
   runtime/runtime_login.cpp
   runtime/runtime_probe.cpp
   runtime/token_source.cpp
-  consume/handled_beyond.cpp
+  consume/processed_ranges.cpp
   consume/skip_filter.cpp
   admin/share_offsets.cpp
   engine/share_engine.cpp

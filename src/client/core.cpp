@@ -344,7 +344,7 @@ void core::check_stalls(steady_time now) {
   for (found_stall& one : found) {
     const bool of_group = one.what.partition.topic.empty();
     if (!of_group) one.what.last_error = one.what.last_error.with_partition(one.what.partition);
-    if (!one.is_reported && one.what.lasts >= stall_patience) {
+    if (!one.is_reported && one.what.lasts >= stall_threshold) {
       lasting.emplace(to_string(one.what.partition), one.what.last_error);
     }
     all.push_back(std::move(one.what));

@@ -115,8 +115,8 @@ struct commit_requested {
   operation_id operation = 0;
   group::offsets::positions what;
   steady_time deadline = never;
-  /// For group members: the tenures that the user knew when reading the records.
-  tenures heard = {};
+  /// For group members: the ownership ids that the user knew when reading the records.
+  ownership_ids heard = {};
 };
 struct partitions_given_up {
   std::vector<topic_partition> partitions;

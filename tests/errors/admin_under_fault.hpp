@@ -56,7 +56,7 @@ class admin_under_fault : public admin_fixture {
     client.on_storm([this](const std::string& text) { storm_ = text.substr(0, text.find('\n')); });
   }
 
-  std::string run(const fault& what, const make_call& make, course expected) {
+  std::string run(const fault& what, const make_call& make, expectation expected) {
     what.limit_version(cluster);
     what.apply_to(cluster);
     bool hangs = false;
@@ -92,9 +92,9 @@ inline void try_call(api_key key, protocol::version_range versions, const make_c
   try_every_code(key, versions, [&](const fault& what) {
     // Topics that Metadata has an error for are described by it, and say nothing of the cluster.
     if (key == api_key::metadata || at_once.contains(what.code)) {
-      return admin_under_fault().run(what, make, course::either);
+      return admin_under_fault().run(what, make, expectation::either);
     }
-    return admin_under_fault().run(what, make, is_retriable(what.code) ? course::passes : course::refused);
+    return admin_under_fault().run(what, make, is_retriable(what.code) ? expectation::passes : expectation::refused);
   });
 }
 

@@ -55,7 +55,7 @@ struct fault {
 };
 
 /// What a user should see of an answer.
-enum class course : std::uint8_t {
+enum class expectation : std::uint8_t {
   passes,   ///< Nothing, if it passes in time; otherwise that time ran out, and why.
   refused,  ///< The error itself, at once; the next attempt may succeed.
   either,   ///< One or the other, as the version has room for it.
@@ -79,10 +79,10 @@ inline std::function<bool(broker_errc)> is(std::set<broker_errc> codes) {
 }
 
 /// Empty if `got` is what the user should hear of the fault.
-inline std::string judge(const fault& what, course expected, const error& got) {
-  if (expected == course::either && (!got || got == what.code)) return {};
+inline std::string judge(const fault& what, expectation expected, const error& got) {
+  if (expected == expectation::either && (!got || got == what.code)) return {};
   if (what.code == broker_errc::none) return what.lasts() == static_cast<bool>(got) ? "" : "ended otherwise";
-  if (expected == course::refused) {
+  if (expected == expectation::refused) {
     if (got == what.code) return {};
     return got ? "hides it behind " + got.code().message() : "does not tell of it";
   }

@@ -16,7 +16,7 @@ producer_config producer_settings(bool idempotent) {
   return out;
 }
 
-std::string produce_under(const fault& what, bool idempotent, course expected) {
+std::string produce_under(const fault& what, bool idempotent, expectation expected) {
   producer_fixture self(producer_settings(idempotent));
   std::string storm;
   self.client.on_storm([&](const std::string& text) { storm = text.substr(0, text.find('\n')); });
@@ -44,37 +44,37 @@ std::string produce_under(const fault& what, bool idempotent, course expected) {
 
 /// UNKNOWN_SERVER_ERROR may come after the records were written, so that the same batch is sent again; a sequence that
 /// the broker does not know goes on under another epoch.
-course course_of_produce(broker_errc code, bool idempotent) {
+expectation expectation_for_produce(broker_errc code, bool idempotent) {
   const bool is_about_sequence = code == broker_errc::out_of_order_sequence_number ||
                                  code == broker_errc::unknown_producer_id ||
                                  code == broker_errc::invalid_producer_epoch;
-  if (code == broker_errc::unknown_server_error || (idempotent && is_about_sequence)) return course::passes;
-  return is_retriable(code) ? course::passes : course::refused;
+  if (code == broker_errc::unknown_server_error || (idempotent && is_about_sequence)) return expectation::passes;
+  return is_retriable(code) ? expectation::passes : expectation::refused;
 }
 
 TEST_CASE("producers get over every answer to Produce") {
   for (const bool idempotent : {false, true}) {
     INFO((idempotent ? "idempotent" : "plain"));
     try_every_code(api_key::produce, {3, 13}, [&](const fault& what) {
-      return produce_under(what, idempotent, course_of_produce(what.code, idempotent));
+      return produce_under(what, idempotent, expectation_for_produce(what.code, idempotent));
     });
   }
 }
 
 TEST_CASE("producers get over every answer to Metadata") {
   try_every_code(api_key::metadata, {4, 13},
-                 [&](const fault& what) { return produce_under(what, true, course::either); });
+                 [&](const fault& what) { return produce_under(what, true, expectation::either); });
 }
 
 TEST_CASE("idempotent producers get over every answer to InitProducerId") {
   try_every_code(api_key::init_producer_id, {0, 5}, [&](const fault& what) {
-    return produce_under(what, true, is_retriable(what.code) ? course::passes : course::either);
+    return produce_under(what, true, is_retriable(what.code) ? expectation::passes : expectation::either);
   });
 }
 
 TEST_CASE("idempotent producers get over answers to InitProducerId without an id") {
   try_silence(
-      api_key::init_producer_id, 5, [](const fault& what) { return produce_under(what, true, course::passes); },
+      api_key::init_producer_id, 5, [](const fault& what) { return produce_under(what, true, expectation::passes); },
       [](broker_errc) {
         protocol::init_producer_id_response out;
         out.producer_id = -1;
@@ -84,7 +84,7 @@ TEST_CASE("idempotent producers get over answers to InitProducerId without an id
 
 TEST_CASE("producers get over every answer to ApiVersions") {
   try_every_code(api_key::api_versions, {0, 4},
-                 [&](const fault& what) { return produce_under(what, true, course::passes); });
+                 [&](const fault& what) { return produce_under(what, true, expectation::passes); });
 }
 
 }  // namespace

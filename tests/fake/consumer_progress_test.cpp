@@ -88,7 +88,7 @@ class progress_fixture : public group_cluster {
     return out;
   }
   [[nodiscard]] group_offset committed() const { return consumer(settings()).committed(std::vector{only}).at(0); }
-  void commit_version_1(const client::handled_beyond& handled) {
+  void commit_version_1(const client::processed_ranges& handled) {
     const std::string text = test::version_1_text(handled, {"g", *cluster.topic_id("t"), 0, 0});
     consumer(settings()).commit(std::vector<group_offset>{{only, 0, -1, text}});
   }

@@ -6,15 +6,15 @@
 #include <string>
 
 #include "base/base64.hpp"
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 #include "fuzz/fuzz_input.hpp"
 #include "protocol/varint.hpp"
 
 namespace {
 
 using namespace kafka;
-using client::handled_beyond;
 using client::offset_range;
+using client::processed_ranges;
 using client::progress_place;
 using client::read_handled;
 using fuzz::require;
@@ -34,7 +34,7 @@ std::string with_checksum(std::string content, const progress_place& where) {
   return text;
 }
 
-void check_form(const handled_beyond& read, const progress_place& where) {
+void check_form(const processed_ranges& read, const progress_place& where) {
   require(!read.ranges.empty() && read.ranges.front().begin >= where.offset && read.leader_epoch >= -1);
   std::int64_t last = -1;
   for (const offset_range& one : read.ranges) {
@@ -45,7 +45,7 @@ void check_form(const handled_beyond& read, const progress_place& where) {
   }
 }
 
-void check_round_trip(const handled_beyond& handled, const progress_place& where) {
+void check_round_trip(const processed_ranges& handled, const progress_place& where) {
   const std::string text = text_of(handled, where);
   require(text.size() <= 1400 && text.empty() == handled.ranges.empty());
   if (text.empty()) return;
@@ -71,8 +71,8 @@ void check_text(std::string_view text, const progress_place& where) {
   check_round_trip(*read, where);
 }
 
-handled_beyond ranges_from(fuzz::input choices, std::int64_t last) {
-  handled_beyond out;
+processed_ranges ranges_from(fuzz::input choices, std::int64_t last) {
+  processed_ranges out;
   out.leader_epoch = static_cast<std::int32_t>(choices.number(4) >> 1U) - 1;
   const std::size_t width = choices.number() % 7 + 1;
   while (!choices.rest().empty()) {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 namespace kafka::test {
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "base/backoff.hpp"
-#include "client/consume/handled_beyond.hpp"
 #include "client/consume/key_schedule.hpp"
+#include "client/consume/processed_ranges.hpp"
 #include "client/engine/partition_table.hpp"
 #include "client/engine/unpacking.hpp"
 #include "fake/control.hpp"
@@ -121,7 +121,7 @@ class parallel_member {
       if (!one.renamed) news_.push_back(std::move(one.news));
     }
     for (client::fetched& one : client_.take(&client::actions::fetches)) {
-      client::partition_state* const state = table_.current(one);
+      client::assigned_partition* const state = table_.current(one);
       if (!state) continue;
       table_.learn(*state, one);
       sets_.push_back(std::move(one));
@@ -167,7 +167,7 @@ class parallel_member {
     const bool skips = loop_ != loop::poll;
     group::offsets::positions removals;
     for (client::fetched& set : std::exchange(sets_, {})) {
-      client::partition_state* const state = table_.current(set);
+      client::assigned_partition* const state = table_.current(set);
       if (!state || is_going(set.partition)) continue;
       if (!table_.is_wanted(*state) || !table_.admits(set.partition, *state, skips, removals)) {
         sets_.push_back(std::move(set));
@@ -258,10 +258,10 @@ class parallel_member {
       if (found == readings_.end() || !found->second.is_open) continue;
       const reading& one = found->second;
       const auto at = schedule_.position_of(one.number);
-      const client::partition_state& state = *table_.find(where);
+      const client::assigned_partition& state = *table_.find(where);
       out[where] = {at.offset, at.leader_epoch, table_.metadata_at(where, state, at.offset), state.topic_id};
       if (loop_ != loop::run_parallel) continue;
-      client::handled_beyond beyond = schedule_.beyond(one.number);
+      client::processed_ranges beyond = schedule_.beyond(one.number);
       if (state.filter) beyond.extend(state.filter->handled(), schedule_.end(one.number));
       out[where].metadata = client::text_of(beyond, {config_.group_id, state.topic_id, where.partition, at.offset});
     }
@@ -305,7 +305,7 @@ class parallel_member {
   std::map<topic_partition, reading> readings_;
   std::vector<client::assignment_change> news_;
   std::vector<client::fetched> sets_;
-  client::tenures heard_;
+  client::ownership_ids heard_;
   std::optional<going> going_;
   client::operation_id next_operation_ = 1;
   steady_time store_at_{};

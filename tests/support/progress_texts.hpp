@@ -5,12 +5,12 @@
 #include <string>
 
 #include "base/base64.hpp"
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 namespace kafka::test {
 
 /// The text of version 1 for these ranges, as docs/stored-progress.md describes it. They all lie after the offset.
-inline std::string version_1_text(const client::handled_beyond& handled, const client::progress_place& where) {
+inline std::string version_1_text(const client::processed_ranges& handled, const client::progress_place& where) {
   std::string content;
   const auto add_varint = [&](std::int64_t number) {
     for (; number >= 128; number /= 128) content += static_cast<char>(number % 128 + 128);

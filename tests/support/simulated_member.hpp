@@ -96,7 +96,7 @@ class simulated_member {
   std::vector<client::assignment_change> news_;
   std::vector<client::fetched> sets_;
   std::map<topic_partition, slot> slots_;
-  client::tenures heard_;
+  client::ownership_ids heard_;
   std::set<topic_partition> owned_;
   std::set<topic_partition> going_;  // given up, and the group does not know it yet
   std::size_t overtaken_ = 0;        // revocations that the application has yet to hear of, of partitions that are lost

@@ -25,7 +25,7 @@ namespace kafka::client {
 class bootstrap_timeout {
  public:
   /// `servers`: how many bootstrap servers there are.
-  bootstrap_timeout(std::chrono::milliseconds patience, std::size_t servers) : patience_(patience), servers_(servers) {}
+  bootstrap_timeout(std::chrono::milliseconds timeout, std::size_t servers) : timeout_(timeout), servers_(servers) {}
 
   /// An attempt to connect begins.
   void begin(steady_time now) noexcept {
@@ -54,10 +54,10 @@ class bootstrap_timeout {
   /// The last failure of every server in one error, with advice.
   [[nodiscard]] error all_failures() const;
   [[nodiscard]] bool is_over(steady_time now) const noexcept {
-    return !is_made_ && patience_.count() > 0 && began_ != never && now - began_ >= patience_;
+    return !is_made_ && timeout_.count() > 0 && began_ != never && now - began_ >= timeout_;
   }
 
-  std::chrono::milliseconds patience_;
+  std::chrono::milliseconds timeout_;
   std::size_t servers_;
   steady_time began_ = never;
   bool is_made_ = false;

@@ -14,7 +14,7 @@ constexpr std::chrono::milliseconds passing{1500};
 /// A new leader, or a new coordinator that loads its state, needs up to this time.
 constexpr std::chrono::milliseconds changing_hands{5000};
 
-std::chrono::milliseconds patience_for(outage::subject about, const error& why) noexcept {
+std::chrono::milliseconds report_delay_for(outage::subject about, const error& why) noexcept {
   if (about == outage::subject::stalled) return {};
   if (needs_help(why) || why == client_errc::authentication_failed) return {};
   const bool changes_hands = why == broker_errc::leader_not_available || why == broker_errc::not_coordinator ||
@@ -100,7 +100,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
     entry& one = known->second;
     // A problem that was reported is reported again only for a new cause that the user must act on.
     if (!is_new && one.reported && !(needs_help(why) && why.code() != one.why.code())) continue;
-    const steady_time due = now + patience_for(about, why);
+    const steady_time due = now + report_delay_for(about, why);
     one = {std::move(why), one.reported ? due : std::min(one.report_at, due), false};
     report_at_ = std::min(report_at_, one.report_at);
   }
@@ -118,7 +118,7 @@ void outage_reporter::observe(outage::subject about, const error& present, stead
 
 void outage_reporter::ask_again(steady_time now) {
   for (auto& [what, one] : lasting_) {
-    if (std::exchange(one.reported, false)) one.report_at = now + patience_for(what.first, one.why);
+    if (std::exchange(one.reported, false)) one.report_at = now + report_delay_for(what.first, one.why);
     report_at_ = std::min(report_at_, one.report_at);
   }
 }

@@ -85,7 +85,7 @@ error encode_request(const any_request& request, std::int16_t version, protocol:
 
 void router::submit(outgoing request) {
   if (pacer_.admits(request)) return enqueue(std::move(request));
-  held_.push_back({std::move(request)});
+  delayed_.push_back({std::move(request)});
 }
 
 void router::enqueue(outgoing&& request) {
@@ -94,7 +94,7 @@ void router::enqueue(outgoing&& request) {
 }
 
 bool router::take_back(request_id id) {
-  if (std::erase_if(held_, [id](const held_request& one) { return one.request.id == id; }) != 0) return true;
+  if (std::erase_if(delayed_, [id](const delayed_request& one) { return one.request.id == id; }) != 0) return true;
   for (auto& [where, waiting] : waiting_) {
     if (std::erase_if(waiting, [id](const outgoing& one) { return one.id == id; }) != 0) return true;
   }
@@ -330,21 +330,21 @@ void router::send_to_any(steady_time now) {
   }
 }
 
-void router::release_held(steady_time now) {
+void router::release_delayed(steady_time now) {
   pacer_.set_time(now);
-  for (auto next = held_.begin(); next != held_.end();) {
+  for (auto next = delayed_.begin(); next != delayed_.end();) {
     if (next->due == never) next->due = pacer_.due(pacer::question_of(next->request), now);
     if (next->due > now && next->request.deadline > now) {
       ++next;
       continue;
     }
     enqueue(std::move(next->request));  // flush() fails it if its deadline has passed
-    next = held_.erase(next);
+    next = delayed_.erase(next);
   }
 }
 
 void router::flush(steady_time now) {
-  release_held(now);
+  release_delayed(now);
   std::erase_if(muted_until_, [&](const auto& entry) { return entry.second <= now; });
   for (auto& [where, waiting] : waiting_) {
     if (where.node_id != any_node && !waiting.empty()) send_waiting(where.node_id, where.lane, waiting, now);
@@ -355,7 +355,7 @@ void router::flush(steady_time now) {
 
 steady_time router::deadline() const {
   steady_time first = never;
-  for (const held_request& one : held_) first = std::min({first, one.due, one.request.deadline});
+  for (const delayed_request& one : delayed_) first = std::min({first, one.due, one.request.deadline});
   for (const auto& [where, waiting] : waiting_) {
     if (waiting.empty()) continue;
     for (const outgoing& request : waiting) first = std::min(first, request.deadline);

@@ -67,7 +67,7 @@ class router {
     std::shared_ptr<remote_call> call;
   };
   using queue = std::vector<outgoing>;
-  struct held_request {
+  struct delayed_request {
     outgoing request;
     steady_time due = never;  // never: not decided yet
   };
@@ -79,7 +79,7 @@ class router {
   void handle(connection_id, net::event::login_wanted&, steady_time) {}  // whoever drives the session logs in
   void handle(connection_id connection, net::event::closed& closed, steady_time now);
   void enqueue(outgoing&& request);
-  void release_held(steady_time now);
+  void release_delayed(steady_time now);
   void send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_time now);
   void send_to_any(steady_time now);
   void send_one(outgoing&& request, std::int32_t node_id, lane on, steady_time now);
@@ -98,7 +98,7 @@ class router {
 
   broker_directory directory_;
   pacer pacer_;
-  std::vector<held_request> held_;
+  std::vector<delayed_request> delayed_;
   std::map<broker_directory::broker_lane, queue> waiting_;  // node any_node: requests that any broker may answer
   // Connections on which the broker asked for a pause (KIP-219), and when it ends. Other connections continue: a client
   // that reads faster than its quota allows must not lose its heartbeats, and with them its membership.

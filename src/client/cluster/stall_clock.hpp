@@ -15,7 +15,7 @@ namespace kafka::client {
 /// How often a client checks what is stalled.
 constexpr std::chrono::seconds stall_check{1};
 /// After this time the user hears of it. With the time until the first check, that makes at most ten seconds.
-constexpr std::chrono::seconds stall_patience{8};
+constexpr std::chrono::seconds stall_threshold{8};
 
 /// What a check found.
 struct found_stall {

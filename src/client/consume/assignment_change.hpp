@@ -16,9 +16,9 @@ namespace kafka::client {
 
 /// For each partition, the number of the assignment that gave it to this member. A partition may be lost and assigned
 /// again before a poll reports the loss. Meanwhile, another member may have read it and committed a higher offset.
-using tenures = std::map<topic_partition, std::uint64_t>;
+using ownership_ids = std::map<topic_partition, std::uint64_t>;
 /// For a commit that the coordinator alone shall judge, whoever has the partition.
-inline constexpr std::uint64_t any_tenure = UINT64_MAX;
+inline constexpr std::uint64_t any_ownership_id = UINT64_MAX;
 
 /// What the group reports to the consumer, in order.
 struct assignment_change {
@@ -31,8 +31,8 @@ struct assignment_change {
   std::set<topic_partition> added_later;
   /// The partitions whose topic was recreated since this member first got partitions of it.
   std::set<topic_partition> made_again;
-  /// For assigned: the tenures to name in commits of these partitions.
-  tenures since;
+  /// For assigned: the ownership ids to name in commits of these partitions.
+  ownership_ids since;
   /// For lost and failed.
   error why;
 };

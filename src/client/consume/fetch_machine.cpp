@@ -25,7 +25,7 @@ fetch_machine::fetch_machine(const consumer_config& config, std::shared_ptr<fetc
       pause_{config.connection.retry_backoff, config.connection.retry_backoff_max},
       random_(seed) {}
 
-void fetch_machine::start(partition_state& state, const assigned& from) {
+void fetch_machine::start(fetch_state& state, const assigned& from) {
   const bool paused = state.paused;
   state = {};
   state.paused = paused;
@@ -120,7 +120,7 @@ void fetch_machine::set_paused(const std::vector<topic_partition>& partitions, b
 }
 
 void fetch_machine::look(entry& partition, metadata& cluster) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   const std::uint64_t version = cluster.view().version;
   if (state.seen_version == version) return;
   state.seen_version = version;
@@ -134,7 +134,7 @@ void fetch_machine::look(entry& partition, metadata& cluster) {
 }
 
 const partition_view* fetch_machine::leader_for(entry& partition, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   const std::uint64_t version = cluster.view().version;
   look(partition, cluster);
   if (state.topic && state.topic->failure && !state.topic->failure.retriable()) {
@@ -189,8 +189,8 @@ std::int32_t fetch_machine::share_of(std::size_t brokers) const {
 
 bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks,
                          by_node& fetches) {
-  partition_state& state = partition.second;
-  if (state.held && !resume_held(partition, cluster, now)) return false;
+  fetch_state& state = partition.second;
+  if (state.deferred && !resume_deferred(partition, cluster, now)) return false;
   if (state.asked_by != 0 || is_at_rest(state) || now < state.retry_at) return false;
   const bool may_fetch = !state.paused && !budget_->is_full();
   if (state.now == phase::fetching && !may_fetch) return false;
@@ -238,7 +238,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   by_node checks;
   by_node fetches;
   for (entry& partition : states_) {
-    partition_state& state = partition.second;
+    fetch_state& state = partition.second;
     if (state.asked_by != 0 && std::any_of(answered_fetches_.begin(), answered_fetches_.end(),
                                            [&](const auto& one) { return one.asker == state.asked_by; })) {
       state.asked_by = 0;
@@ -261,7 +261,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
 }
 
 outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request request, steady_time now,
-                             std::chrono::milliseconds patience, request_id id, std::vector<outgoing>& out) {
+                             std::chrono::milliseconds timeout, request_id id, std::vector<outgoing>& out) {
   in_flight_[id] = {node_id, what, now, id};
   outgoing& message = out.emplace_back();
   message.from = owner::fetcher;
@@ -272,7 +272,7 @@ outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request req
   const bool reads = what == purpose::fetch || (what == purpose::farewell && !ending_);
   message.lane = reads ? lane::fetch : lane::control;
   message.request = std::move(request);
-  message.deadline = now + patience;
+  message.deadline = now + timeout;
   return message;
 }
 
@@ -333,7 +333,7 @@ protocol::fetch_request fetch_machine::blank_fetch(const source& from, std::int3
 }
 
 fetch_wish fetch_machine::wish_for(entry& partition, bool sends_last_epoch) const {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   fetch_wish wish;
   wish.where = &partition.first;
   wish.topic_id = state.topic->id;
@@ -376,7 +376,7 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
   std::vector<fetch_wish> wishes;
   wishes.reserve(partitions.size());
   for (entry* partition : partitions) {
-    partition_state& state = partition->second;
+    fetch_state& state = partition->second;
     wishes.push_back(wish_for(*partition, from.sent_last_epoch));
     if (now < state.leader_only_until) {
       request.rack_id.clear();
@@ -399,8 +399,8 @@ void fetch_machine::send_last(std::int32_t node_id, source& from, request_id id,
   ++closing_;
 }
 
-steady_time fetch_machine::due_of(const partition_state& state, const metadata& cluster) const {
-  if (state.asked_by != 0 || is_at_rest(state) || state.held) return never;
+steady_time fetch_machine::due_of(const fetch_state& state, const metadata& cluster) const {
+  if (state.asked_by != 0 || is_at_rest(state) || state.deferred) return never;
   if (state.now == phase::fetching && (state.paused || budget_->is_full())) return never;
   const std::uint64_t version = cluster.view().version;
   if (state.waits_for_metadata_after != 0 && state.waits_for_metadata_after >= version) return never;

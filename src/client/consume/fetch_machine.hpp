@@ -157,7 +157,7 @@ class fetch_machine {
     std::shared_ptr<fetch_charge> charge;
   };
   /// A response that waits for metadata requested after it arrived.
-  struct held_answer {
+  struct deferred_response {
     protocol::fetch_response::partition_data reported;
     answer_origin from;
     /// The number of the metadata request that must be answered first; see metadata::asked.
@@ -168,7 +168,7 @@ class fetch_machine {
     bool at_end = false;
     std::uint64_t count = 0;
   };
-  struct partition_state {
+  struct fetch_state {
     phase now = phase::looking_up;
     position wanted = position::newest();
     /// The end of the partition before the look-up by time began. Records that arrive during the look-up lie behind it.
@@ -211,7 +211,7 @@ class fetch_machine {
     /// The number of the last response with records for this partition. Partitions with lower numbers are served first.
     std::uint64_t served = 0;
     /// A response whose records may belong to another topic of the same name.
-    std::optional<held_answer> held;
+    std::optional<deferred_response> deferred;
     /// The end of the partition was reported since the position was set.
     bool reported_end = false;
     /// For check_stalls(): the ends as last reported, for all and for committed records; -1: unknown. How often the
@@ -230,10 +230,10 @@ class fetch_machine {
     const partition_view* leader = nullptr;
   };
   /// Whether the partition needs no request to its brokers.
-  [[nodiscard]] static bool is_at_rest(const partition_state& state) noexcept {
+  [[nodiscard]] static bool is_at_rest(const fetch_state& state) noexcept {
     return state.now == phase::placing || state.now == phase::stopped;
   }
-  using state_map = std::map<topic_partition, partition_state>;
+  using state_map = std::map<topic_partition, fetch_state>;
   using entry = state_map::value_type;
   enum class purpose : std::uint8_t {
     lookup,
@@ -288,7 +288,7 @@ class fetch_machine {
   };
   using by_node = std::map<std::int32_t, std::vector<entry*>>;
 
-  void start(partition_state& state, const assigned& from);
+  void start(fetch_state& state, const assigned& from);
   /// Reads what metadata says of the partition, and notices a recreated topic.
   void look(entry& partition, metadata& cluster);
   [[nodiscard]] const partition_view* leader_for(entry& partition, metadata& cluster, steady_time now);
@@ -307,7 +307,7 @@ class fetch_machine {
                  std::vector<outgoing>& out);
   /// Adds the request to `out`. The caller may change the returned request until the next call.
   outgoing& ask(purpose what, std::int32_t node_id, any_request request, steady_time now,
-                std::chrono::milliseconds patience, request_id id, std::vector<outgoing>& out);
+                std::chrono::milliseconds timeout, request_id id, std::vector<outgoing>& out);
   void send_last(std::int32_t node_id, source& from, request_id id, steady_time now, std::vector<outgoing>& out);
   /// How many bytes a response may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(std::size_t brokers) const;
@@ -348,7 +348,7 @@ class fetch_machine {
   [[nodiscard]] bool doubts(entry& partition, protocol::fetch_response::partition_data& response,
                             const answer_origin& from, metadata& cluster, steady_time now);
   /// Handles a held response once the metadata has come; false if it must still wait.
-  [[nodiscard]] bool resume_held(entry& partition, metadata& cluster, steady_time now);
+  [[nodiscard]] bool resume_deferred(entry& partition, metadata& cluster, steady_time now);
   void on_partition(entry& partition, protocol::fetch_response::partition_data& response, const answer_origin& from,
                     metadata& cluster, steady_time now);
   void on_records(entry& partition, protocol::fetch_response::partition_data& response, const answer_origin& from,
@@ -356,7 +356,7 @@ class fetch_machine {
   /// The response had batches, but all of them lie before the position.
   void on_standstill(entry& partition, steady_time now);
   void on_error(entry& partition, const error& why, metadata& cluster, steady_time now);
-  void leave_follower(partition_state& state, steady_time now);
+  void leave_follower(fetch_state& state, steady_time now);
   void out_of_range(entry& partition, const error& why, steady_time now);
   void reset(entry& partition, const error& otherwise, steady_time now);
   void report(const entry& partition, const error& failure);
@@ -366,9 +366,9 @@ class fetch_machine {
   // --- what makes no progress (fetch_machine_stalls.cpp)
 
   /// Counts responses that brought the partition nothing because others had their turn.
-  void count_turns(partition_state& state, bool is_at_end) const;
+  void count_turns(fetch_state& state, bool is_at_end) const;
   /// When the request in flight for the partition should have been answered; never: there is none.
-  [[nodiscard]] steady_time answer_due(const partition_state& state) const;
+  [[nodiscard]] steady_time answer_due(const fetch_state& state) const;
   [[nodiscard]] error why_stalled(const entry& partition, const metadata& cluster, const broker_directory& brokers,
                                   steady_time now) const;
 
@@ -382,7 +382,7 @@ class fetch_machine {
   std::unordered_map<request_id, sent_request> in_flight_;
   std::map<std::int32_t, source> sources_;
   /// When a partition that waits for no response needs a step.
-  [[nodiscard]] steady_time due_of(const partition_state& state, const metadata& cluster) const;
+  [[nodiscard]] steady_time due_of(const fetch_state& state, const metadata& cluster) const;
 
   /// With many partitions, looking at each of them is the largest part of a step. So a step does nothing if nothing
   /// happened since the last one: no call that changes a partition, and none of these.

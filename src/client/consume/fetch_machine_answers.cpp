@@ -133,7 +133,7 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.name, reported.partition_index);
       if (!partition || partition->second.now != phase::looking_up) continue;
-      partition_state& state = partition->second;
+      fetch_state& state = partition->second;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       if (code != broker_errc::none) {
@@ -201,7 +201,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   }
   if (!from.awaits_ends) return;
   for (entry& partition : states_) {
-    partition_state& state = partition.second;
+    fetch_state& state = partition.second;
     if (state.asked_by != sent.asker || state.reported_end || state.now != phase::fetching) continue;
     // A session does not repeat an unchanged end of a partition. It may have been reported for a position that was
     // replaced since.
@@ -231,7 +231,7 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.topic, reported.partition);
       if (!partition || partition->second.now != phase::checking) continue;
-      partition_state& state = partition->second;
+      fetch_state& state = partition->second;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       // Brokers before 2.3 require a permission for this request that consumers do not have.
@@ -248,7 +248,7 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
 }
 
 void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t end_offset, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (epoch >= 0 && end_offset >= state.offset) {
     state.offset_epoch = std::min(state.offset_epoch, epoch);  // everything that was read is still in the log
     state.fetched_epoch = std::min(state.fetched_epoch, epoch);
@@ -273,7 +273,7 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
 }
 
 void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   std::string what = "the topic id is now " + id.str() + " instead of " + state.topic_id.str();
   if (static_cast<std::size_t>(partition.first.partition) >= partitions) {
     what += ", and the topic has only " + std::to_string(partitions) + " partitions";
@@ -281,7 +281,7 @@ void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t part
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
   fetched_.back().topic_id = id;
-  partition_state fresh;
+  fetch_state fresh;
   fresh.version = state.version;
   fresh.paused = state.paused;
   fresh.seen_version = state.seen_version;
@@ -297,31 +297,31 @@ void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t part
 
 bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition_data& response,
                            const answer_origin& from, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (response.error_code != 0 || !response.records || response.records->empty()) return false;
   const topic_view* topic = cluster.view().find(partition.first.topic);
   const bool is_sure = topic && !topic->failure && topic->id == state.topic_id;
   if (state.topic_id.is_zero() || (is_sure && cluster.as_of() + name_trust >= now)) return false;
-  state.held = held_answer{std::move(response), from, cluster.asked() + 1};
+  state.deferred = deferred_response{std::move(response), from, cluster.asked() + 1};
   cluster.invalidate();
   return true;
 }
 
-bool fetch_machine::resume_held(entry& partition, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+bool fetch_machine::resume_deferred(entry& partition, metadata& cluster, steady_time now) {
+  fetch_state& state = partition.second;
   look(partition, cluster);
-  if (!state.held) return true;  // the topic was recreated, and the held response dropped
-  if (cluster.answered() < state.held->question || !state.topic || state.topic->failure) return false;
-  held_answer held = std::move(*state.held);
-  state.held.reset();
-  on_partition(partition, held.reported, held.from, cluster, now);
+  if (!state.deferred) return true;  // the topic was recreated, and the held response dropped
+  if (cluster.answered() < state.deferred->question || !state.topic || state.topic->failure) return false;
+  deferred_response deferred = std::move(*state.deferred);
+  state.deferred.reset();
+  on_partition(partition, deferred.reported, deferred.from, cluster, now);
   return true;
 }
 
 void fetch_machine::on_partition(entry& partition, protocol::fetch_response::partition_data& response,
                                  const answer_origin& from, metadata& cluster, steady_time now) {
   const auto code = static_cast<broker_errc>(response.error_code);
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (code == broker_errc::none) {
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
     if (response.diverging_epoch.epoch >= 0) {
@@ -359,7 +359,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
 
 void fetch_machine::on_records(entry& partition, protocol::fetch_response::partition_data& response,
                                const answer_origin& from, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   const std::int64_t begin = state.offset;
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
@@ -415,7 +415,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
 }
 
 void fetch_machine::on_standstill(entry& partition, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.standstills++, random_);
   state.last_error = {client_errc::corrupt_batch,
                       "the broker keeps returning only batches that end before offset " + std::to_string(state.offset)};
@@ -425,13 +425,13 @@ void fetch_machine::on_standstill(entry& partition, steady_time now) {
   report(partition, state.last_error.with_partition(partition.first, state.offset + 1));
 }
 
-void fetch_machine::leave_follower(partition_state& state, steady_time now) {
+void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
   state.preferred = -1;
   state.leader_only_until = now + follower_pause;
 }
 
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
   if (state.resets == 0 && reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
@@ -441,7 +441,7 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
 }
 
 void fetch_machine::reset(entry& partition, const error& otherwise, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
   const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
@@ -457,7 +457,7 @@ void fetch_machine::reset(entry& partition, const error& otherwise, steady_time 
 }
 
 void fetch_machine::on_error(entry& partition, const error& why, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.failures++, random_);
   state.waits_for_metadata_after = cluster.view().version;
   if (state.preferred >= 0) leave_follower(state, now);

@@ -16,9 +16,9 @@ bool fetch_machine::can_renew(const answered_fetch& last, const metadata& cluste
                        from.sent_last_epoch == from.knows_last_epochs();
   if (!is_same) return false;
   return std::all_of(from.named.begin(), from.named.end(), [&](const entry* partition) {
-    const partition_state& state = partition->second;
-    const bool reads_on = state.now == phase::fetching && !state.held && state.reported_end && state.retry_at <= now &&
-                          state.waits_for_metadata_after == 0;
+    const fetch_state& state = partition->second;
+    const bool reads_on = state.now == phase::fetching && !state.deferred && state.reported_end &&
+                          state.retry_at <= now && state.waits_for_metadata_after == 0;
     const bool has_same_leader = state.offset_epoch < 0 || state.leader->leader_epoch <= state.checked_epoch;
     const std::int32_t source_now = state.preferred >= 0 ? state.preferred : state.leader->leader;
     return reads_on && has_same_leader && source_now == last.node_id;

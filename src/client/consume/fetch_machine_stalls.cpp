@@ -4,7 +4,7 @@
 
 namespace kafka::client {
 
-steady_time fetch_machine::answer_due(const partition_state& state) const {
+steady_time fetch_machine::answer_due(const fetch_state& state) const {
   if (state.asked_by == 0) return never;
   if (state.now == phase::fetching) {
     const auto from = sources_.find(state.source);
@@ -18,7 +18,7 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
                                  steady_time now) const {
   const auto& [where, state] = partition;
   const topic_view* topic = cluster.view().find(where.topic);
-  if (!topic || state.held) {
+  if (!topic || state.deferred) {
     const error& why = cluster.last_failure();
     return why ? why : error(client_errc::timed_out, "no broker has returned metadata for the topic");
   }
@@ -48,14 +48,14 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
                                       ", although the end offset is " + std::to_string(state.end)};
 }
 
-void fetch_machine::count_turns(partition_state& state, bool is_at_end) const {
+void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
   const auto from = sources_.find(state.source);
   if (from == sources_.end()) return;
   // At the end, any response will do. Before it, other partitions may take all the room of the responses for a while.
   const turns_seen now{state.source, is_at_end, is_at_end ? from->second.responses : from->second.full_responses};
   const turns_seen before = std::exchange(state.seen_turns, now);
   const bool has_records =
-      !state.last_error && !state.held && !(config_.read_committed && state.stable_end <= state.offset);
+      !state.last_error && !state.deferred && !(config_.read_committed && state.stable_end <= state.offset);
   if (before.source != now.source || before.at_end != now.at_end || !(is_at_end || has_records)) return;
   state.turns_of_others += now.count - before.count;
 }
@@ -63,7 +63,7 @@ void fetch_machine::count_turns(partition_state& state, bool is_at_end) const {
 void fetch_machine::check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                                  steady_time::duration step, std::vector<found_stall>& out) {
   for (entry& partition : states_) {
-    partition_state& state = partition.second;
+    fetch_state& state = partition.second;
     const bool fetches = state.now == phase::fetching;
     const bool is_wanted = !state.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;

@@ -6,7 +6,7 @@
 namespace kafka::client {
 
 void group_assignment::on_assigned(const std::vector<topic_partition>& partitions, const cluster_view& view) {
-  for (const topic_partition& where : partitions) tenures_[where] = ++last_tenure_;
+  for (const topic_partition& where : partitions) ownership_ids_[where] = ++last_ownership_id_;
   if (looks_up_offsets_ && !partitions.empty()) {
     for (const topic_partition& where : partitions) {
       history_.on_assigned(where.topic, view);
@@ -17,7 +17,7 @@ void group_assignment::on_assigned(const std::vector<topic_partition>& partition
   assignment_change& change = changes_.emplace_back();
   change.what = group::membership_news::kind::assigned;
   change.partitions = partitions;
-  for (const topic_partition& where : partitions) change.since[where] = tenures_[where];
+  for (const topic_partition& where : partitions) change.since[where] = ownership_ids_[where];
 }
 
 void group_assignment::update(group::membership& member, const cluster_view& view) {
@@ -34,7 +34,7 @@ void group_assignment::update(group::membership& member, const cluster_view& vie
     }
     if (one.what == kind::lost) {
       overtaken_revocations_ = open_revocations_;
-      for (const topic_partition& where : one.partitions) tenures_.erase(where);
+      for (const topic_partition& where : one.partitions) ownership_ids_.erase(where);
     }
     assignment_change& change = changes_.emplace_back();
     change.what = one.what;
@@ -53,7 +53,7 @@ void group_assignment::on_offsets(group::offsets::positions found, const cluster
   change.stored = std::move(found);
   for (const auto& [where, offset] : change.stored) {
     change.partitions.push_back(where);
-    change.since[where] = tenures_[where];
+    change.since[where] = ownership_ids_[where];
   }
   history_.classify(change, view);
 }
@@ -64,17 +64,17 @@ void group_assignment::fail(error why) {
   change.why = std::move(why);
 }
 
-error group_assignment::check_commit(const topic_partition& where, std::uint64_t tenure,
+error group_assignment::check_commit(const topic_partition& where, std::uint64_t ownership_id,
                                      const group::membership& member) const {
-  if (tenure == any_tenure) return {};
+  if (ownership_id == any_ownership_id) return {};
   // The partition's new owner has started at the group's committed offset. Another offset would mislead it.
-  if (tenure == 0 || !member.assigned().contains(where)) {
+  if (ownership_id == 0 || !member.assigned().contains(where)) {
     return error(broker_errc::illegal_generation, to_string(where) + " is not assigned to this member")
         .with_partition(where);
   }
   // Another member may have had the partition meanwhile, so the group may be further than what was read before.
-  const auto current = tenures_.find(where);
-  if (current != tenures_.end() && current->second == tenure) return {};
+  const auto current = ownership_ids_.find(where);
+  if (current != ownership_ids_.end() && current->second == ownership_id) return {};
   return error(broker_errc::illegal_generation,
                to_string(where) + " was unassigned and assigned again after the records were read")
       .with_partition(where);
@@ -107,7 +107,7 @@ void group_assignment::complete(pending_release what, const error& failure, grou
     --overtaken_revocations_;
     return;
   }
-  for (const topic_partition& where : what.partitions) tenures_.erase(where);
+  for (const topic_partition& where : what.partitions) ownership_ids_.erase(where);
   offsets_.forget(
       {what.partitions.begin(), what.partitions.end()},
       {broker_errc::rebalance_in_progress, "the partitions were revoked before their offsets were committed"});

@@ -24,7 +24,7 @@ namespace kafka::client {
 /// The partitions of a member, from their assignment until they are released or lost. Pure.
 ///
 /// What always holds:
-/// - Each assignment of a partition has a new tenure, and check_commit() accepts only the current one.
+/// - Each assignment of a partition has a new ownership id, and check_commit() accepts only the current one.
 /// - A partition is reported as assigned when its committed offset is known. One that goes before is never reported.
 /// - The group learns that partitions are released only when their commits have completed, or when time is up.
 class group_assignment {
@@ -42,8 +42,8 @@ class group_assignment {
   void fail(error why);
   [[nodiscard]] std::vector<assignment_change> take_changes() { return std::exchange(changes_, {}); }
 
-  /// Why an offset that was read under this tenure (0: none) must not be committed; no error if it may be.
-  [[nodiscard]] error check_commit(const topic_partition& where, std::uint64_t tenure,
+  /// Why an offset that was read under this ownership id (0: none) must not be committed; no error if it may be.
+  [[nodiscard]] error check_commit(const topic_partition& where, std::uint64_t ownership_id,
                                    const group::membership& member) const;
 
   /// Releases revoked partitions when the open commits have completed, at `until` at the latest.
@@ -77,8 +77,8 @@ class group_assignment {
   topic_history& history_;
   bool looks_up_offsets_;
 
-  tenures tenures_;
-  std::uint64_t last_tenure_ = 0;
+  ownership_ids ownership_ids_;
+  std::uint64_t last_ownership_id_ = 0;
   std::vector<assignment_change> changes_;
 
   /// Revocations that were reported and not completed yet, and how many of them were overtaken by a loss.

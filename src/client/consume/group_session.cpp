@@ -92,15 +92,16 @@ void group_session::use(group_protocol protocol, steady_time now) {
   member_is_new_ = true;
 }
 
-void group_session::commit(operation_id operation, group::offsets::positions what, const tenures& heard,
+void group_session::commit(operation_id operation, group::offsets::positions what, const ownership_ids& heard,
                            steady_time deadline) {
   error refused;
   for (auto one = what.begin(); one != what.end();) {
     const auto known = heard.find(one->first);
-    const std::uint64_t tenure = known == heard.end() ? 0 : known->second;
+    const std::uint64_t ownership_id = known == heard.end() ? 0 : known->second;
     // Without a subscription, partitions that the group did not assign were assigned manually.
-    error why =
-        !subscription_.is_empty() || tenure != 0 ? assignment_.check_commit(one->first, tenure, *member_) : error();
+    error why = !subscription_.is_empty() || ownership_id != 0
+                    ? assignment_.check_commit(one->first, ownership_id, *member_)
+                    : error();
     if (!why) {
       ++one;
       continue;
@@ -178,8 +179,8 @@ void group_session::send_membership(request_id& next_id, steady_time now, std::v
     ask(asked::member, std::move(any), leaves ? lane::control : lane::group,
         leaves ? one_member_at_a_time : protocol::no_version, until, next_id, out);
     member_asks_.waits_for_others = waits;
-    if (joins) member_asks_.held_in = group_status::awaits_joins;
-    if (follows) member_asks_.held_in = group_status::awaits_assignment;
+    if (joins) member_asks_.awaited_in = group_status::awaits_joins;
+    if (follows) member_asks_.awaited_in = group_status::awaits_assignment;
   }
 }
 
@@ -292,7 +293,7 @@ void group_session::check_stall(const metadata& cluster, const broker_directory&
   state.lacks_offsets = lacks_offsets();
   state.partitions_waiting = lookups_.partitions_waiting();
   state.has_nothing = state.standing == standing::stable && member_->assigned().empty() && !config_.custom_assignor;
-  state.is_held = !held_in().empty();
+  state.awaits_group = !awaited_in().empty();
   auto found = stalls_.check(state, subscription_.known_topics(cluster), cluster.view(), now, step,
                              [&] { return why_waiting(brokers, now); });
   if (found) out.push_back({std::move(*found), true});

@@ -60,10 +60,10 @@ class group_session {
     return !assignment_.is_releasing() && member_->is_gone() && offsets_.is_idle();
   }
   /// Stores offsets. Of partitions that the group assigns, it stores only those that this member has held without
-  /// interruption since the tenure in `heard`, which the caller knew when it read the records. Others are refused with
-  /// illegal_generation. This does not rely on the coordinator, because that of an empty group accepts any offset sent
-  /// without a generation.
-  void commit(operation_id operation, group::offsets::positions what, const tenures& heard, steady_time deadline);
+  /// interruption since the ownership id in `heard`, which the caller knew when it read the records. Others are refused
+  /// with illegal_generation. This does not rely on the coordinator, because that of an empty group accepts any offset
+  /// sent without a generation.
+  void commit(operation_id operation, group::offsets::positions what, const ownership_ids& heard, steady_time deadline);
   /// Requests the stored offsets; take_looked_up() returns them, at `deadline` those that are known. Like all look-ups,
   /// it waits for earlier commits of these partitions.
   void look_up(operation_id operation, const std::set<topic_partition>& partitions, steady_time deadline) {
@@ -127,8 +127,8 @@ class group_session {
   /// Whether partitions cannot be read yet, because the committed offsets are not known.
   [[nodiscard]] bool lacks_offsets() const { return lookups_.partitions_waiting() > 0 || waits_for_history(); }
   /// The state in which the group may hold back the member's request in flight for minutes; empty: in none.
-  [[nodiscard]] std::string_view held_in() const {
-    return in_flight_.contains(member_asks_.id) ? member_asks_.held_in : std::string_view();
+  [[nodiscard]] std::string_view awaited_in() const {
+    return in_flight_.contains(member_asks_.id) ? member_asks_.awaited_in : std::string_view();
   }
   [[nodiscard]] error why_waiting(const broker_directory& brokers, steady_time now) const;
   /// Fails the calls that wait for the coordinator. Partitions that are to be read keep waiting for their offsets.
@@ -180,7 +180,7 @@ class group_session {
     request_id id = 0;
     std::int32_t node = -1;
     bool waits_for_others = false;
-    std::string_view held_in;
+    std::string_view awaited_in;
   } member_asks_;
 };
 

@@ -87,7 +87,7 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   const asked what = sent->second.what;
   in_flight_.erase(sent);
   if (what == asked::status) {
-    stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), held_in());
+    stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), awaited_in());
     return {};
   }
   if (error refused = refusal_in(answer)) stalls_.on_refusal(std::move(refused));

@@ -55,7 +55,7 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
   if (idle_.lasts() < stall_check) status_pause_ = status_wanted_after;
 
   const bool is_long_idle = member.has_nothing && idle_.lasts() >= status_wanted_after;
-  const bool may_be_explained = is_long_idle || (member.is_held && joining_.lasts() >= status_wanted_after);
+  const bool may_be_explained = is_long_idle || (member.awaits_group && joining_.lasts() >= status_wanted_after);
   status_wanted_ = may_be_explained && now >= status_due_;
 
   std::optional<stall> out;
@@ -67,7 +67,7 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
   } else {
     last_refusal_ = {};
   }
-  stalled_ = out && out->lasts >= stall_patience ? out->last_error : error();
+  stalled_ = out && out->lasts >= stall_threshold ? out->last_error : error();
   return out;
 }
 
@@ -78,7 +78,7 @@ bool group_stalls::take_status_request(steady_time now) {
   return true;
 }
 
-void group_stalls::on_status(std::optional<group_status> status, std::string_view held_in) {
+void group_stalls::on_status(std::optional<group_status> status, std::string_view awaited_in) {
   status_ = std::move(status);
   if (!status_) return;
   const std::string state = status_->state;
@@ -86,7 +86,7 @@ void group_stalls::on_status(std::optional<group_status> status, std::string_vie
   status_.reset();  // meanwhile nobody has partitions
   idle_ = {};
   // A member that was refused may wait for its own former membership to expire, again and again.
-  if (state != held_in || was_refused()) return;
+  if (state != awaited_in || was_refused()) return;
   joining_ = {};
   status_pause_ = status_wanted_after;
 }

@@ -34,7 +34,7 @@ class group_stalls {
     /// It is stable without partitions, and one of Kafka's assignors has decided that.
     bool has_nothing = false;
     /// The group may hold back its request in flight while it waits for other members.
-    bool is_held = false;
+    bool awaits_group = false;
   };
 
   /// The subscription has changed.
@@ -56,8 +56,8 @@ class group_stalls {
 
   /// Whether to request the group's status now.
   [[nodiscard]] bool take_status_request(steady_time now);
-  /// `held_in`: the state in which the group may hold back the member's request in flight; empty: in none.
-  void on_status(std::optional<group_status> status, std::string_view held_in);
+  /// `awaited_in`: the state in which the group may hold back the member's request in flight; empty: in none.
+  void on_status(std::optional<group_status> status, std::string_view awaited_in);
 
  private:
   /// A partition that no other member has; nothing if there is none, or none is known.

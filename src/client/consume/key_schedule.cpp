@@ -117,9 +117,9 @@ key_schedule::position key_schedule::position_of(line which) const noexcept {
   return {slots_[of.first].offset, slots_[of.first].epoch_before};
 }
 
-handled_beyond key_schedule::beyond(line which) const {
+processed_ranges key_schedule::beyond(line which) const {
   const partition& of = lines_[which];
-  handled_beyond out;
+  processed_ranges out;
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;

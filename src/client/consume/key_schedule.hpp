@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 namespace kafka::client {
 
@@ -82,7 +82,7 @@ class key_schedule {
   /// Where the records of the line end.
   [[nodiscard]] std::int64_t end(line which) const noexcept { return lines_[which].end; }
   /// What is handled beyond the position.
-  [[nodiscard]] handled_beyond beyond(line which) const;
+  [[nodiscard]] processed_ranges beyond(line which) const;
 
  private:
   enum class state : std::uint8_t { free, waiting, ready, in_hand, failed, frozen };

@@ -11,7 +11,7 @@
 namespace kafka::client {
 
 bool skip_filter::parse(const progress_place& where) {
-  std::optional<handled_beyond> read = read_handled(metadata_, where);
+  std::optional<processed_ranges> read = read_handled(metadata_, where);
   if (!read) return false;
   is_parsed_ = true;
   handled_.leader_epoch = read->leader_epoch;
@@ -40,7 +40,7 @@ void skip_filter::fetch_again() noexcept {
   is_same_log_ = false;
 }
 
-void skip_filter::resume(handled_beyond handled, std::int64_t offset) {
+void skip_filter::resume(processed_ranges handled, std::int64_t offset) {
   if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
   metadata_.clear();
   is_parsed_ = true;

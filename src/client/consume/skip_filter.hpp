@@ -10,7 +10,7 @@
 
 #include <kafka/record.hpp>
 
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 namespace kafka::client {
 
@@ -35,7 +35,7 @@ class skip_filter {
   /// Sets that were accepted are fetched again. The log may have changed by then.
   void fetch_again() noexcept;
   /// Reading goes back to `offset`, after which `handled` is handled. That includes handled() from there on.
-  void resume(handled_beyond handled, std::int64_t offset);
+  void resume(processed_ranges handled, std::int64_t offset);
 
   /// Whether any record from this offset on may be skipped.
   [[nodiscard]] bool reaches(std::int64_t offset) const noexcept;
@@ -43,7 +43,7 @@ class skip_filter {
   [[nodiscard]] bool skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key);
 
   /// What another member may skip as well.
-  [[nodiscard]] const handled_beyond& handled() const noexcept { return handled_; }
+  [[nodiscard]] const processed_ranges& handled() const noexcept { return handled_; }
   /// The metadata to commit with this offset; may be empty.
   [[nodiscard]] std::string metadata_for(const progress_place& where) const;
 
@@ -55,10 +55,10 @@ class skip_filter {
   bool is_parsed_ = false;
   /// The ranges do not hold for a reader that starts earlier: it would repeat records that precede skipped ones.
   std::int64_t begin_;
-  handled_beyond handled_;
+  processed_ranges handled_;
 
   /// The ranges of a text that needs a check of keys. Records that pass it are added to `handled_`.
-  handled_beyond unchecked_;
+  processed_ranges unchecked_;
   /// Where the checked records end, and whether the last one was skipped.
   std::int64_t checked_end_ = 0;
   bool skipped_last_ = false;

@@ -71,12 +71,12 @@ error consumer_engine::assign_topics(std::vector<std::string> topics, position f
 
 void consumer_engine::add_found(const action::find_partitions& reported) {
   event::partitions_added event;
-  event::partitions_paused held{{}, true};
+  event::partitions_paused paused_early{{}, true};
   event.partitions =
-      locked([&] { return partitions_.add_found(reported.partitions, reported.assignment, held.partitions); });
+      locked([&] { return partitions_.add_found(reported.partitions, reported.assignment, paused_early.partitions); });
   if (event.partitions.empty()) return;
   runtime_->post(std::move(event));
-  if (!held.partitions.empty()) runtime_->post(std::move(held));
+  if (!paused_early.partitions.empty()) runtime_->post(std::move(paused_early));
 }
 
 error consumer_engine::prepare_subscription(const std::set<std::string>& topics) {
@@ -118,10 +118,10 @@ consumer_metrics consumer_engine::metrics() const {
 
 // --- what the core reports, on the strand
 
-void consumer_engine::take_group_news(actions& step) {
+void consumer_engine::take_group_changes(actions& step) {
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
-  for (auto& changed : step.group_changes) take_decision(changed);
+  for (auto& changed : step.group_changes) queue_group_change(changed);
 }
 
 void consumer_engine::take_outage(outage&& reported) {
@@ -136,7 +136,7 @@ void consumer_engine::take_outage(outage&& reported) {
     // A user who assigned partitions manually may do without the group.
     const bool is_thrown = is_lasting || (is_refusal && partitions_.is_chosen_by_group()) ||
                            (is_refused_topic && partitions_.reads_whole_topics());
-    inbox_.add_error(std::move(reported.why), is_thrown ? hearing::what_is_thrown : hearing::everything, of_group);
+    inbox_.add_error(std::move(reported.why), is_thrown ? error_filter::thrown_only : error_filter::all, of_group);
   }
   wake_waiter();
 }
@@ -162,14 +162,14 @@ bool consumer_engine::poll_nothing() {
   return true;
 }
 
-std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size_t records_max, hearing hears,
-                                                       bool only_unhandled) {
+std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size_t records_max,
+                                                       error_filter wanted_errors, bool only_unhandled) {
   failure = {};
   const steady_time now = std::chrono::steady_clock::now();
   metrics_.begin_poll(now);
   serve_group(now, !giving_up_);  // with giving_up_, the caller itself keeps track of what is processed
   report_ends();
-  failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(hears); });
+  failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(wanted_errors); });
   if (failure) return {};
   return read_chunks(failure, records_max, only_unhandled, false);
 }

@@ -18,7 +18,7 @@ namespace kafka::client {
 /// and the polling thread applies them to the reader.
 class consumer_engine final : public consumer_reader {
  public:
-  using hearing = group_inbox::hearing;
+  using error_filter = group_inbox::error_filter;
 
   /// For `helps` see consumer_reader. Throws kafka::error (invalid_config).
   static std::shared_ptr<consumer_engine> make(consumer_config config, std::shared_ptr<runtime> running, bool helps);
@@ -40,13 +40,13 @@ class consumer_engine final : public consumer_reader {
   // --- polls
 
   /// Returns what is there now: records, or an error, or neither. Never blocks. Decompresses what it returns.
-  records poll_now(error& failure, hearing hears) {
-    return records(poll_chunks(failure, config_.poll_records_max, hears, false));
+  records poll_now(error& failure, error_filter wanted_errors) {
+    return records(poll_chunks(failure, config_.poll_records_max, wanted_errors, false));
   }
   /// The same for the loops of consumer::run, batch by batch. Leaves out what the group has handled beyond its
   /// committed offsets; see beyond().
   std::vector<record_chunk> poll_unhandled(error& failure, std::size_t records_max) {
-    return poll_chunks(failure, records_max, hearing::everything, true);
+    return poll_chunks(failure, records_max, error_filter::all, true);
   }
   /// What a poll without a timeout does if there is nothing to return or to do, which is the case for nearly all calls
   /// of a program that never waits. False: there may be something; call poll_now.
@@ -95,8 +95,8 @@ class consumer_engine final : public consumer_reader {
   /// Stops reading, whoever selected the partitions.
   void unsubscribe() override;
   [[nodiscard]] error prepare_subscription(const std::set<std::string>& topics) override;
-  [[nodiscard]] tenures tenures_of(group::offsets::positions& what) const override {
-    return partitions_.tenures_of(what);
+  [[nodiscard]] ownership_ids ownership_ids_of(group::offsets::positions& what) const override {
+    return partitions_.ownership_ids_of(what);
   }
   /// The application assigns what `fill` puts into the event, with the lock held. If the polls have not given up the
   /// partitions of the group yet, this does what the next poll would do, except for calling the listener.
@@ -105,13 +105,14 @@ class consumer_engine final : public consumer_reader {
   void add_found(const action::find_partitions& reported);
 
   // Strand
-  void take_group_news(actions& step) override;
+  void take_group_changes(actions& step) override;
   void take_outage(outage&& reported);
-  void take_decision(action::change_group& changed);
+  void queue_group_change(action::change_group& changed);
 
   // Polls
   [[nodiscard]] bool has_ready() override;
-  std::vector<record_chunk> poll_chunks(error& failure, std::size_t records_max, hearing hears, bool only_unhandled);
+  std::vector<record_chunk> poll_chunks(error& failure, std::size_t records_max, error_filter wanted_errors,
+                                        bool only_unhandled);
 
   // Group members, on the polling thread
   /// Whether the group must hear that somebody polls. With a million polls a second, an event for each would be too

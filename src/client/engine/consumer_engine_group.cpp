@@ -15,7 +15,7 @@ using kind = group::membership_news::kind;
 
 }  // namespace
 
-void consumer_engine::take_decision(action::change_group& changed) {
+void consumer_engine::queue_group_change(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
   {
     const auto guard = lock();
@@ -39,7 +39,7 @@ group_metadata consumer_engine::metadata_of_group() const {
 void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
   const auto guard = lock();
   for (auto& [where, one] : what) {
-    const partition_state* const found = partitions_.find(where);
+    const assigned_partition* const found = partitions_.find(where);
     if (found && one.metadata.empty()) one.metadata = partitions_.metadata_at(where, *found, one.offset);
   }
 }
@@ -57,7 +57,7 @@ void consumer_engine::on_automatic_commit(const error& failure) {
                             failure == broker_errc::stale_member_epoch || failure == client_errc::closed;
   if (of_rebalance) return;
   if (std::exchange(reported_unstored_, static_cast<bool>(failure)) || !failure) return;
-  locked([&] { inbox_.add_error(failure, hearing::everything, true); });
+  locked([&] { inbox_.add_error(failure, error_filter::all, true); });
   if (config_.log) config_.log(log_level::warning, std::string("could not commit offsets: ") + failure.what());
   wake_waiter();
 }
@@ -70,19 +70,19 @@ void consumer_engine::keep_alive() {
 
 void consumer_engine::serve_group(steady_time now, bool is_processed) {
   if (config_.group_id.empty()) return;
-  std::vector<action::change_group> decisions;
+  std::vector<action::change_group> changes;
   {
     const auto guard = lock();
     if (is_processed) partitions_.begin_poll();
     if (is_closed()) return;
-    decisions = inbox_.take_decisions();
+    changes = inbox_.take_changes();
   }
   if (must_notify_poll(now)) {
     poll_notified_at_ = now;
     runtime_->post(event::user_polled{});
   }
-  const auto self = decisions.empty() ? nullptr : shared_from_this();  // a listener may destroy the consumer
-  for (action::change_group& one : decisions) {
+  const auto self = changes.empty() ? nullptr : shared_from_this();  // a listener may destroy the consumer
+  for (action::change_group& one : changes) {
     if (is_closed()) return;  // by a listener
     apply(one);
   }
@@ -120,7 +120,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
     for (const topic_partition& where : news.partitions) {
       const group::stored_offset& known = news.stored[where];
       position from = position::at(std::max<std::int64_t>(known.offset, 0), known.leader_epoch);
-      partition_state& made = partitions_.add(where, known, news.since[where]);
+      assigned_partition& made = partitions_.add(where, known, news.since[where]);
       if (known.offset < 0) {
         if (news.added_later.contains(where) && config_.new_partitions_from_start) {
           from = position::oldest();
@@ -153,11 +153,11 @@ void consumer_engine::on_assigned(assignment_change& news) {
 event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                 steady_time stored_by) {
   group::offsets::positions what;
-  tenures heard;
+  ownership_ids heard;
   {
     const auto guard = lock();
     if (may_store && config_.auto_commit && !giving_up_) what = partitions_.processed(partitions);
-    heard = partitions_.tenures_of(what);
+    heard = partitions_.ownership_ids_of(what);
     partitions_.remove(partitions);
     fetched_.drop_unassigned();
   }
@@ -176,13 +176,13 @@ void consumer_engine::on_going(assignment_change& news) {
     notify([&](const auto& gone) { listener(gone, news.why); }, known);
   }
   // The group waits until the offsets are stored, including those that the user committed without waiting.
-  const steady_time stored_by = asked_for ? after(commit_patience()) : never;
+  const steady_time stored_by = asked_for ? after(commit_wait_max()) : never;
   event::commit_requested last = remove(news.partitions, may_store, stored_by);
   runtime_->post(event::partitions_given_up{std::move(news.partitions), asked_for, std::move(last), stored_by});
 }
 
 void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
-  std::vector<action::change_group> decisions;
+  std::vector<action::change_group> changes;
   {
     const auto guard = lock();
     if (left_) {
@@ -192,11 +192,11 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
       };
       return;
     }
-    decisions = inbox_.take_decisions();
+    changes = inbox_.take_changes();
   }
   leaving_ = true;
   // The listener hears of the losses that no poll has reported yet.
-  for (action::change_group& one : decisions) {
+  for (action::change_group& one : changes) {
     const bool is_overtaken = one.news.what == kind::revoking && one.news.why;
     if (one.news.what == kind::lost || is_overtaken) on_going(one.news);
   }

@@ -57,13 +57,13 @@ error consumer_reader::end_of_use() const {
 
 // --- what to read
 
-error consumer_reader::seek(const topic_partition& partition, position to, const handled_beyond* rest) {
+error consumer_reader::seek(const topic_partition& partition, position to, const processed_ranges* rest) {
   if (error ended = end_of_use()) return ended;
   if (error bad = check_position(partition, to)) return bad;
   event::position_sought event{{partition, to, 0}};
   {
     const auto guard = lock();
-    const partition_state* const found = partitions_.seek(partition, to, rest);
+    const assigned_partition* const found = partitions_.seek(partition, to, rest);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
     event.to.version = found->version;
@@ -75,11 +75,11 @@ error consumer_reader::seek(const topic_partition& partition, position to, const
   return {};
 }
 
-void consumer_reader::set_held(const std::vector<topic_partition>& partitions, bool held) {
-  event::partitions_paused changed{{}, held};
+void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
+  event::partitions_paused changed{{}, suspended};
   {
     const auto guard = lock();
-    changed.partitions = partitions_.set_held(partitions, held);
+    changed.partitions = partitions_.set_suspended(partitions, suspended);
     fetched_.look_again();
   }
   if (!changed.partitions.empty()) runtime_->post(std::move(changed));
@@ -104,7 +104,7 @@ void consumer_reader::take(actions& step) {
   for (const broker_condition& now : step.brokers) metrics_.update(now);
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
   if (!step.fetches.empty()) deliver(std::move(step.fetches));
-  take_group_news(step);
+  take_group_changes(step);
   for (auto& stored : step.commits) take_stored(stored);
   for (auto& [operation, what, failure] : step.look_ups) {
     if (const auto done = look_ups_.take(operation)) done(std::move(failure), std::move(what));
@@ -118,17 +118,17 @@ void consumer_reader::take(actions& step) {
 void consumer_reader::deliver(std::vector<fetched>&& results) {
   bool has_news = false;
   group::offsets::positions first;
-  tenures heard;
+  ownership_ids heard;
   {
     const auto guard = lock();
     for (fetched& result : results) {
-      partition_state* const where = partitions_.current(result);
+      assigned_partition* const where = partitions_.current(result);
       if (!where) continue;
       if (where->store_first && !result.failure) {
         where->store_first = false;
         first[result.partition] = {
             result.from_offset, result.from_offset == result.next_offset ? result.next_epoch : -1, {}};
-        heard[result.partition] = where->tenure;
+        heard[result.partition] = where->ownership_id;
       }
       has_news = keep(result, *where) || has_news;
     }
@@ -140,7 +140,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
   drop_unwanted();
 }
 
-bool consumer_reader::keep(fetched& result, partition_state& where) {
+bool consumer_reader::keep(fetched& result, assigned_partition& where) {
   if (result.failure == client_errc::topic_recreated) {
     fetched_.drop(result.partition);
     partitions_.restart(where);
@@ -210,10 +210,10 @@ error consumer_reader::finish(fetched_set&& opened, error failure, bool has_reco
   {
     const auto guard = lock();
     fetched_.end_opening();
-    partition_state* const where = partitions_.current(set);
+    assigned_partition* const where = partitions_.current(set);
     if (where) {
       if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
-      where->polled_course = where->course;
+      where->polled_seek_version = where->seek_version;
       if (offset >= 0) partitions_.move(*where, offset, leader_epoch);
     }
     if (!failure && !opened.is_over()) {
@@ -238,8 +238,8 @@ error consumer_reader::finish(fetched_set&& opened, error failure, bool has_reco
 void consumer_reader::put_back(error failure) {
   const topic_partition where = failure.partition().value();
   const auto guard = lock();
-  const partition_state* const state = partitions_.find(where);
-  if (state && state->course == state->polled_course)
+  const assigned_partition* const state = partitions_.find(where);
+  if (state && state->seek_version == state->polled_seek_version)
     fetched_.add_failure(where, state->version, std::move(failure), true);
 }
 

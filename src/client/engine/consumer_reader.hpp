@@ -38,7 +38,7 @@ namespace kafka::client {
 /// polls, and offering_engine offers them to the application.
 class consumer_reader : public poll_waiter, public std::enable_shared_from_this<consumer_reader> {
  public:
-  using decision = partition_table::decision;
+  using partition_change = partition_table::partition_change;
 
   consumer_reader(const consumer_reader&) = delete;
   consumer_reader& operator=(const consumer_reader&) = delete;
@@ -52,21 +52,21 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// Returns invalid_argument for a partition that is not assigned.
   [[nodiscard]] error seek(const topic_partition& partition, position to) { return seek(partition, to, nullptr); }
   /// Reads on from an earlier record, after which only what `handled` does not cover is to be handled.
-  void go_back(const topic_partition& partition, position to, const handled_beyond& handled) {
+  void go_back(const topic_partition& partition, position to, const processed_ranges& handled) {
     (void)seek(partition, to, &handled);
   }
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
   /// Of these partitions, polls return nothing for a while: their user has no room for more. Unlike paused ones, they
   /// are no decision of the user.
-  void set_held(const std::vector<topic_partition>& partitions, bool held);
+  void set_suspended(const std::vector<topic_partition>& partitions, bool suspended);
 
   // --- what is known about partitions; nothing, or 0, if they are not assigned
 
   /// Changes whenever the user moves or pauses a partition, or selects others. For loops that pass on polled records
   /// one after the other: then some of them may no longer be wanted.
   [[nodiscard]] std::uint64_t choices() const noexcept { return partitions_.choices(); }
-  [[nodiscard]] decision decision_on(const topic_partition& partition) const {
-    return locked([&] { return partitions_.decision_on(partition); });
+  [[nodiscard]] partition_change change_since_poll(const topic_partition& partition) const {
+    return locked([&] { return partitions_.change_since_poll(partition); });
   }
   /// The next poll of its partition returns this error of the last poll again, unless the partition is moved first.
   void put_back(error failure);
@@ -74,26 +74,26 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
     return locked([&] { return partitions_.all(); });
   }
   /// Differs for records that were polled before and after the user moved their partition.
-  [[nodiscard]] std::uint64_t course_of(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) { return one.polled_course; });
+  [[nodiscard]] std::uint64_t seek_version_of(const topic_partition& partition) const {
+    return read(partition, [](const assigned_partition& one) { return one.polled_seek_version; });
   }
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) { return one.position; });
+    return read(partition, [](const assigned_partition& one) { return one.position; });
   }
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) { return one.end_offset; });
+    return read(partition, [](const assigned_partition& one) { return one.end_offset; });
   }
   [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition) const {
-    return read(partition, [this](const partition_state& one) { return partitions_.lag_of(one); });
+    return read(partition, [this](const assigned_partition& one) { return partitions_.lag_of(one); });
   }
   /// The id of the topic that was last polled under this name; zero if that is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) { return one.users_topic_id(); });
+    return read(partition, [](const assigned_partition& one) { return one.users_topic_id(); });
   }
   /// What the loops skip of this partition; nothing if the user has moved it since records were last polled.
-  [[nodiscard]] handled_beyond beyond(const topic_partition& partition) const {
-    return read(partition, [](const partition_state& one) {
-      return one.filter && one.course == one.polled_course ? one.filter->handled() : handled_beyond();
+  [[nodiscard]] processed_ranges beyond(const topic_partition& partition) const {
+    return read(partition, [](const assigned_partition& one) {
+      return one.filter && one.seek_version == one.polled_seek_version ? one.filter->handled() : processed_ranges();
     });
   }
   /// How many fetched bytes wait to be polled.
@@ -148,12 +148,12 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   void start(const core_config& settings, const consumer_rules& rules);
 
   /// Handles found partitions, outages and the group's decisions; on the strand.
-  virtual void take_group_news(actions& step) = 0;
+  virtual void take_group_changes(actions& step) = 0;
   /// Before the group hears of these topics, or of a pattern (none). An error prevents the subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;
   virtual void unsubscribe() = 0;
-  /// With the lock held: see partition_table::tenures_of.
-  [[nodiscard]] virtual tenures tenures_of(group::offsets::positions& what) const = 0;
+  /// With the lock held: see partition_table::ownership_ids_of.
+  [[nodiscard]] virtual ownership_ids ownership_ids_of(group::offsets::positions& what) const = 0;
   [[nodiscard]] bool has_ready() override;
 
   /// Opens what a poll returns. `only_unhandled`: leaves out what the group has handled beyond its committed offsets.
@@ -164,26 +164,26 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   void report_ends();
   /// What `of` returns for this partition, or a default value if it is not assigned.
   template <class Read>
-  [[nodiscard]] std::invoke_result_t<Read, const partition_state&> read(const topic_partition& partition,
-                                                                        const Read& of) const {
+  [[nodiscard]] std::invoke_result_t<Read, const assigned_partition&> read(const topic_partition& partition,
+                                                                           const Read& of) const {
     return locked([&] {
-      const partition_state* const found = partitions_.find(partition);
-      return found ? of(*found) : std::invoke_result_t<Read, const partition_state&>();
+      const assigned_partition* const found = partitions_.find(partition);
+      return found ? of(*found) : std::invoke_result_t<Read, const assigned_partition&>();
     });
   }
   /// What calls after the end return.
   [[nodiscard]] error end_of_use() const;
   [[nodiscard]] group_metadata metadata_of(std::int32_t generation, std::string member_id) const;
   /// How long a group waits for the offsets of partitions that go: for as long as storing can be expected to succeed.
-  [[nodiscard]] std::chrono::milliseconds commit_patience() const {
+  [[nodiscard]] std::chrono::milliseconds commit_wait_max() const {
     return std::min(config_.session_timeout, config_.max_poll_interval) / 2;
   }
   /// Until when a member that leaves waits for its commits. The group would reject them afterwards.
   [[nodiscard]] static steady_time commits_deadline(steady_time closed_by);
   /// Counts the commit for the metrics, and remembers `done`.
-  [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
-                                                  std::function<void(error)> done);
-  operation_id request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
+  [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, ownership_ids heard,
+                                                  steady_time deadline, std::function<void(error)> done);
+  operation_id request_commit(group::offsets::positions what, ownership_ids heard, steady_time deadline,
                               std::function<void(error)> done, const std::stop_token& stop = {});
 
   const consumer_config config_;
@@ -204,14 +204,14 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   std::function<void()> left_;  // called when the consumer has left its group
 
  private:
-  [[nodiscard]] error seek(const topic_partition& partition, position to, const handled_beyond* rest);
+  [[nodiscard]] error seek(const topic_partition& partition, position to, const processed_ranges* rest);
   [[nodiscard]] error join_group(event::topics_subscribed wanted);
 
   // Strand
   void take_stored(group::offsets::committed& done);
   void deliver(std::vector<fetched>&& results);
   /// With the lock held. Whether the result gives a poll something to return.
-  [[nodiscard]] bool keep(fetched& result, partition_state& where);
+  [[nodiscard]] bool keep(fetched& result, assigned_partition& where);
 
   // Polls
   /// A poll has opened batches of this set, perhaps until one failed. Moves the position, and puts back what is left.

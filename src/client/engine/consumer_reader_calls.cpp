@@ -92,8 +92,8 @@ void consumer_reader::take_stored(group::offsets::committed& done) {
 operation_id consumer_reader::commit(group::offsets::positions what, steady_time deadline,
                                      std::function<void(error)> done, const std::stop_token& stop) {
   group::offsets::positions replaced;
-  tenures heard = locked([&] {
-    tenures out = tenures_of(what);
+  ownership_ids heard = locked([&] {
+    ownership_ids out = ownership_ids_of(what);
     replaced = partitions_.on_commit_requested(what);
     return out;
   });
@@ -107,7 +107,7 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
 }
 
-operation_id consumer_reader::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
+operation_id consumer_reader::request_commit(group::offsets::positions what, ownership_ids heard, steady_time deadline,
                                              std::function<void(error)> done, const std::stop_token& stop) {
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
@@ -120,8 +120,8 @@ operation_id consumer_reader::request_commit(group::offsets::positions what, ten
   return 0;
 }
 
-event::commit_requested consumer_reader::commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
-                                                   std::function<void(error)> done) {
+event::commit_requested consumer_reader::commit_of(group::offsets::positions what, ownership_ids heard,
+                                                   steady_time deadline, std::function<void(error)> done) {
   const bool counts = !what.empty();
   const steady_time begun = std::chrono::steady_clock::now();
   const operation_id id = commits_.add([this, counts, begun, done = std::move(done)](error failure) {

@@ -143,7 +143,7 @@ bool fetched_queue::is_repeated(const fetched& result) const {
   return false;
 }
 
-void fetched_queue::add(fetched&& result, const partition_state& of) {
+void fetched_queue::add(fetched&& result, const assigned_partition& of) {
   sets_.emplace_back(std::move(result), of.topic, unpacker_ != nullptr);
   unbegun_ = true;
 }
@@ -161,7 +161,7 @@ std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {
   // While a partition waits for its first batch, nothing else of it may be returned.
   std::vector<const topic_partition*> held_up;
   return std::find_if(sets_.begin(), sets_.end(), [&](const fetched_set& one) {
-    const partition_state* const state = partitions_.current(one.what());
+    const assigned_partition* const state = partitions_.current(one.what());
     if (!state) return true;  // to be dropped
     if (!partitions_.is_wanted(*state)) return false;
     const topic_partition& where = one.what().partition;
@@ -178,7 +178,7 @@ std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bo
   for (;;) {
     const auto next = next_ready(helping);
     if (next == sets_.end()) return std::nullopt;
-    partition_state* const state = partitions_.current(next->what());
+    assigned_partition* const state = partitions_.current(next->what());
     if (!state) {
       sets_.erase(next);
       continue;
@@ -197,7 +197,7 @@ std::vector<std::shared_ptr<unpacking>> fetched_queue::begin_ahead() {
   if (!std::exchange(unbegun_, false)) return out;
   bool is_first = true;
   for (fetched_set& one : sets_) {
-    const partition_state* const state = partitions_.current(one.what());
+    const assigned_partition* const state = partitions_.current(one.what());
     if (!state || !partitions_.is_wanted(*state)) continue;
     if (!one.begin(unpacker_, std::exchange(is_first, false), out)) {
       unbegun_ = true;
@@ -219,7 +219,7 @@ bool fetched_queue::has_only_unwanted() {
   const bool any_waits = std::any_of(partitions_.begin(), partitions_.end(),
                                      [&](const auto& one) { return partitions_.is_wanted(one.second); });
   return any_waits && std::none_of(sets_.begin(), sets_.end(), [&](const fetched_set& one) {
-           const partition_state* const state = partitions_.current(one.what());
+           const assigned_partition* const state = partitions_.current(one.what());
            return state && partitions_.is_wanted(*state);  // opened already or not
          });
 }

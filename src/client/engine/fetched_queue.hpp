@@ -77,7 +77,7 @@ class fetched_queue {
   /// Whether the same error of the partition already waits for a poll, with no records behind it. A repeated error
   /// would otherwise pile up while nobody polls.
   [[nodiscard]] bool is_repeated(const fetched& result) const;
-  void add(fetched&& result, const partition_state& of);
+  void add(fetched&& result, const assigned_partition& of);
   /// Polls will return this error instead of records: after all that wait, or before them.
   void add_failure(const topic_partition& where, std::uint64_t version, error why, bool is_first = false);
 

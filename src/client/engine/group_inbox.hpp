@@ -20,31 +20,31 @@ class group_inbox {
  public:
   /// Which errors a poll returns. A lasting problem that may pass by itself is only for callers that ask for errors,
   /// and for the log. Thrown as an exception, it would only end the caller's loop.
-  enum class hearing : std::uint8_t { everything, what_is_thrown, nothing };
+  enum class error_filter : std::uint8_t { all, thrown_only, none };
 
-  [[nodiscard]] bool is_empty() const noexcept { return decisions_.empty() && errors_.empty(); }
+  [[nodiscard]] bool is_empty() const noexcept { return changes_.empty() && errors_.empty(); }
 
   // --- decisions
 
   /// False: nothing but generation and member id changed, which hold at once.
   [[nodiscard]] bool add(action::change_group&& change) {
-    if (decisions_.empty() && change.renamed) {
+    if (changes_.empty() && change.renamed) {
       // There is no news that the user must get first, so a transaction may use the new generation.
       enter_generation(change);
       return false;
     }
-    decisions_.push_back(std::move(change));
+    changes_.push_back(std::move(change));
     return true;
   }
   /// Takes all decisions, in order. A member loses all its partitions at once, also those that it was asked to give up
   /// before. These have a reason then: nobody can store their offsets any more.
-  [[nodiscard]] std::vector<action::change_group> take_decisions() {
+  [[nodiscard]] std::vector<action::change_group> take_changes() {
     error why;
-    for (auto one = decisions_.rbegin(); one != decisions_.rend(); ++one) {
+    for (auto one = changes_.rbegin(); one != changes_.rend(); ++one) {
       if (one->news.what == group::membership_news::kind::lost) why = one->news.why;
       if (one->news.what == group::membership_news::kind::revoking) one->news.why = why;
     }
-    return std::exchange(decisions_, {});
+    return std::exchange(changes_, {});
   }
   /// Call it before a decision is applied, not earlier: a transaction with records of lost partitions must not use the
   /// generation that came after the loss.
@@ -58,13 +58,13 @@ class group_inbox {
   // --- errors
 
   /// `to`: the polls that return it. `of_group`: a new subscription makes it pointless.
-  void add_error(error why, hearing to, bool of_group) { errors_.push_back({std::move(why), to, of_group}); }
+  void add_error(error why, error_filter to, bool of_group) { errors_.push_back({std::move(why), to, of_group}); }
   /// The next error for a poll to return. Errors that it should not return are dropped.
-  [[nodiscard]] error take_error(hearing hears) {
+  [[nodiscard]] error take_error(error_filter wanted_errors) {
     while (!errors_.empty()) {
       const report first = std::move(errors_.front());
       errors_.pop_front();
-      if (hears == hearing::everything || first.to == hears) return first.why;
+      if (wanted_errors == error_filter::all || first.to == wanted_errors) return first.why;
     }
     return {};
   }
@@ -76,7 +76,7 @@ class group_inbox {
   void end_membership(const error& why) {
     refusal_ = why;
     has_ended_ = true;
-    add_error(why, hearing::what_is_thrown, true);
+    add_error(why, error_filter::thrown_only, true);
   }
   /// Topics or partitions are chosen anew, and the group has not answered that yet.
   void forget_refusal() {
@@ -90,11 +90,11 @@ class group_inbox {
  private:
   struct report {
     error why;
-    hearing to = hearing::everything;
+    error_filter to = error_filter::all;
     bool of_group = false;
   };
 
-  std::vector<action::change_group> decisions_;
+  std::vector<action::change_group> changes_;
   std::int32_t generation_ = -1;
   std::string member_id_;
   std::deque<report> errors_;

@@ -31,7 +31,7 @@ class group_offers {
     action::change_group next = std::move(waiting_.front());
     waiting_.pop_front();
     if (!next.renamed) open_ = next.news;
-    for (const auto& [where, tenure] : next.news.since) granted_[where] = tenure;
+    for (const auto& [where, ownership_id] : next.news.since) granted_[where] = ownership_id;
     return next;
   }
   /// Ends the open decision, if there is one, and returns it.
@@ -45,18 +45,18 @@ class group_offers {
     return (open_ && open_->what == kind::lost) ||
            std::ranges::any_of(waiting_, [](const auto& one) { return one.news.what == kind::lost; });
   }
-  /// The tenure under which the application knows the partition, so that nothing is committed across a loss.
-  [[nodiscard]] std::uint64_t tenure_of(const topic_partition& where) const {
+  /// The ownership id under which the application knows the partition, so that nothing is committed across a loss.
+  [[nodiscard]] std::uint64_t ownership_id_of(const topic_partition& where) const {
     const auto found = granted_.find(where);
-    return found == granted_.end() ? any_tenure : found->second;
+    return found == granted_.end() ? any_ownership_id : found->second;
   }
   /// The partitions of the member, as far as decisions were opened.
-  [[nodiscard]] const tenures& granted() const noexcept { return granted_; }
+  [[nodiscard]] const ownership_ids& granted() const noexcept { return granted_; }
 
  private:
   std::deque<action::change_group> waiting_;
   std::optional<assignment_change> open_;
-  tenures granted_;
+  ownership_ids granted_;
 };
 
 }  // namespace kafka::client

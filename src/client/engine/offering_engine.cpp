@@ -17,7 +17,7 @@ std::shared_ptr<offering_engine> offering_engine::make(consumer_config config, c
 
 // --- the group
 
-void offering_engine::take_group_news(actions& step) {
+void offering_engine::take_group_changes(actions& step) {
   if (step.group_changes.empty()) return;
   locked([&] {
     for (action::change_group& changed : step.group_changes) offers_.add(std::move(changed));
@@ -38,20 +38,20 @@ std::optional<assignment_change> offering_engine::next_offer() {
 void offering_engine::answer_offer() {
   std::optional<assignment_change> answered = locked([&] { return offers_.close(); });
   if (!answered || answered->what != group_offers::kind::revoking) return;
-  runtime_->post(event::revocation_confirmed{std::move(answered->partitions), after(commit_patience())});
+  runtime_->post(event::revocation_confirmed{std::move(answered->partitions), after(commit_wait_max())});
 }
 
 std::vector<topic_partition> offering_engine::owned() const {
   const auto guard = lock();
   std::vector<topic_partition> out;
   out.reserve(offers_.granted().size());
-  for (const auto& [where, tenure] : offers_.granted()) out.push_back(where);
+  for (const auto& [where, ownership_id] : offers_.granted()) out.push_back(where);
   return out;
 }
 
-tenures offering_engine::tenures_of(group::offsets::positions& what) const {
-  tenures out = partitions_.tenures_of(what);
-  for (const auto& [where, offset] : what) out[where] = offers_.tenure_of(where);
+ownership_ids offering_engine::ownership_ids_of(group::offsets::positions& what) const {
+  ownership_ids out = partitions_.ownership_ids_of(what);
+  for (const auto& [where, offset] : what) out[where] = offers_.ownership_id_of(where);
   return out;
 }
 
@@ -84,7 +84,7 @@ void offering_engine::remove_partitions(std::vector<topic_partition> partitions)
 }
 
 void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to) {
-  locked([&] { (void)partitions_.set_held(partitions, to == flow::held); });
+  locked([&] { (void)partitions_.set_suspended(partitions, to == flow::suspended); });
   runtime_->post(event::partitions_paused{std::move(partitions), to != flow::open});
 }
 

@@ -55,8 +55,8 @@ class offering_engine final : public consumer_reader {
   void remove_partitions(std::vector<topic_partition> partitions);
   enum class flow : std::uint8_t {
     open,
-    draining,  ///< Nothing more is fetched.
-    held,      ///< Polls do not return what was fetched, either.
+    draining,   ///< Nothing more is fetched.
+    suspended,  ///< Polls do not return what was fetched, either.
   };
   void set_flow(std::vector<topic_partition> partitions, flow to);
   /// Whole batches. Fails only for a partition, and when the consumer is closed.
@@ -67,8 +67,9 @@ class offering_engine final : public consumer_reader {
     bool has_passed_offsets = false;
   };
   [[nodiscard]] way_to_position way_of(const topic_partition& partition) const {
-    return read(partition,
-                [](const partition_state& one) { return way_to_position{one.leader_epoch, one.has_passed_offsets}; });
+    return read(partition, [](const assigned_partition& one) {
+      return way_to_position{one.leader_epoch, one.has_passed_offsets};
+    });
   }
   /// How many fetched records wait to be polled.
   [[nodiscard]] std::uint64_t records_waiting() const {
@@ -80,10 +81,10 @@ class offering_engine final : public consumer_reader {
   [[nodiscard]] buffer_pool& buffers() noexcept { return pool_; }
 
  private:
-  void take_group_news(actions& step) override;
+  void take_group_changes(actions& step) override;
   [[nodiscard]] error prepare_subscription(const std::set<std::string>&) override { return {}; }
   void unsubscribe() override { runtime_->post(event::topics_subscribed{}); }
-  [[nodiscard]] tenures tenures_of(group::offsets::positions& what) const override;
+  [[nodiscard]] ownership_ids ownership_ids_of(group::offsets::positions& what) const override;
 
   const std::function<void()> on_offer_;
   // With the lock.

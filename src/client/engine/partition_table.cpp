@@ -10,17 +10,17 @@ namespace kafka::client {
 
 namespace {
 
-using removal = partition_state::removal;
+using removal = assigned_partition::removal;
 
 /// Reading starts at this committed offset.
-void inherit_ranges(partition_state& one, const group::stored_offset& committed) {
+void inherit_ranges(assigned_partition& one, const group::stored_offset& committed) {
   if (!group::is_own_metadata(committed.metadata)) return;
   one.filter.emplace(committed.metadata, committed.offset);
   one.ranges_commit = committed;
 }
 
 /// All records are returned from now on, handled or not.
-void drop_filter(partition_state& one) {
+void drop_filter(assigned_partition& one) {
   one.filter.reset();
   if (one.ranges_removal == removal::none) one.ranges_removal = removal::needed;
 }
@@ -52,9 +52,9 @@ std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vecto
 
 }  // namespace
 
-partition_state& partition_table::start(const topic_partition& where) {
-  partition_state& made = states_[where] = {};
-  made.version = made.course = next_version_++;
+assigned_partition& partition_table::start(const topic_partition& where) {
+  assigned_partition& made = states_[where] = {};
+  made.version = made.seek_version = next_version_++;
   made.moved_in = polls_;
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
@@ -72,7 +72,7 @@ bool partition_table::begin_assignment() {
 }
 
 fetch_machine::assigned partition_table::assign(const topic_partition& where, position from) {
-  partition_state& made = start(where);
+  assigned_partition& made = start(where);
   if (from.what() == position::kind::absolute) made.position = from.value();
   made.leader_epoch = from.leader_epoch();
   return {where, from, made.version};
@@ -84,7 +84,7 @@ std::uint64_t partition_table::assign_topics(position from) {
 }
 
 std::vector<fetch_machine::assigned> partition_table::add_found(const std::vector<whole_topics::found>& found,
-                                                                std::uint64_t assignment, partitions& held) {
+                                                                std::uint64_t assignment, partitions& paused_early) {
   std::vector<fetch_machine::assigned> out;
   if (assignment != whole_topics_) return out;
   const bool is_stored = whole_from_.is_stored() && !config_.group_id.empty();
@@ -96,20 +96,20 @@ std::vector<fetch_machine::assigned> partition_table::add_found(const std::vecto
     out.back().is_new = is_new;
     if (paused_early_.erase(where) == 0) continue;
     states_[where].paused = true;
-    held.push_back(where);
+    paused_early.push_back(where);
   }
   return out;
 }
 
-partition_state& partition_table::add(const topic_partition& where, const group::stored_offset& stored,
-                                      std::uint64_t tenure) {
-  partition_state& made = start(where);
+assigned_partition& partition_table::add(const topic_partition& where, const group::stored_offset& stored,
+                                         std::uint64_t ownership_id) {
+  assigned_partition& made = start(where);
   if (stored.offset >= 0) made.position = stored.offset;
   made.stored = stored.offset;
   made.leader_epoch = stored.leader_epoch;
   made.known_topic_id = stored.topic;
   inherit_ranges(made, stored);
-  made.tenure = tenure;
+  made.ownership_id = ownership_id;
   return made;
 }
 
@@ -142,8 +142,8 @@ partition_table::partitions partition_table::part_from_group() {
 partition_table::partitions partition_table::take_going(partitions& going) {
   partitions known;
   std::erase_if(going, [&](const topic_partition& where) {
-    partition_state* const one = find(where);
-    const bool is_read = one && one->tenure != 0 && !std::exchange(one->is_going, true);
+    assigned_partition* const one = find(where);
+    const bool is_read = one && one->ownership_id != 0 && !std::exchange(one->is_going, true);
     if (parting_.erase(where) > 0 || is_read) known.push_back(where);
     return !is_read;
   });
@@ -164,7 +164,7 @@ void partition_table::remove(const partitions& which) {
 
 void partition_table::mark_lost(const partitions& which) {
   for (const topic_partition& where : which) {
-    if (partition_state* const one = find(where)) one->is_lost = one->tenure != 0;
+    if (assigned_partition* const one = find(where)) one->is_lost = one->ownership_id != 0;
   }
   ++choices_;  // so that no thread begins another record of them
 }
@@ -176,17 +176,17 @@ partition_table::partitions partition_table::all() const {
   return out;
 }
 
-partition_table::decision partition_table::decision_on(const topic_partition& where) const {
-  const partition_state* const one = find(where);
-  if (!one) return decision::deselected;
-  if (one->is_lost) return decision::lost;
-  if (one->course != one->polled_course) return decision::moved;
-  return is_chosen(*one) ? decision::none : decision::held;
+partition_table::partition_change partition_table::change_since_poll(const topic_partition& where) const {
+  const assigned_partition* const one = find(where);
+  if (!one) return partition_change::deselected;
+  if (one->is_lost) return partition_change::lost;
+  if (one->seek_version != one->polled_seek_version) return partition_change::moved;
+  return is_chosen(*one) ? partition_change::none : partition_change::paused;
 }
 
 void partition_table::set_paused(const partitions& which, bool paused) {
   for (const topic_partition& where : which) {
-    if (partition_state* const one = find(where)) {
+    if (assigned_partition* const one = find(where)) {
       one->paused = paused;
     } else if (!paused) {
       paused_early_.erase(where);
@@ -197,19 +197,19 @@ void partition_table::set_paused(const partitions& which, bool paused) {
   ++choices_;
 }
 
-partition_table::partitions partition_table::set_held(const partitions& which, bool held) {
+partition_table::partitions partition_table::set_suspended(const partitions& which, bool suspended) {
   partitions out;
   for (const topic_partition& where : which) {
-    partition_state* const one = find(where);
-    if (one && std::exchange(one->held, held) != held && !one->paused) out.push_back(where);
+    assigned_partition* const one = find(where);
+    if (one && std::exchange(one->suspended, suspended) != suspended && !one->paused) out.push_back(where);
   }
   return out;
 }
 
-partition_state* partition_table::seek(const topic_partition& where, position to, const handled_beyond* rest) {
-  partition_state* const one = find(where);
+assigned_partition* partition_table::seek(const topic_partition& where, position to, const processed_ranges* rest) {
+  assigned_partition* const one = find(where);
   if (!one) return nullptr;
-  one->course = renew(*one);
+  one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
   move(*one, is_offset ? std::optional(to.value()) : std::nullopt, to.leader_epoch());
@@ -225,21 +225,21 @@ partition_state* partition_table::seek(const topic_partition& where, position to
   return one;
 }
 
-void partition_table::restart(partition_state& one) {
-  partition_state fresh;
+void partition_table::restart(assigned_partition& one) {
+  assigned_partition fresh;
   fresh.version = one.version;
   fresh.moved_in = polls_;
   fresh.topic = std::move(one.topic);
   fresh.paused = one.paused;
-  fresh.course = one.course;
-  fresh.polled_course = one.polled_course;
-  fresh.tenure = one.tenure;
+  fresh.seek_version = one.seek_version;
+  fresh.polled_seek_version = one.polled_seek_version;
+  fresh.ownership_id = one.ownership_id;
   fresh.topic_id = one.users_topic_id();  // until a poll reports the new one
   fresh.store_first = config_.commit_first_position && !config_.group_id.empty();
   one = std::move(fresh);
 }
 
-void partition_table::move(partition_state& one, std::optional<std::int64_t> to,
+void partition_table::move(assigned_partition& one, std::optional<std::int64_t> to,
                            std::int32_t leader_epoch) const noexcept {
   if (std::exchange(one.moved_in, polls_) != polls_) {
     one.before = one.position;
@@ -249,7 +249,7 @@ void partition_table::move(partition_state& one, std::optional<std::int64_t> to,
   one.leader_epoch = leader_epoch;
 }
 
-void partition_table::learn(partition_state& one, const fetched& from) const {
+void partition_table::learn(assigned_partition& one, const fetched& from) const {
   if (from.high_watermark >= 0) one.end_offset = from.high_watermark;
   if (from.last_stable_offset >= 0) one.stable_end = from.last_stable_offset;
   if (!from.failure) {
@@ -263,13 +263,13 @@ void partition_table::learn(partition_state& one, const fetched& from) const {
   if (one.filter && !one.filter->accepts(from, config_.group_id)) drop_filter(one);
 }
 
-std::optional<std::int64_t> partition_table::lag_of(const partition_state& one) const {
+std::optional<std::int64_t> partition_table::lag_of(const assigned_partition& one) const {
   const auto& end = config_.read_committed ? one.stable_end : one.end_offset;
   if (!end || !one.position) return std::nullopt;
   return std::max<std::int64_t>(*end - *one.position, 0);
 }
 
-bool partition_table::pass(partition_state& one, const fetched& empty) {
+bool partition_table::pass(assigned_partition& one, const fetched& empty) {
   move(one, empty.next_offset, empty.next_epoch);
   one.has_passed_offsets = one.has_passed_offsets || empty.next_offset > empty.from_offset;
   const bool is_new = config_.on_partition_end && is_at_new_end(one);
@@ -288,7 +288,7 @@ std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_
   return out;
 }
 
-bool partition_table::admits(const topic_partition& where, partition_state& one, bool skips, positions& removals) {
+bool partition_table::admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals) {
   if (!skips) drop_filter(one);
   if (std::exchange(one.ranges_removal, removal::none) == removal::none || !one.ranges_commit) return true;
   one.ranges_removal = removal::requested;
@@ -298,14 +298,14 @@ bool partition_table::admits(const topic_partition& where, partition_state& one,
 }
 
 void partition_table::end_removal(const topic_partition& where) {
-  partition_state* const one = find(where);
+  assigned_partition* const one = find(where);
   if (!one || one->ranges_removal != removal::requested) return;
   one->ranges_removal = removal::none;
   one->ranges_commit.reset();
 }
 
 std::size_t partition_table::skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first) {
-  partition_state* const one = current(set);
+  assigned_partition* const one = current(set);
   if (!one || !one->filter || !one->filter->reaches(one->position.value_or(0))) return 0;
   const auto begin = chunks.begin() + static_cast<std::ptrdiff_t>(first);
   std::vector<record_chunk> opened(std::make_move_iterator(begin), std::make_move_iterator(chunks.end()));
@@ -318,7 +318,7 @@ std::size_t partition_table::skip_handled(const fetched& set, std::vector<record
 partition_table::positions partition_table::on_commit_requested(const positions& what) {
   positions before;
   for (const auto& [where, offset] : what) {
-    partition_state* const one = find(where);
+    assigned_partition* const one = find(where);
     if (one && one->ranges_commit) before[where] = *one->ranges_commit;
     if (one && (one->ranges_commit || group::is_own_metadata(offset.metadata))) one->ranges_commit = offset;
   }
@@ -327,14 +327,14 @@ partition_table::positions partition_table::on_commit_requested(const positions&
 
 void partition_table::on_commit_cancelled(const positions& what, const positions& before) {
   for (const auto& [where, offset] : before) {
-    partition_state* const one = find(where);
+    assigned_partition* const one = find(where);
     if (one && one->ranges_commit == what.at(where)) one->ranges_commit = offset;
   }
 }
 
 void partition_table::on_committed(const positions& what) {
   for (const auto& [where, offset] : what) {
-    partition_state* const one = find(where);
+    assigned_partition* const one = find(where);
     if (!one) continue;
     one->stored = offset.offset;
     if (one->ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->ranges_commit.reset();
@@ -353,7 +353,7 @@ partition_table::positions partition_table::returned(bool only_stored) const {
 partition_table::positions partition_table::processed(const partitions& which) const {
   positions out;
   for (const topic_partition& where : which) {
-    const partition_state* const one = find(where);
+    const assigned_partition* const one = find(where);
     if (!one) continue;
     const bool has_moved = one->moved_in == polls_;
     const std::optional<std::int64_t>& end = has_moved ? one->before : one->position;
@@ -366,18 +366,18 @@ partition_table::positions partition_table::processed(const partitions& which) c
   return out;
 }
 
-std::string partition_table::metadata_at(const topic_partition& where, const partition_state& one,
+std::string partition_table::metadata_at(const topic_partition& where, const assigned_partition& one,
                                          std::int64_t offset) const {
   if (!one.filter) return {};
   return one.filter->metadata_for({config_.group_id, one.topic_id, where.partition, offset});
 }
 
-tenures partition_table::tenures_of(positions& what) const {
-  tenures out;
+ownership_ids partition_table::ownership_ids_of(positions& what) const {
+  ownership_ids out;
   for (auto& [where, offset] : what) {
-    const partition_state* const one = find(where);
+    const assigned_partition* const one = find(where);
     if (!one) continue;
-    out[where] = one->tenure;
+    out[where] = one->ownership_id;
     offset.topic = one->topic_id;
   }
   return out;

@@ -24,7 +24,7 @@
 namespace kafka::client {
 
 /// One assigned partition as the user sees it.
-struct partition_state {
+struct assigned_partition {
   /// Changes whenever reading goes on elsewhere. What was fetched under another version is outdated.
   std::uint64_t version = 0;
   std::shared_ptr<const std::string> topic;
@@ -36,10 +36,10 @@ struct partition_state {
   /// Offsets without a record were passed: markers of transactions, or aborted records.
   bool has_passed_offsets = false;
   bool paused = false;
-  bool held = false;  // see partition_table::set_held
+  bool suspended = false;  // see partition_table::set_suspended
   /// The version under which the position was last set from outside, and the same when records were last returned.
-  std::uint64_t course = 0;
-  std::uint64_t polled_course = 0;
+  std::uint64_t seek_version = 0;
+  std::uint64_t polled_seek_version = 0;
   /// The number of the poll in which the position last changed, and the position and its epoch before that.
   std::uint64_t moved_in = 0;
   std::optional<std::int64_t> before;
@@ -48,9 +48,9 @@ struct partition_state {
   std::int32_t leader_epoch = -1;
   /// The offset that the group has stored; -1: none that is known.
   std::int64_t stored = -1;
-  /// The tenure that commits of this partition name; see `tenures`. 0: the application assigned it, so no decision of
-  /// the group changes it.
-  std::uint64_t tenure = 0;
+  /// The ownership id that commits of this partition name; see `ownership_ids`. 0: the application assigned it, so no
+  /// decision of the group changes it.
+  std::uint64_t ownership_id = 0;
   /// The id of the topic whose records were last returned. The topic may have been recreated since.
   uuid topic_id;
   /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
@@ -78,10 +78,10 @@ struct partition_state {
 /// Guarded by the lock of its consumer_reader, except for choices().
 class partition_table {
  public:
-  /// What the user has decided about a partition since a poll last returned records of it. `held`: no more of them now,
-  /// but later. `moved`: they are outdated, and reading continues elsewhere. `lost`: the group has decided, and the
-  /// next keep_alive() tells why.
-  enum class decision : std::uint8_t { none, held, moved, deselected, lost };
+  /// What the user has decided about a partition since a poll last returned records of it. `paused`: no more of them
+  /// now, but later. `moved`: they are outdated, and reading continues elsewhere. `lost`: the group has decided, and
+  /// the next keep_alive() tells why.
+  enum class partition_change : std::uint8_t { none, paused, moved, deselected, lost };
   using partitions = std::vector<topic_partition>;
   using positions = group::offsets::positions;
 
@@ -95,11 +95,11 @@ class partition_table {
   fetch_machine::assigned assign(const topic_partition& where, position from);
   /// The application reads whole topics, whose partitions add_found() adds. Returns what identifies this assignment.
   [[nodiscard]] std::uint64_t assign_topics(position from);
-  /// Does nothing if `assignment` is over. `held`: which of them were paused before they were found.
+  /// Does nothing if `assignment` is over. `paused_early`: which of them were paused before they were found.
   [[nodiscard]] std::vector<fetch_machine::assigned> add_found(const std::vector<whole_topics::found>& found,
-                                                               std::uint64_t assignment, partitions& held);
+                                                               std::uint64_t assignment, partitions& paused_early);
   /// Adds a partition that the group has assigned.
-  partition_state& add(const topic_partition& where, const group::stored_offset& stored, std::uint64_t tenure);
+  assigned_partition& add(const topic_partition& where, const group::stored_offset& stored, std::uint64_t ownership_id);
   /// The group assigns partitions from now on: those of these topics; without any, of all that match a pattern. False
   /// while the application does.
   [[nodiscard]] bool subscribe(const std::set<std::string>& topics);
@@ -123,17 +123,17 @@ class partition_table {
   // --- one partition
 
   /// Null if it is not assigned.
-  [[nodiscard]] partition_state* find(const topic_partition& where) {
+  [[nodiscard]] assigned_partition* find(const topic_partition& where) {
     const auto found = states_.find(where);
     return found == states_.end() ? nullptr : &found->second;
   }
-  [[nodiscard]] const partition_state* find(const topic_partition& where) const {
+  [[nodiscard]] const assigned_partition* find(const topic_partition& where) const {
     const auto found = states_.find(where);
     return found == states_.end() ? nullptr : &found->second;
   }
   /// The partition for which this was fetched; null if that is outdated.
-  [[nodiscard]] partition_state* current(const fetched& set) {
-    partition_state* const one = find(set.partition);
+  [[nodiscard]] assigned_partition* current(const fetched& set) {
+    assigned_partition* const one = find(set.partition);
     return one && one->version == set.version ? one : nullptr;
   }
   [[nodiscard]] partitions all() const;
@@ -144,15 +144,15 @@ class partition_table {
 
   /// Whether polls return records of this partition. When a topic is no longer subscribed to, its partitions stay
   /// assigned until the group revokes them, but the user gets no more of their records.
-  [[nodiscard]] bool is_wanted(const partition_state& one) const {
-    return !one.held && one.ranges_removal != partition_state::removal::requested && is_chosen(one);
+  [[nodiscard]] bool is_wanted(const assigned_partition& one) const {
+    return !one.suspended && one.ranges_removal != assigned_partition::removal::requested && is_chosen(one);
   }
-  [[nodiscard]] decision decision_on(const topic_partition& where) const;
+  [[nodiscard]] partition_change change_since_poll(const topic_partition& where) const;
   /// Changes whenever the user moves or pauses a partition, or selects others. Any thread.
   [[nodiscard]] std::uint64_t choices() const noexcept { return choices_.load(std::memory_order_relaxed); }
   void set_paused(const partitions& which, bool paused);
   /// Of these partitions, polls return nothing for a while, without a decision of the user. Returns those that change.
-  [[nodiscard]] partitions set_held(const partitions& which, bool held);
+  [[nodiscard]] partitions set_suspended(const partitions& which, bool suspended);
 
   // --- positions
 
@@ -160,20 +160,20 @@ class partition_table {
   void begin_poll() noexcept { ++polls_; }
   /// Reading goes on elsewhere, by the user's decision. An offset is one of the topic that the user knows. With `rest`,
   /// behind the position only what `rest` does not cover is to be handled. Null if the partition is not assigned.
-  partition_state* seek(const topic_partition& where, position to, const handled_beyond* rest);
+  assigned_partition* seek(const topic_partition& where, position to, const processed_ranges* rest);
   /// What was fetched under the present version is outdated from now on. Returns the new version.
-  std::uint64_t renew(partition_state& one) noexcept {
+  std::uint64_t renew(assigned_partition& one) noexcept {
     if (one.filter) one.filter->fetch_again();
     return one.version = next_version_++;
   }
   /// The topic was recreated: forgets everything about the old one.
-  void restart(partition_state& one);
-  void move(partition_state& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) const noexcept;
+  void restart(assigned_partition& one);
+  void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) const noexcept;
   /// Takes over what a fetch tells of its partition besides records.
-  void learn(partition_state& one, const fetched& from) const;
-  [[nodiscard]] std::optional<std::int64_t> lag_of(const partition_state& one) const;
+  void learn(assigned_partition& one, const fetched& from) const;
+  [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const;
   /// Moves on where there was nothing to return. True if on_partition_end must be called for it.
-  bool pass(partition_state& one, const fetched& empty);
+  bool pass(assigned_partition& one, const fetched& empty);
   [[nodiscard]] bool has_new_end() const noexcept { return has_new_end_; }
   /// The partitions, with their ends, for which on_partition_end must be called now.
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
@@ -182,7 +182,7 @@ class partition_table {
 
   /// Whether a poll may return records of this partition now. `skips`: it passes them through skip_handled(). If not,
   /// `removals` gets an offset to commit, and the partition is not wanted until end_removal().
-  [[nodiscard]] bool admits(const topic_partition& where, partition_state& one, bool skips, positions& removals);
+  [[nodiscard]] bool admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals);
   /// That commit has succeeded or failed.
   void end_removal(const topic_partition& where);
   /// Removes the handled records from the chunks from index `first` on, which were opened from `set`. Returns how many.
@@ -200,24 +200,24 @@ class partition_table {
   /// The positions after the records that polls before the present one returned: these may be stored automatically.
   [[nodiscard]] positions processed(const partitions& which) const;
   /// The metadata to commit when everything before `offset` is handled.
-  [[nodiscard]] std::string metadata_at(const topic_partition& where, const partition_state& one,
+  [[nodiscard]] std::string metadata_at(const topic_partition& where, const assigned_partition& one,
                                         std::int64_t offset) const;
-  /// The tenures under which the user knows these partitions. Also fills in the ids of their topics.
-  [[nodiscard]] tenures tenures_of(positions& what) const;
+  /// The ownership ids under which the user knows these partitions. Also fills in the ids of their topics.
+  [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
 
  private:
   enum class chooser : std::uint8_t { nobody, application, group };
 
-  [[nodiscard]] partition_state& start(const topic_partition& where);
-  [[nodiscard]] bool is_at_new_end(const partition_state& one) const {
+  [[nodiscard]] assigned_partition& start(const topic_partition& where);
+  [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
     return lag_of(one) == 0 && one.reported_end != *one.position;
   }
-  [[nodiscard]] bool is_chosen(const partition_state& one) const {
+  [[nodiscard]] bool is_chosen(const assigned_partition& one) const {
     return !one.paused && (!subscribed_ || subscribed_->contains(*one.topic));
   }
 
   const consumer_config& config_;
-  std::map<topic_partition, partition_state> states_;
+  std::map<topic_partition, assigned_partition> states_;
   std::uint64_t polls_ = 1;
   std::uint64_t next_version_ = 1;
   std::atomic<std::uint64_t> choices_{0};

@@ -21,7 +21,7 @@ namespace kafka::client {
 class share_engine final : public poll_waiter, public std::enable_shared_from_this<share_engine> {
  public:
   /// How long a consumer may take to close when it is destroyed.
-  static constexpr std::chrono::seconds ending_patience{5};
+  static constexpr std::chrono::seconds closing_wait_max{5};
 
   struct poll_request {
     share_demand demand;

@@ -29,12 +29,12 @@ using engine_ptr = std::shared_ptr<client::consumer_engine>;
 class poll_operation : public std::enable_shared_from_this<poll_operation> {
  public:
   using completion = async_operation<records>;
-  using hearing = client::consumer_engine::hearing;
+  using error_filter = client::consumer_engine::error_filter;
 
-  poll_operation(engine_ptr engine, std::shared_ptr<completion> done, hearing hears, steady_time until)
+  poll_operation(engine_ptr engine, std::shared_ptr<completion> done, error_filter wanted_errors, steady_time until)
       : engine_(std::move(engine)),
         done_(std::move(done)),
-        hears_(hears),
+        wanted_errors_(wanted_errors),
         until_(until),
         timer_(client::strand_of(engine_->running())) {}
 
@@ -61,7 +61,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     state now = state::waiting;
     if (!state_.compare_exchange_strong(now, state::polling)) return;
     error failure;
-    records out = engine_->poll_now(failure, hears_);
+    records out = engine_->poll_now(failure, wanted_errors_);
     if (!out.empty() || failure) return finish(std::move(failure), std::move(out));
     if (engine_->take_wakeup()) return finish({}, {});
     const steady_time moment = std::chrono::steady_clock::now();
@@ -96,7 +96,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
 
   engine_ptr engine_;
   std::shared_ptr<completion> done_;
-  const hearing hears_;
+  const error_filter wanted_errors_;
   const steady_time until_;
   /// Once the group has refused this member for good, no records will come. A poll then fails, but not at once, because
   /// a loop that polls again would never rest.
@@ -111,9 +111,10 @@ bool take_back(client::consumer_engine& engine, const records& polled) {
   std::map<topic_partition, std::int64_t> begins;
   for (const record_view& one : polled) begins.try_emplace({std::string(one.topic()), one.partition()}, one.offset());
   for (const auto& [where, offset] : begins) {
-    const auto decided = engine.decision_on(where);
-    using decision = client::consumer_engine::decision;
-    if (decided == decision::moved || decided == decision::deselected) continue;  // the user reads on elsewhere
+    const auto decided = engine.change_since_poll(where);
+    using partition_change = client::consumer_engine::partition_change;
+    if (decided == partition_change::moved || decided == partition_change::deselected)
+      continue;  // the user reads on elsewhere
     if (engine.seek(where, position::at(offset))) return false;
   }
   return true;
@@ -290,7 +291,7 @@ void consumer::start_poll(const engine_ptr& engine, result_handler<records> hand
                           error* failure) {
   const auto done = async_operation<records>::open(*engine, std::move(handler), failure);
   const auto operation = std::make_shared<poll_operation>(
-      engine, done, failure ? poll_operation::hearing::everything : poll_operation::hearing::what_is_thrown,
+      engine, done, failure ? poll_operation::error_filter::all : poll_operation::error_filter::thrown_only,
       client::after(timeout));
   if (done->may_be_cancelled()) {
     const auto unwanted = std::make_shared<std::atomic<bool>>(false);

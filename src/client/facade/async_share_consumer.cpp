@@ -96,7 +96,7 @@ void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::m
 
 /// Also shortens a close that has begun.
 void close_soon(share_engine& engine) {
-  close_on_strand(engine.shared_from_this(), share_engine::ending_patience, nullptr);
+  close_on_strand(engine.shared_from_this(), share_engine::closing_wait_max, nullptr);
 }
 
 }  // namespace

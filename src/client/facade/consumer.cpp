@@ -35,7 +35,7 @@ consumer_config group_config(std::string bootstrap_servers, std::string group, o
 /// Calls that may call the user's code hold the facade, because that code may destroy the consumer.
 class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
  public:
-  using hearing = consumer_engine::hearing;
+  using error_filter = consumer_engine::error_filter;
 
   /// What the user holds. When he lets go, the consumer ends, though a call may still be in progress.
   [[nodiscard]] static std::shared_ptr<consumer_facade> make(consumer_config config) {
@@ -56,7 +56,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   ~consumer_facade() { end(); }
 
   records poll(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure,
-               hearing hears = hearing::everything) {
+               error_filter wanted_errors = error_filter::all) {
     failure = {};
     if (timeout.count() <= 0 && !signal_ && !stop.stop_requested() && engine_->poll_nothing()) return {};
     const auto self = shared_from_this();
@@ -65,8 +65,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     // A poll that does not wait needs neither the clock nor the wake-up pipe.
     const steady_time until = timeout.count() <= 0 ? steady_time::min() : after(timeout);
     while (!stopped()) {
-      records out = engine_->poll_now(failure, hears);
-      if (failure && is_over_for_user(hears)) failure = {};
+      records out = engine_->poll_now(failure, wanted_errors);
+      if (failure && is_over_for_user(wanted_errors)) failure = {};
       if (!out.empty() || failure) return out;
       if (engine_->wait(until, stopped)) continue;
       if (until == steady_time::min() || std::chrono::steady_clock::now() >= until) {
@@ -186,8 +186,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     if (!is_closing_) end();  // a close that is under way goes on, and ends the consumer
   }
   /// Whether a call that would throw `closed` returns instead, because the user has destroyed the consumer inside it.
-  [[nodiscard]] bool is_over_for_user(hearing hears) const {
-    return hears == hearing::what_is_thrown && engine_->is_abandoned();
+  [[nodiscard]] bool is_over_for_user(error_filter wanted_errors) const {
+    return wanted_errors == error_filter::thrown_only && engine_->is_abandoned();
   }
   /// The descriptor becomes readable when a poll has something to return, which may be now.
   void await_signal() {
@@ -274,7 +274,7 @@ records consumer::poll(std::chrono::milliseconds timeout, std::stop_token stop, 
 }
 records consumer::poll(std::chrono::milliseconds timeout, std::stop_token stop) {
   error failure;
-  records out = facade_->poll(timeout, stop, failure, client::consumer_facade::hearing::what_is_thrown);
+  records out = facade_->poll(timeout, stop, failure, client::consumer_facade::error_filter::thrown_only);
   if (failure) throw failure;
   return out;
 }

@@ -35,7 +35,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
 }
 share_consumer::~share_consumer() {
   if (!engine_ || is_inherited(engine_)) return;
-  close(client::share_engine::ending_patience);
+  close(client::share_engine::closing_wait_max);
   engine_->abandon();
 }
 

@@ -182,13 +182,13 @@ std::map<topic_partition, std::optional<position>> consumer_loop::rest_of(const 
 }
 
 void consumer_loop::heed_choices(const records& polled, std::size_t passed) {
-  using decision = consumer_engine::decision;
+  using partition_change = consumer_engine::partition_change;
   if (engine_.choices() == choices_) return;
   for (const auto& [where, next] : rest_of(polled, passed)) {
-    const decision made = engine_.decision_on(where);
-    if (made == decision::none) continue;
-    if (made == decision::moved) progress_.follow(where, done_);
-    if (made == decision::held && next) progress_.go_back(where, *next);
+    const partition_change made = engine_.change_since_poll(where);
+    if (made == partition_change::none) continue;
+    if (made == partition_change::moved) progress_.follow(where, done_);
+    if (made == partition_change::paused && next) progress_.go_back(where, *next);
     in_hand_.lose({where});
   }
   last_ = nullptr;

@@ -62,8 +62,8 @@ void consumer_workers::run() {
 
 // --- storing ---------------------------------------------------------------------------------------------------------
 
-handled_beyond consumer_workers::beyond(const topic_partition& where, const reading& one) const {
-  handled_beyond out = schedule_.beyond(one.number);
+processed_ranges consumer_workers::beyond(const topic_partition& where, const reading& one) const {
+  processed_ranges out = schedule_.beyond(one.number);
   out.extend(engine_.beyond(where), schedule_.end(one.number));
   return out;
 }
@@ -194,7 +194,7 @@ consumer_workers::readings::iterator consumer_workers::forget(readings::iterator
   std::vector<key_schedule::ticket> dropped;
   schedule_.close(which->second.number, dropped);
   release(dropped, spent);
-  if (which->second.is_held) engine_.set_held({which->first}, false);
+  if (which->second.is_suspended) engine_.set_suspended({which->first}, false);
   return readings_.erase(which);
 }
 
@@ -206,7 +206,7 @@ consumer_workers::readings::iterator consumer_workers::hand_back(readings::itera
   std::unique_lock lock(mutex_);
   const auto [from, leader_epoch] = schedule_.position_of(one.number);
   const bool is_unfinished = from < one.polled_end;
-  const handled_beyond rest = beyond(where, one);
+  const processed_ranges rest = beyond(where, one);
   if (from != one.stored || schedule_.finished(one.number) != one.stored_count) done[where] = progress_of(where, one);
   const auto next = forget(which, spent);
   lock.unlock();
@@ -215,7 +215,7 @@ consumer_workers::readings::iterator consumer_workers::hand_back(readings::itera
 }
 
 void consumer_workers::heed_choices(bool serves) {
-  using decision = consumer_engine::decision;
+  using partition_change = consumer_engine::partition_change;
   const std::uint64_t choices = engine_.choices();
   if (choices == choices_ && !parts_) return;
   if (serves) engine_.keep_alive();  // partitions may be lost
@@ -223,21 +223,21 @@ void consumer_workers::heed_choices(bool serves) {
   group::offsets::positions done;
   for (auto next = readings_.begin(); next != readings_.end();) {
     auto& [where, one] = *next;
-    const decision made = engine_.decision_on(where);
-    if (made == decision::moved) progress_.follow(where, done);
+    const partition_change made = engine_.change_since_poll(where);
+    if (made == partition_change::moved) progress_.follow(where, done);
     batches spent;
     std::unique_lock lock(mutex_);
-    if (made == decision::lost) {
+    if (made == partition_change::lost) {
       gather(spent);
       schedule_.freeze(one.number);
       ++next;
       continue;
     }
-    if (made == decision::moved || made == decision::deselected) {
+    if (made == partition_change::moved || made == partition_change::deselected) {
       next = forget(next, spent);
       continue;
     }
-    if (made == decision::held && !std::exchange(one.is_parting, true)) {
+    if (made == partition_change::paused && !std::exchange(one.is_parting, true)) {
       gather(spent);
       schedule_.freeze(one.number);
     }

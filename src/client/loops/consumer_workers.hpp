@@ -19,8 +19,8 @@
 
 #include "client/consume/key_schedule.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "client/loops/claimed_records.hpp"
 #include "client/loops/consumer_loop.hpp"
-#include "client/loops/handful.hpp"
 #include "client/loops/kept_batch.hpp"
 
 namespace kafka::client {
@@ -51,12 +51,12 @@ class consumer_workers {
   struct reading {
     key_schedule::line number = 0;
     uuid topic;
-    std::uint64_t course = 0;
+    std::uint64_t seek_version = 0;
     /// Where its records end that were polled.
     std::int64_t polled_end = 0;
-    bool is_held = false;
+    bool is_suspended = false;
     /// It is held while records before this offset are unfinished; see hold_back().
-    std::int64_t held_before = 0;
+    std::int64_t suspended_before = 0;
     /// The user has paused it: it is forgotten when nothing of it runs any more.
     bool is_parting = false;
     /// What was stored last: the position (-1: nothing yet), and how many records were handled then.
@@ -72,7 +72,7 @@ class consumer_workers {
   };
   struct worker {
     std::thread thread;
-    handful taken;
+    claimed_records taken;
     /// How many records to take together: more where handlers are quick.
     std::size_t pace = 1;
     std::exception_ptr thrown;
@@ -118,7 +118,7 @@ class consumer_workers {
   /// With the lock.
   [[nodiscard]] group::stored_offset progress_of(const topic_partition& where, reading& one) const;
   /// With the lock: what is handled beyond the position.
-  [[nodiscard]] handled_beyond beyond(const topic_partition& where, const reading& one) const;
+  [[nodiscard]] processed_ranges beyond(const topic_partition& where, const reading& one) const;
   /// Waits until `is_over`, which is called with the lock, at most until `until`. `serves`: and serves the group.
   /// Meanwhile threads report each record at once.
   void await(steady_time until, bool serves, const std::function<bool()>& is_over);

@@ -46,7 +46,7 @@ bool consumer_workers::is_full() const {
 void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
   // For more than one record, or the threads would call this one for each. Those of held partitions may take long.
   std::size_t moving = 0;
-  for (const auto& [where, one] : readings_) moving += one.is_held ? 0 : schedule_.of(one.number).records;
+  for (const auto& [where, one] : readings_) moving += one.is_suspended ? 0 : schedule_.of(one.number).records;
   room_below_ = std::max<std::size_t>(schedule_.all().records - moving / 4, 1);
   polling_wakeup_.wait_for(lock, look_interval, [this] { return room_below_ == 0 || !may_begin(); });
   room_below_ = 0;
@@ -93,15 +93,16 @@ bool consumer_workers::hold_back(const error& failure) {
     const std::lock_guard lock(mutex_);
     if (!has_unfinished_before(found->second, *next)) return false;
   }
-  found->second.held_before = *next;  // for share_room(), which comes before the next poll
+  found->second.suspended_before = *next;  // for share_room(), which comes before the next poll
   engine_.put_back(failure);
   return true;
 }
 
 consumer_workers::reading& consumer_workers::reading_of(const topic_partition& where, const record_view& first) {
-  const std::uint64_t course = engine_.course_of(where);
+  const std::uint64_t seek_version = engine_.seek_version_of(where);
   auto found = readings_.find(where);
-  const bool is_moved = found != readings_.end() && found->second.course != course;  // since choices were last heeded
+  const bool is_moved =
+      found != readings_.end() && found->second.seek_version != seek_version;  // since choices were last heeded
   if (found != readings_.end() && !is_moved) return found->second;
   batches spent;
   const std::lock_guard lock(mutex_);
@@ -109,7 +110,7 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   reading& made = readings_[where];
   made.number = schedule_.open(first.offset(), first.leader_epoch());
   made.topic = engine_.topic_of(where);
-  made.course = course;
+  made.seek_version = seek_version;
   made.stored = is_moved ? -1 : first.offset();
   return made;
 }
@@ -163,7 +164,7 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
 
 void consumer_workers::share_room() {
   squeeze();
-  std::vector<topic_partition> held;
+  std::vector<topic_partition> suspended;
   std::vector<topic_partition> resumed;
   {
     // A partition may use as much as is free for all others. So one with a slow key never takes all.
@@ -174,18 +175,18 @@ void consumer_workers::share_room() {
     const std::size_t bytes_free = limit - std::min(limit, all.bytes);
     for (auto& [where, one] : readings_) {
       const key_schedule::load& its = schedule_.of(one.number);
-      const std::size_t weight = one.is_held ? 2 : 1;  // not to and fro with each record
-      if (!has_unfinished_before(one, one.held_before)) one.held_before = 0;
+      const std::size_t weight = one.is_suspended ? 2 : 1;  // not to and fro with each record
+      if (!has_unfinished_before(one, one.suspended_before)) one.suspended_before = 0;
       const bool is_over =
-          one.held_before > 0 || weight * its.records >= records_free || weight * its.bytes >= bytes_free;
-      if (std::exchange(one.is_held, is_over) != is_over) (is_over ? held : resumed).push_back(where);
+          one.suspended_before > 0 || weight * its.records >= records_free || weight * its.bytes >= bytes_free;
+      if (std::exchange(one.is_suspended, is_over) != is_over) (is_over ? suspended : resumed).push_back(where);
     }
     const bool any =
-        std::any_of(readings_.begin(), readings_.end(), [](const auto& one) { return one.second.is_held; });
+        std::any_of(readings_.begin(), readings_.end(), [](const auto& one) { return one.second.is_suspended; });
     look_again_below_ = any ? all.records - all.records / 4 : 0;
   }
-  if (!held.empty()) engine_.set_held(held, true);
-  if (!resumed.empty()) engine_.set_held(resumed, false);
+  if (!suspended.empty()) engine_.set_suspended(suspended, true);
+  if (!resumed.empty()) engine_.set_suspended(resumed, false);
 }
 
 void consumer_workers::squeeze() {

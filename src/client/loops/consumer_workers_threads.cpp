@@ -34,7 +34,7 @@ void consumer_workers::handle(worker& self) {
   const steady_time begun = std::chrono::steady_clock::now();
   std::size_t count = 0;
   while (may_begin()) {
-    const handful::entry* const next = self.taken.begin_next();
+    const claimed_records::entry* const next = self.taken.begin_next();
     if (!next) break;
     try {
       handler_(next->record);

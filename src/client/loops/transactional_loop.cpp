@@ -232,7 +232,7 @@ void transactional_loop::forget_replaced() {
 void transactional_loop::read(const transactional_processor::record_handler& handler) {
   went_back_ = false;
   error failure;
-  const records found = consumer_->poll(patience(), stop_, failure);
+  const records found = consumer_->poll(poll_timeout(), stop_, failure);
   check_abandoned();
   if (failure) {
     if (failure == client_errc::closed || consumer_->is_refused()) throw error(failure);
@@ -335,7 +335,7 @@ bool transactional_loop::must_store_first() const {
   return config_.consumer.commit_first_position && config_.consumer.offset_reset == offset_reset::latest;
 }
 
-std::chrono::milliseconds transactional_loop::patience() const {
+std::chrono::milliseconds transactional_loop::poll_timeout() const {
   if (!open_) return 1s;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(opened_at_ + config_.batch_time_max - clock::now());
   return std::max<std::chrono::milliseconds>(left, 0ms);

@@ -76,7 +76,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   [[nodiscard]] bool is_due() const;
   [[nodiscard]] bool must_store_first() const;
   [[nodiscard]] bool must_store_again() const { return clock::now() >= store_again_at_; }
-  [[nodiscard]] std::chrono::milliseconds patience() const;
+  [[nodiscard]] std::chrono::milliseconds poll_timeout() const;
 
   /// Commits. If that fails, aborts and goes back. `all_handled`: no record of the last poll waits.
   bool end(bool all_handled);

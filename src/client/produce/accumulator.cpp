@@ -400,7 +400,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     flush_before = std::max(flush_before, hurried_before_.load(std::memory_order_relaxed));
     if (from.open_->id >= flush_before && !from.open_->urgent && until > now) {
       out.linger_until = until;
-      out.is_held = due <= now;
+      out.waits_for_broker = due <= now;
       return out;
     }
     from.last_size_ = from.open_->writer.size();

@@ -254,7 +254,7 @@ class accumulator {
     /// When the open batch's linger ends; `never` if there is none.
     steady_time linger_until = never;
     /// The open batch waits only because the broker is busy.
-    bool is_held = false;
+    bool waits_for_broker = false;
   };
   /// Takes the queue's oldest batch if it is sealed. If no batch is closed, takes the open one when its linger time is
   /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand.

@@ -24,7 +24,7 @@ constexpr auto rest_max = std::chrono::seconds(5);
 /// If records have little time, the next ones should not wait behind a response that never comes. A request that takes
 /// twice as long as a record may take, and at least this, therefore ends its connection. Not earlier, because the
 /// batches behind it, which may still have time, then fail too.
-constexpr std::chrono::milliseconds patience_min = std::chrono::seconds(1);
+constexpr std::chrono::milliseconds produce_timeout_min = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -85,7 +85,7 @@ void produce_machine::on_batch_failed(const error& why) {
   if (records_.rules().stops_at_gap && leaves_gap(why)) stopped_ = {client_errc::cancelled, "an earlier record failed"};
 }
 
-void produce_machine::give_up(partition_state& state, const batch_ptr& batch, error why, steady_time now) {
+void produce_machine::give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now) {
   recall(*batch, now);
   why =
       why.with_context("produce to " + to_string(batch->partition))
@@ -101,7 +101,7 @@ void produce_machine::release(const std::vector<batch_ptr>& batches) {
   for (const batch_ptr& batch : batches) records_.release(*batch);
 }
 
-void produce_machine::expire(partition_state& state, steady_time now) {
+void produce_machine::expire(produce_state& state, steady_time now) {
   for (producer_batch* oldest = state.line.oldest_unreported(); oldest && now >= expiry(state, *oldest);
        oldest = state.line.oldest_unreported()) {
     recall(*oldest, now);
@@ -126,7 +126,7 @@ void produce_machine::expire(partition_state& state, steady_time now) {
   }
 }
 
-void produce_machine::end_failed_batches(partition_state& state, steady_time now) {
+void produce_machine::end_failed_batches(produce_state& state, steady_time now) {
   if (!state.line.is_stuck()) return;
   partition_line::renumbering ended = state.line.renumber();
   release(ended.released);
@@ -141,7 +141,7 @@ void produce_machine::end_failed_batches(partition_state& state, steady_time now
   if (identity_.producer_id() == ended.producer_id && identity_.epoch() == ended.epoch) identity_.bump();
 }
 
-batch_ptr produce_machine::next_batch(partition_state& state, steady_time now) {
+batch_ptr produce_machine::next_batch(produce_state& state, steady_time now) {
   while (true) {
     batch_ptr batch = state.line.next();
     if (!batch) {
@@ -149,7 +149,7 @@ batch_ptr produce_machine::next_batch(partition_state& state, steady_time now) {
       const bool is_busy = there != node_requests_.end() && there->second >= busy_requests;
       accumulator::head head = records_.take_head(state.queue, flush_before_, now, is_busy);
       state.wake_at = std::min(state.wake_at, head.linger_until);
-      state.is_held = head.is_held;
+      state.waits_for_broker = head.waits_for_broker;
       if (!head.ready) return nullptr;
       batch = std::move(head.ready);
       state.line.push(batch);
@@ -164,7 +164,7 @@ batch_ptr produce_machine::next_batch(partition_state& state, steady_time now) {
   }
 }
 
-const partition_view* produce_machine::leader_for(partition_state& state, const batch_ptr& batch, metadata& cluster,
+const partition_view* produce_machine::leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                   steady_time now) {
   const topic_partition& where = state.queue.partition();
   const topic_view* topic = cluster.view().find(where.topic);
@@ -202,13 +202,13 @@ const partition_view* produce_machine::leader_for(partition_state& state, const 
 void produce_machine::adopt_changes() {
   for (accumulator::queue* changed : records_.take_changes()) {
     auto& state = states_[changed];
-    if (!state) state = std::make_unique<partition_state>(*changed, sequenced_);
+    if (!state) state = std::make_unique<produce_state>(*changed, sequenced_);
     state->rests = false;
     if (!std::exchange(state->active, true)) active_.push_back(state.get());
   }
 }
 
-bool produce_machine::may_send(partition_state& state, const producer_batch& batch, steady_time now) {
+bool produce_machine::may_send(produce_state& state, const producer_batch& batch, steady_time now) {
   if (now < state.retry_at) {
     state.wake_at = std::min(state.wake_at, state.retry_at);
     return false;
@@ -227,10 +227,10 @@ const error* produce_machine::hopeless(const producer_batch& batch) {
   return nullptr;
 }
 
-bool produce_machine::advance(partition_state& state, metadata& cluster, steady_time now, plans& out) {
+bool produce_machine::advance(produce_state& state, metadata& cluster, steady_time now, plans& out) {
   state.wake_at = never;
   state.rests = true;
-  state.is_held = false;
+  state.waits_for_broker = false;
   state.next_request = 0;
   expire(state, now);
   while (true) {
@@ -264,7 +264,7 @@ bool produce_machine::advance(partition_state& state, metadata& cluster, steady_
   return !state.line.empty() || state.wake_at != never;
 }
 
-void produce_machine::add_to_plan(partition_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
+void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
                                   std::vector<request_plan>& out) {
   if (sequenced_) {
     if (state.line.under_way() == 0 && now - state.acknowledged_at > rest_max) state.line.begin_anew();
@@ -301,8 +301,8 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
       transaction_ ? static_cast<bool>(transaction_->fatal()) : static_cast<bool>(identity_.refusal());
   const bool disturbs = std::exchange(disturb_all_, false) || is_hopeless;
   const bool is_answered = std::exchange(answered_, false);
-  std::erase_if(active_, [&](partition_state* state) {
-    if (state->rests && now < state->wake_at && !disturbs && !(state->is_held && is_answered)) return false;
+  std::erase_if(active_, [&](produce_state* state) {
+    if (state->rests && now < state->wake_at && !disturbs && !(state->waits_for_broker && is_answered)) return false;
     state->active = advance(*state, cluster, now, requests);
     return !state->active;
   });
@@ -313,17 +313,17 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
 }
 
 outgoing produce_machine::make_request(const request_plan& plan, const metadata& cluster, steady_time now) {
-  std::chrono::milliseconds patience = patience_min;
+  std::chrono::milliseconds timeout = produce_timeout_min;
   for (const sent_batch& one : plan.batches)
-    patience = std::max(patience, 2 * one.state->queue.settings().delivery_timeout);
-  patience = std::min(patience, config_.connection.request_timeout);
+    timeout = std::max(timeout, 2 * one.state->queue.settings().delivery_timeout);
+  timeout = std::min(timeout, config_.connection.request_timeout);
   const topic_settings& settings = plan.batches.front().state->queue.settings();
   protocol::produce_request request;
   request.acks = static_cast<std::int16_t>(settings.acks);
-  request.timeout_ms = static_cast<std::int32_t>(settings.acks_timeout.value_or(patience).count());
+  request.timeout_ms = static_cast<std::int32_t>(settings.acks_timeout.value_or(timeout).count());
   outgoing sent;
   sent.expects_response = settings.acks != acks::none;
-  sent.deadline = now + patience;
+  sent.deadline = now + timeout;
   if (transaction_) {
     request.transactional_id = config_.transactional_id;
     // From version 12 on, producing to a partition adds it to the transaction (KIP-890).
@@ -371,13 +371,13 @@ void produce_machine::purge(bool queued, bool in_flight, const error& why, stead
       std::vector<batch_ptr> taken = records_.take_all(*queue);
       if (taken.empty()) continue;
       auto& state = states_[queue];
-      if (!state) state = std::make_unique<partition_state>(*queue, sequenced_);
+      if (!state) state = std::make_unique<produce_state>(*queue, sequenced_);
       for (batch_ptr& batch : taken) state->line.push(std::move(batch));
       if (!std::exchange(state->active, true)) active_.push_back(state.get());
     }
   }
   for (const request_id id : requests_to(any_node)) recall(id, now);
-  for (partition_state* state : active_) {
+  for (produce_state* state : active_) {
     const std::deque<batch_ptr> line = state->line.batches();
     for (const batch_ptr& batch : line) {
       if (!batch->reported && (batch->under_way ? in_flight : queued)) give_up(*state, batch, why, now);
@@ -389,7 +389,7 @@ void produce_machine::purge(bool queued, bool in_flight, const error& why, stead
 void produce_machine::fail_all(const error& why, steady_time now) {
   given_up_ = why;
   purge(true, true, why, now);
-  for (partition_state* state : active_) release({state->line.batches().begin(), state->line.batches().end()});
+  for (produce_state* state : active_) release({state->line.batches().begin(), state->line.batches().end()});
   active_.clear();
   states_.clear();
   in_flight_.clear();
@@ -399,7 +399,7 @@ void produce_machine::fail_all(const error& why, steady_time now) {
 
 steady_time produce_machine::deadline() const {
   steady_time first = given_up_ ? never : identity_.deadline();
-  for (const partition_state* state : active_) first = std::min(first, state->wake_at);
+  for (const produce_state* state : active_) first = std::min(first, state->wake_at);
   return first;
 }
 

@@ -90,8 +90,8 @@ class produce_machine {
   [[nodiscard]] produce_status status(const metadata& cluster, const router& requests) const;
 
  private:
-  struct partition_state {
-    partition_state(accumulator::queue& from, bool sequenced) : queue(from), line(sequenced) {}
+  struct produce_state {
+    produce_state(accumulator::queue& from, bool sequenced) : queue(from), line(sequenced) {}
 
     accumulator::queue& queue;
     partition_line line;
@@ -106,7 +106,7 @@ class produce_machine {
     /// Only wake_at, an announcement of the accumulator or a response about one of its batches matters until then.
     bool rests = false;
     /// A batch is due, but waits for fewer requests to be under way to the broker.
-    bool is_held = false;
+    bool waits_for_broker = false;
     /// The version of the view that proved wrong. The partition waits for a newer one, not for a time; 0: not waiting.
     std::uint64_t waits_for_metadata_after = 0;
     /// During a step: the first request that may take the partition's next batch.
@@ -118,7 +118,7 @@ class produce_machine {
     std::int32_t next_sequence = 0;
   };
   struct sent_batch {
-    partition_state* state = nullptr;
+    produce_state* state = nullptr;
     batch_ptr batch;
     bool is_answered = false;
   };
@@ -140,18 +140,18 @@ class produce_machine {
   void adopt_changes();
   /// Adds to `out` what this partition may send now. False: it has nothing to do until the accumulator announces it
   /// again.
-  bool advance(partition_state& state, metadata& cluster, steady_time now, plans& out);
-  void expire(partition_state& state, steady_time now);
-  void end_failed_batches(partition_state& state, steady_time now);
+  bool advance(produce_state& state, metadata& cluster, steady_time now, plans& out);
+  void expire(produce_state& state, steady_time now);
+  void end_failed_batches(produce_state& state, steady_time now);
   /// Why the batch will never be sent: its producer has failed for good, or was refused an id. Null while it may be
   /// sent.
   [[nodiscard]] const error* hopeless(const producer_batch& batch);
   void on_batch_failed(const error& why);
-  [[nodiscard]] batch_ptr next_batch(partition_state& state, steady_time now);
-  [[nodiscard]] bool may_send(partition_state& state, const producer_batch& batch, steady_time now);
-  [[nodiscard]] const partition_view* leader_for(partition_state& state, const batch_ptr& batch, metadata& cluster,
+  [[nodiscard]] batch_ptr next_batch(produce_state& state, steady_time now);
+  [[nodiscard]] bool may_send(produce_state& state, const producer_batch& batch, steady_time now);
+  [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);
-  void add_to_plan(partition_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
+  void add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
                    std::vector<request_plan>& out);
   [[nodiscard]] outgoing make_request(const request_plan& plan, const metadata& cluster, steady_time now);
   void send(std::int32_t node_id, request_plan&& plan, const metadata& cluster, request_id id, steady_time now,
@@ -175,10 +175,10 @@ class produce_machine {
   void drop_bad_records(sent_batch& sent, const protocol::produce_response::partition& answer, const error& why,
                         steady_time now);
   void deliver(sent_batch& sent, std::int64_t base_offset, timestamp_ms log_append_time, steady_time now);
-  void give_up(partition_state& state, const batch_ptr& batch, error why, steady_time now);
+  void give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now);
   void release(const std::vector<batch_ptr>& batches);
   [[nodiscard]] error why_stalled(const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
-  [[nodiscard]] static steady_time expiry(const partition_state& state, const producer_batch& batch) noexcept {
+  [[nodiscard]] static steady_time expiry(const produce_state& state, const producer_batch& batch) noexcept {
     return batch.last_record_at() + state.queue.settings().delivery_timeout;
   }
   void count_sent(const sent_request& request);
@@ -191,8 +191,8 @@ class produce_machine {
   bool sequenced_;
   random_source random_;
   producer_identity identity_;
-  std::unordered_map<accumulator::queue*, std::unique_ptr<partition_state>> states_;
-  std::vector<partition_state*> active_;  // partitions that have, or may soon have, something to send
+  std::unordered_map<accumulator::queue*, std::unique_ptr<produce_state>> states_;
+  std::vector<produce_state*> active_;  // partitions that have, or may soon have, something to send
   std::unordered_map<request_id, sent_request> in_flight_;
   std::unordered_map<std::int32_t, std::size_t> node_bytes_;     // in flight, by broker
   std::unordered_map<std::int32_t, std::size_t> node_requests_;  // the same in requests

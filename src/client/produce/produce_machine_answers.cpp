@@ -32,7 +32,7 @@ error answered(const protocol::produce_response::partition& answer, const std::s
 
 void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timestamp_ms log_append_time,
                               steady_time now) {
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   state.failures = 0;
   state.acknowledged_at = now;
   state.acknowledged += sent.batch->amount().records;
@@ -47,7 +47,7 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
 
 void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster, steady_time now,
                                bool was_sent) {
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   producer_batch& batch = *sent.batch;
   verdict == produce_verdict::unknown ? state.line.maybe_written(batch) : state.line.not_written(batch);
   batch.last_error = why;
@@ -70,7 +70,7 @@ void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error 
 
 void produce_machine::on_out_of_order(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster,
                                       steady_time now) {
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   if (state.line.batches().front() != sent.batch) {
     // An earlier batch failed, so this one failed too. It is sent again right after that one.
     state.line.not_written(*sent.batch);
@@ -93,7 +93,7 @@ void produce_machine::on_out_of_order(sent_batch& sent, produce_verdict verdict,
 }
 
 void produce_machine::split(sent_batch& sent, const error& why, steady_time now) {
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   state.line.not_written(*sent.batch);
   if (sent.batch->reported) return;
   const std::int32_t count = sent.batch->record_count();
@@ -113,7 +113,7 @@ void produce_machine::split(sent_batch& sent, const error& why, steady_time now)
 
 void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce_response::partition& answer,
                                        const error& why, steady_time now) {
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   state.line.not_written(*sent.batch);
   if (sent.batch->reported) return;
   const std::int32_t count = sent.batch->record_count();
@@ -146,7 +146,7 @@ void produce_machine::on_answer(sent_batch& sent, const protocol::produce_respon
   if (verdict == produce_verdict::written) {
     return deliver(sent, code == broker_errc::none ? answer.base_offset : -1, answer.log_append_time_ms, now);
   }
-  partition_state& state = *sent.state;
+  produce_state& state = *sent.state;
   error why = answered(answer, whole.broker);
   const topic_partition& where = sent.batch->partition;
   cluster.learn_leader(where.topic, where.partition, answer.current_leader.leader_id,

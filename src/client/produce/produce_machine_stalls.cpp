@@ -22,7 +22,7 @@ error produce_machine::why_stalled(const producer_batch& batch, const broker_dir
 
 void produce_machine::check_stalls(const broker_directory& brokers, steady_time now, steady_time::duration step,
                                    std::vector<found_stall>& out) {
-  for (partition_state* state : active_) {
+  for (produce_state* state : active_) {
     const producer_batch* oldest = state->line.oldest_unreported();
     state->stalled.check(oldest != nullptr, oldest ? oldest->id : 0, step);
     if (state->stalled.lasts() < stall_check) continue;

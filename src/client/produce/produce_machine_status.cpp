@@ -19,7 +19,7 @@ produce_status produce_machine::status(const metadata& cluster, const router& re
     accumulator::describe(*queue, partition);
     const auto found = states_.find(queue);
     if (found == states_.end()) continue;
-    const partition_state& state = *found->second;
+    const produce_state& state = *found->second;
     partition.sent = state.sent;
     partition.acknowledged = state.acknowledged;
     partition.next_sequence = state.next_sequence;

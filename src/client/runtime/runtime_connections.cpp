@@ -20,7 +20,7 @@ namespace kafka::client {
 namespace {
 
 /// How long a broker may take for each step of a login.
-constexpr std::chrono::milliseconds login_patience{10'000};
+constexpr std::chrono::milliseconds login_timeout_max{10'000};
 /// Azure forgets a connection that rests for four minutes, and tells neither side. Microsoft recommends this limit.
 constexpr std::chrono::minutes azure_idle_timeout{3};
 
@@ -73,7 +73,7 @@ connection_supply make_connection_supply(const runtime_options& options, const b
   out.session.idle_timeout = options.connection.connections_max_idle;
   // A server that accepts connections but never responds is no better than one that accepts none.
   out.session.handshake_timeout = std::min(options.connection.request_timeout, options.connection.connect_timeout);
-  out.session.login_timeout = std::min(options.connection.request_timeout, login_patience);
+  out.session.login_timeout = std::min(options.connection.request_timeout, login_timeout_max);
   out.session.frame_bytes_max = options.connection.response_bytes_max;
   out.connect_timeout = options.connection.connect_timeout;
   out.connect_timeout_max = options.connection.connect_timeout_max;

@@ -21,7 +21,7 @@ constexpr unsigned quiet_failures = 3;
 }  // namespace
 
 token_source::token_source(const security_config& config, random_source random)
-    : patience_(config.login_connect_timeout + config.login_read_timeout), random_(random) {
+    : timeout_(config.login_connect_timeout + config.login_read_timeout), random_(random) {
   config_.login_retry_backoff = config.login_retry_backoff;
   config_.login_retry_backoff_max = config.login_retry_backoff_max;
   config_.login_refresh_factor = config.login_refresh_factor;
@@ -43,7 +43,7 @@ void token_source::want(waiter_id who, const token_request& broker, instant now,
     events_.emplace_back(answer{who, last_failure_, {}});
     return;
   }
-  waiters_.push_back({who, deadline_after(now.steady, patience_)});
+  waiters_.push_back({who, deadline_after(now.steady, timeout_)});
   ask(now);
 }
 
@@ -97,7 +97,7 @@ void token_source::tick(instant now) {
   if (is_asking_ && now.steady >= answer_until_) {
     is_asking_ = false;
     fail({client_errc::timed_out,
-          "the token provider did not respond within " + std::to_string(patience_.count()) + " ms"},
+          "the token provider did not respond within " + std::to_string(timeout_.count()) + " ms"},
          now);
   }
   const auto is_late = [&now](const waiter& one) { return one.until <= now.steady; };
@@ -114,7 +114,7 @@ void token_source::tick(instant now) {
 void token_source::ask(instant now) {
   if (is_asking_ || now.steady < next_question()) return;
   is_asking_ = true;
-  answer_until_ = deadline_after(now.steady, patience_);
+  answer_until_ = deadline_after(now.steady, timeout_);
   events_.emplace_back(question{++number_, broker_});
 }
 

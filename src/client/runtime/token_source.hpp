@@ -78,7 +78,7 @@ class token_source {
   [[nodiscard]] steady_time next_question() const noexcept;
 
   security_config config_;  // only its durations
-  std::chrono::milliseconds patience_;
+  std::chrono::milliseconds timeout_;
   random_source random_;
   std::optional<bearer_token> token_;
   steady_time refresh_at_ = never;

@@ -174,7 +174,7 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   std::erase_if(stalled_since_, [&](const auto& one) { return !stalled.contains(one.first); });
   std::erase_if(stalled, [&](const auto& one) {
     const steady_time since = stalled_since_.try_emplace(one.first, core.now).first->second;
-    return core.now - since < stall_patience || one.second.code() == refusal.code();
+    return core.now - since < stall_threshold || one.second.code() == refusal.code();
   });
   outages_.observe(subject::stalled, std::move(stalled), core.now);
 }

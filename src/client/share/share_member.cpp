@@ -10,7 +10,7 @@ namespace {
 using namespace std::chrono_literals;
 
 /// A member that cannot leave in this time is removed when its session ends. It holds no records meanwhile.
-constexpr auto leaving_patience = 3s;
+constexpr auto leave_wait_max = 3s;
 constexpr std::chrono::milliseconds heartbeat_pause_min = 100ms;
 constexpr std::chrono::milliseconds heartbeat_timeout_min = 10s;
 /// The newest version of FindCoordinator with a single key.
@@ -34,7 +34,7 @@ void share_member::end_membership() noexcept {
 }
 
 void share_member::step(const attached_machine::turn& core) {
-  if (topics_.empty() && may_be_known_ && context_.has_reached(subscribed_at_ + leaving_patience)) end_membership();
+  if (topics_.empty() && may_be_known_ && context_.has_reached(subscribed_at_ + leave_wait_max)) end_membership();
   if (is_gone() || request_ != 0 || !context_.has_reached(send_at_)) return;
   const consumer_config& config = context_.config;
   // Short enough to find the next coordinator before the session ends.

@@ -335,7 +335,7 @@ void share_session::find_stalls(outage_reporter::findings& out) {
     } else if (request_ != 0 && context_.now - sent_at_ > wait_ + stall_check) {
       out.emplace(name(),
                   error(client_errc::request_timed_out, "broker " + std::to_string(node_) + " has not responded yet"));
-    } else if (one.acquired_at < context_.now - stall_patience && fetch_at_ > one.acquired_at) {
+    } else if (one.acquired_at < context_.now - stall_threshold && fetch_at_ > one.acquired_at) {
       one.acquired_at = never;
       const std::int64_t oldest = ledger_.first_undecided(key);
       if (oldest > one.last_offset - record_locks_min + 1) continue;

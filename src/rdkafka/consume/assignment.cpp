@@ -307,8 +307,8 @@ bool assignment::update_flows() {
   for (std::size_t index = 0; index < all.size(); ++index) {
     consumed_partition& one = *all[index];
     flow next = levels[index].messages + ahead >= queued_messages_max_ ? flow::draining : flow::open;
-    if (!is_open(one) || (levels[index].is_full && (has_room || one.flow == flow::held))) next = flow::held;
-    has_held_ = has_held_ || next == flow::held;
+    if (!is_open(one) || (levels[index].is_full && (has_room || one.flow == flow::suspended))) next = flow::suspended;
+    has_held_ = has_held_ || next == flow::suspended;
     if (std::exchange(one.flow, next) != next) changed[next].push_back(one.where);
   }
   // A partition that is held for a full queue must be looked at again when that has room.

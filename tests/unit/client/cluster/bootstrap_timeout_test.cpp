@@ -18,8 +18,8 @@ const error nobody_listens(client_errc::connect_failed, "Connection refused");
 /// Connects to whichever bootstrap server comes next, and fails, until calls fail or `until` has passed.
 class unreachable_cluster {
  public:
-  explicit unreachable_cluster(std::chrono::milliseconds patience)
-      : directory_(with(patience), {{-1, "a", 1, {}}, {-2, "b", 2, {}}}, 1) {}
+  explicit unreachable_cluster(std::chrono::milliseconds timeout)
+      : directory_(with(timeout), {{-1, "a", 1, {}}, {-2, "b", 2, {}}}, 1) {}
 
   /// Returns how long it took until calls failed.
   std::chrono::milliseconds fail_until_given_up(const error& why, refusal kind,
@@ -57,9 +57,9 @@ class unreachable_cluster {
   [[nodiscard]] steady_time now() const { return now_; }
 
  private:
-  static connection_config with(std::chrono::milliseconds patience) {
+  static connection_config with(std::chrono::milliseconds timeout) {
     connection_config config;
-    config.bootstrap_connect_timeout = patience;
+    config.bootstrap_connect_timeout = timeout;
     return config;
   }
 

@@ -145,7 +145,7 @@ TEST_CASE("a line that is rewound forgets the lost records, and those in hand ke
   schedule.rewind(one, 2, 1, dropped);
   CHECK(dropped.size() == 1);
   const auto replacement = schedule.add(one, 2, 1, 4, 1);
-  CHECK(schedule.beyond(one) == handled_beyond{{{1, 2}}, 1});
+  CHECK(schedule.beyond(one) == processed_ranges{{{1, 2}}, 1});
   CHECK(schedule.take() == none);
   schedule.finish(lost);
   schedule.finish(first);
@@ -166,7 +166,7 @@ TEST_CASE("a line whose leader epochs fall names no handled ranges across that p
   schedule.finish(schedule.take());
   CHECK(schedule.beyond(one).ranges.empty());
   schedule.finish(first);
-  CHECK(schedule.beyond(one) == handled_beyond{{{3, 4}}, 1});
+  CHECK(schedule.beyond(one) == processed_ranges{{{3, 4}}, 1});
 }
 
 /// The same rules, written down in the slowest way.
@@ -281,7 +281,7 @@ TEST_CASE("whatever threads do, keys keep their order, and what counts as handle
       for (const auto& [line, end] : ends) {
         REQUIRE(schedule.position_of(line).offset == model.position(line, end));
         unfinished += schedule.of(line).records;
-        const handled_beyond beyond = schedule.beyond(line);
+        const processed_ranges beyond = schedule.beyond(line);
         for (const plain_model::record& one : model.records) {
           if (one.of != line || one.offset < schedule.position_of(line).offset) continue;
           REQUIRE(beyond.covers(one.offset, 0) == one.handled);

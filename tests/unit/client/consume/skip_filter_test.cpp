@@ -14,7 +14,7 @@ namespace {
 /// A group has committed the offset 10 of a partition.
 struct filtered_partition {
   [[nodiscard]] progress_place at(std::int64_t offset) const { return {"g", topic, 0, offset}; }
-  [[nodiscard]] skip_filter filter_of(const handled_beyond& handled) const { return {text_of(handled, at(10)), 10}; }
+  [[nodiscard]] skip_filter filter_of(const processed_ranges& handled) const { return {text_of(handled, at(10)), 10}; }
   /// One record for each epoch.
   fetched set_of(std::int64_t from, std::initializer_list<std::int32_t> epochs) {
     fetched out;
@@ -53,7 +53,7 @@ TEST_CASE_METHOD(filtered_partition, "ranges apply across a change of leader if 
 }
 
 TEST_CASE_METHOD(filtered_partition, "ranges do not apply to another log") {
-  const handled_beyond handled{{{11, 20}}, 3};
+  const processed_ranges handled{{{11, 20}}, 3};
   skip_filter filter(GENERATE(1, 2) == 1 ? test::version_1_text(handled, at(10)) : text_of(handled, at(10)), 10);
   SECTION("it lacks their epoch") {
     CHECK_FALSE(filter.accepts(set_of(10, {2, 2, 4}), "g"));
@@ -84,7 +84,7 @@ TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, a
   skip_filter filter = filter_of({{{11, 20}}, 3});
   CHECK(filter.metadata_for(at(10)) == text_of({{{11, 20}}, 3}, at(10)));
   REQUIRE(filter.accepts(set_of(10, {3}), "g"));
-  CHECK(read_handled(filter.metadata_for(at(15)), at(15)) == handled_beyond{{{15, 20}}, 3});
+  CHECK(read_handled(filter.metadata_for(at(15)), at(15)) == processed_ranges{{{15, 20}}, 3});
   CHECK(filter.metadata_for(at(9)).empty());
   filter.resume({{{16, 30}}, 3}, 15);
   CHECK(filter.metadata_for(at(10)).empty());
@@ -100,7 +100,7 @@ TEST_CASE_METHOD(filtered_partition,
     CHECK(filter.skips(13, 3, "b"));
     CHECK_FALSE(filter.skips(14, 3, "a"));
     CHECK(filter.skips(15, 3, "c"));
-    CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == handled_beyond{{{11, 14}, {15, 16}}, 3});
+    CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == processed_ranges{{{11, 14}, {15, 16}}, 3});
     filter.resume(filter.handled(), 10);
   }
   CHECK(filter.skips(16, 3, "c"));

@@ -37,24 +37,24 @@ TEST_CASE("a loss is the reason of the revocations that wait before it") {
   REQUIRE(inbox.add(change_of(decided::revoking, 1)));
   REQUIRE(inbox.add(change_of(decided::lost, 2, error(client_errc::timed_out))));
   REQUIRE(inbox.add(change_of(decided::revoking, 3)));
-  const auto decisions = inbox.take_decisions();
-  REQUIRE(decisions.size() == 3);
-  CHECK(decisions[0].news.why == client_errc::timed_out);
-  CHECK_FALSE(decisions[2].news.why);
+  const auto changes = inbox.take_changes();
+  REQUIRE(changes.size() == 3);
+  CHECK(changes[0].news.why == client_errc::timed_out);
+  CHECK_FALSE(changes[2].news.why);
   CHECK(inbox.is_empty());
 }
 
 TEST_CASE("a new subscription drops the errors of the last one") {
-  using hearing = group_inbox::hearing;
+  using error_filter = group_inbox::error_filter;
   group_inbox inbox;
   inbox.end_membership(error(client_errc::invalid_state));
   inbox.set_refusal({});  // too late
   CHECK(inbox.has_ended());
-  inbox.add_error(error(client_errc::timed_out), hearing::everything, false);
+  inbox.add_error(error(client_errc::timed_out), error_filter::all, false);
   inbox.forget_refusal();
   CHECK_FALSE(inbox.has_ended());
   CHECK_FALSE(inbox.refusal());
-  CHECK(inbox.take_error(hearing::everything) == client_errc::timed_out);
+  CHECK(inbox.take_error(error_filter::all) == client_errc::timed_out);
 }
 
 }  // namespace

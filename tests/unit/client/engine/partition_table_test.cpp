@@ -26,7 +26,7 @@ TEST_CASE_METHOD(table_of_member, "what was fetched before a seek is outdated") 
   REQUIRE(table.seek(first, position::at(3), nullptr) != nullptr);
   CHECK(table.current(before) == nullptr);
   CHECK(table.find(first)->position == 3);
-  CHECK(table.decision_on(first) == partition_table::decision::moved);
+  CHECK(table.change_since_poll(first) == partition_table::partition_change::moved);
 }
 
 TEST_CASE_METHOD(table_of_member, "a group takes back only the partitions that it assigned") {
@@ -39,7 +39,7 @@ TEST_CASE_METHOD(table_of_member, "a group takes back only the partitions that i
   REQUIRE(table.begin_assignment());
   table.assign(second, position::at(0));
   table.mark_lost({first, second});
-  CHECK(table.decision_on(second) != partition_table::decision::lost);
+  CHECK(table.change_since_poll(second) != partition_table::partition_change::lost);
   std::vector going{first, second};
   CHECK(table.take_going(going) == std::vector{first});  // the listener still hears of it
   CHECK(going.empty());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 #include "base/backoff.hpp"
 #include "base/base64.hpp"
@@ -18,7 +18,7 @@ const progress_place somewhere{"orders", topic_id(1), 3, 1000};
 
 struct stored_text {
   const char* text;
-  handled_beyond means;
+  processed_ranges means;
   std::int64_t offset;
 };
 
@@ -49,7 +49,7 @@ TEST_CASE("stored progress of all versions is read") {
 }
 
 TEST_CASE("stored progress holds only for the place that it was written for") {
-  const handled_beyond handled{{{1001, 1500}}, 2};
+  const processed_ranges handled{{{1001, 1500}}, 2};
   const std::string text = text_of(handled, somewhere);
   REQUIRE(read_handled(text, somewhere) == handled);
   REQUIRE_FALSE(read_handled(text, {"other", somewhere.topic, 3, 1000}));
@@ -65,7 +65,7 @@ TEST_CASE("stored progress holds only for the place that it was written for") {
 }
 
 TEST_CASE("records that replaced the handled ones are not covered") {
-  const handled_beyond handled{{{10, 20}, {30, 31}}, 5};
+  const processed_ranges handled{{{10, 20}, {30, 31}}, 5};
   REQUIRE(handled.covers(10, 5));
   REQUIRE(handled.covers(19, 4));
   REQUIRE_FALSE(handled.covers(10, 6));
@@ -73,7 +73,7 @@ TEST_CASE("records that replaced the handled ones are not covered") {
 }
 
 TEST_CASE("of too many ranges the first are committed, far below what brokers allow") {
-  handled_beyond handled{{}, 3};
+  processed_ranges handled{{}, 3};
   std::int64_t at = 1001;
   for (int count = 0; count < 20'000; ++count) {
     const std::int64_t length = count % 100 == 0 ? 1000 : 1 + count % 3;

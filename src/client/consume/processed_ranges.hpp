@@ -25,7 +25,7 @@ struct offset_range {
 /// The text is a stored format: docs/stored-progress.md describes it, and every later release reads it. It holds only
 /// for the very group, topic, partition and offset that it was written for: tools copy offsets together with their
 /// metadata, and topics are recreated. In all other cases the records are handled again.
-struct handled_beyond {
+struct processed_ranges {
   /// Ascending, with gaps between them; none is empty.
   std::vector<offset_range> ranges;
   /// The leader epoch of the last record that was read. Records with a higher one have replaced what was handled.
@@ -37,11 +37,11 @@ struct handled_beyond {
   /// Holds only for the log in which the records were handled; skip_filter checks that.
   [[nodiscard]] bool covers(std::int64_t offset, std::int32_t epoch) const noexcept;
   /// Adds what was known of the records from this offset on before any of them was read.
-  void extend(const handled_beyond& earlier, std::int64_t from);
+  void extend(const processed_ranges& earlier, std::int64_t from);
   /// Where the last range ends.
   [[nodiscard]] std::int64_t end() const noexcept { return ranges.empty() ? 0 : ranges.back().end; }
 
-  friend bool operator==(const handled_beyond&, const handled_beyond&) = default;
+  friend bool operator==(const processed_ranges&, const processed_ranges&) = default;
 };
 
 /// What a text belongs to.
@@ -56,8 +56,8 @@ struct progress_place {
 /// The text to commit. Ranges below the offset are left out. If there are too many, the first are kept: a later one
 /// must not be skipped when an earlier one is repeated. Empty if there is nothing to tell, or the topic has no id by
 /// which it could be recognized.
-[[nodiscard]] std::string text_of(const handled_beyond& handled, const progress_place& where);
+[[nodiscard]] std::string text_of(const processed_ranges& handled, const progress_place& where);
 /// Nothing if the metadata is anything but such a text for exactly this place.
-[[nodiscard]] std::optional<handled_beyond> read_handled(std::string_view metadata, const progress_place& where);
+[[nodiscard]] std::optional<processed_ranges> read_handled(std::string_view metadata, const progress_place& where);
 
 }  // namespace kafka::client

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 #include <algorithm>
 #include <cstddef>
@@ -76,14 +76,14 @@ class number_reader {
 
 }  // namespace
 
-bool handled_beyond::covers(std::int64_t offset, std::int32_t epoch) const noexcept {
+bool processed_ranges::covers(std::int64_t offset, std::int32_t epoch) const noexcept {
   if (epoch > leader_epoch) return false;
   const auto after = std::upper_bound(ranges.begin(), ranges.end(), offset,
                                       [](std::int64_t wanted, const offset_range& one) { return wanted < one.begin; });
   return after != ranges.begin() && offset < std::prev(after)->end;
 }
 
-void handled_beyond::extend(const handled_beyond& earlier, std::int64_t from) {
+void processed_ranges::extend(const processed_ranges& earlier, std::int64_t from) {
   // Epochs never fall along a partition: behind a newer one, nothing of the earlier records is left.
   if (leader_epoch > earlier.leader_epoch) return;
   leader_epoch = earlier.leader_epoch;
@@ -98,7 +98,7 @@ void handled_beyond::extend(const handled_beyond& earlier, std::int64_t from) {
   }
 }
 
-std::string text_of(const handled_beyond& handled, const progress_place& where) {
+std::string text_of(const processed_ranges& handled, const progress_place& where) {
   if (handled.end() <= where.offset || where.topic.is_zero() || where.offset < 0) return {};
   std::string content;
   append(content, static_cast<std::uint64_t>(where.offset));
@@ -121,7 +121,7 @@ std::string text_of(const handled_beyond& handled, const progress_place& where) 
   return out;
 }
 
-std::optional<handled_beyond> read_handled(std::string_view metadata, const progress_place& where) {
+std::optional<processed_ranges> read_handled(std::string_view metadata, const progress_place& where) {
   if (where.topic.is_zero() || !group::is_own_metadata(metadata)) return std::nullopt;
   metadata.remove_prefix(mark.size());
   const std::string_view version = metadata.substr(0, version_1.size());
@@ -137,7 +137,7 @@ std::optional<handled_beyond> read_handled(std::string_view metadata, const prog
   std::uint64_t epoch = 0;
   if (!numbers.next(offset) || !numbers.next(epoch)) return std::nullopt;
   if (static_cast<std::int64_t>(offset) != where.offset || epoch > std::uint64_t{1} << 31U) return std::nullopt;
-  handled_beyond out;
+  processed_ranges out;
   out.needs_key_check = version == version_1;
   out.leader_epoch = static_cast<std::int32_t>(static_cast<std::int64_t>(epoch) - 1);
   std::uint64_t last = offset;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/handful.hpp"
+#include "client/loops/claimed_records.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -13,7 +13,7 @@ namespace {
 TEST_CASE("each record that a thread has taken is begun by it or taken back, never both") {
   constexpr key_schedule::ticket rounds = 3000;
   constexpr key_schedule::ticket size = 16;
-  handful taken;
+  claimed_records taken;
   std::mutex mutex;
   std::vector<int> handled(rounds * size);
   std::vector<int> reported(rounds * size);
@@ -37,7 +37,7 @@ TEST_CASE("each record that a thread has taken is begun by it or taken back, nev
       for (key_schedule::ticket index = 0; index < size; ++index) taken.add({round * size + index, {}});
       taken.open();
     }
-    while (const handful::entry* const next = taken.begin_next()) {
+    while (const claimed_records::entry* const next = taken.begin_next()) {
       ++handled[next->ticket];
       taken.finish();
     }

@@ -14,7 +14,7 @@ namespace kafka::client {
 /// The records that a thread has taken together, so that it needs the common lock once for all of them. It begins one
 /// after the other. Meanwhile, whoever has the lock may learn which are handled, and take back those that are not
 /// begun.
-class handful {
+class claimed_records {
  public:
   struct entry {
     key_schedule::ticket ticket = key_schedule::none;
