@@ -44,60 +44,60 @@ any_call another_setting(int attempt) {
   return ask::alter_configs({{{config_resource::kind::topic, "t"}, {{"retention.ms", numbered("1", attempt)}}}}, false);
 }
 
-TEST_CASE("admin calls get over every answer to Metadata") {
+TEST_CASE("admin calls handle every error code in Metadata responses") {
   try_call(api_key::metadata, {4, 13}, [](int) { return ask::list_topics(false); });
   try_call(api_key::metadata, {4, 13}, [](int) { return ask::describe_topics({"t"}); });
   try_call(api_key::metadata, {4, 13}, [](int) { return ask::describe_cluster(); });
   try_call(api_key::metadata, {4, 13}, offsets_of_a_topic);
 }
-TEST_CASE("admin calls get over every answer to CreateTopics") {
+TEST_CASE("admin calls handle every error code in CreateTopics responses") {
   try_call(api_key::create_topics, {2, 7}, a_new_topic, {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to DeleteTopics") {
+TEST_CASE("admin calls handle every error code in DeleteTopics responses") {
   try_call(api_key::delete_topics, {1, 6}, a_topic_less, {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to CreatePartitions") {
+TEST_CASE("admin calls handle every error code in CreatePartitions responses") {
   try_call(api_key::create_partitions, {0, 3}, more_partitions, {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to DeleteRecords") {
+TEST_CASE("admin calls handle every error code in DeleteRecords responses") {
   try_call(api_key::delete_records, {0, 2}, fewer_records);
 }
-TEST_CASE("admin calls get over every answer to DescribeConfigs") {
+TEST_CASE("admin calls handle every error code in DescribeConfigs responses") {
   try_call(api_key::describe_configs, {1, 4},
            [](int) { return ask::describe_configs({{config_resource::kind::topic, "t"}}); },
            {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to IncrementalAlterConfigs") {
+TEST_CASE("admin calls handle every error code in IncrementalAlterConfigs responses") {
   try_call(api_key::incremental_alter_configs, {0, 1}, another_setting, {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to ListOffsets") {
+TEST_CASE("admin calls handle every error code in ListOffsets responses") {
   try_call(api_key::list_offsets, {1, 11}, offsets_of_a_topic);
 }
-TEST_CASE("admin calls get over every answer to ListGroups") {
+TEST_CASE("admin calls handle every error code in ListGroups responses") {
   try_call(api_key::list_groups, {0, 5}, [](int) { return ask::list_groups({}); });
 }
-TEST_CASE("admin calls get over every answer to FindCoordinator") {
+TEST_CASE("admin calls handle every error code in FindCoordinator responses") {
   try_call(api_key::find_coordinator, {0, 6}, offsets_of_a_group);
   try_call(api_key::find_coordinator, {0, 6}, other_offsets);
 }
-TEST_CASE("admin calls get over every answer to DescribeGroups") {
+TEST_CASE("admin calls handle every error code in DescribeGroups responses") {
   try_call(api_key::describe_groups, {0, 6}, [](int) { return ask::describe_groups({"g1"}); });
 }
-TEST_CASE("admin calls get over every answer to ConsumerGroupDescribe") {
+TEST_CASE("admin calls handle every error code in ConsumerGroupDescribe responses") {
   // These two say that the group is a classic one.
   try_call(api_key::consumer_group_describe, {0, 1}, [](int) { return ask::describe_groups({"g1"}); },
            {broker_errc::unsupported_version, broker_errc::group_id_not_found});
 }
-TEST_CASE("admin calls get over every answer to DeleteGroups") {
+TEST_CASE("admin calls handle every error code in DeleteGroups responses") {
   try_call(api_key::delete_groups, {0, 2}, a_group_less);
 }
-TEST_CASE("admin calls get over every answer to OffsetFetch") {
+TEST_CASE("admin calls handle every error code in OffsetFetch responses") {
   try_call(api_key::offset_fetch, {2, 10}, offsets_of_a_group);
 }
-TEST_CASE("admin calls get over every answer to OffsetCommit") {
+TEST_CASE("admin calls handle every error code in OffsetCommit responses") {
   try_call(api_key::offset_commit, {2, 10}, other_offsets, {broker_errc::unknown_topic_or_partition});
 }
-TEST_CASE("admin calls get over every answer to OffsetDelete") {
+TEST_CASE("admin calls handle every error code in OffsetDelete responses") {
   try_call(api_key::offset_delete, {0, 0}, an_offset_less);
 }
 

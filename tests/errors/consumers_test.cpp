@@ -57,26 +57,26 @@ std::string read_under(const fault& what, bool later = false) {
   return {};
 }
 
-TEST_CASE("consumers get over every answer to Fetch") {
+TEST_CASE("consumers handle every error code in Fetch responses") {
   try_every_code(api_key::fetch, {4, 18}, [](const fault& what) { return read_under(what); });
 }
 
-TEST_CASE("consumers get over every answer to Fetch as a whole") {
+TEST_CASE("consumers handle every top-level error code in Fetch responses") {
   try_every_code(api_key::fetch, {7, 18}, [](const fault& what) { return read_under(what); }, {}, whole_fetch);
 }
 
-TEST_CASE("consumers get over every answer to ListOffsets") {
+TEST_CASE("consumers handle every error code in ListOffsets responses") {
   try_every_code(api_key::list_offsets, {1, 11}, [](const fault& what) { return read_under(what); });
 }
 
-TEST_CASE("consumers get over answers to Fetch that come at once with nothing") {
+TEST_CASE("consumers handle Fetch responses that arrive immediately and are empty") {
   try_silence(
       api_key::fetch, 18, [](const fault& what) { return read_under(what); },
       [](broker_errc) { return fake::verdict::answer(protocol::fetch_response()); });
 }
 
 /// No storm; where they go on reading is the reset policy's business.
-TEST_CASE("consumers do not ask in a storm for an offset that nobody tells them") {
+TEST_CASE("consumers back off when ListOffsets never returns an offset") {
   consumer_fixture self(reader_settings());
   self.create_topic("t");
   self.cluster.control(api_key::list_offsets, [](fake::call&) {
@@ -92,7 +92,7 @@ TEST_CASE("consumers do not ask in a storm for an offset that nobody tells them"
   CHECK(self.requests(api_key::list_offsets) < 25);
 }
 
-TEST_CASE("consumers do not ask in a storm for records that never move them on") {
+TEST_CASE("consumers back off when fetched records never advance the position") {
   consumer_fixture self(reader_settings());
   self.create_topic("t");
   self.write("t", {"a"});
@@ -114,11 +114,11 @@ TEST_CASE("consumers do not ask in a storm for records that never move them on")
   CHECK(self.requests(api_key::fetch) < 25);
 }
 
-TEST_CASE("consumers get over every answer to Metadata") {
+TEST_CASE("consumers handle every error code in Metadata responses") {
   try_every_code(api_key::metadata, {4, 13}, [](const fault& what) { return read_under(what); });
 }
 
-TEST_CASE("consumers get over every answer to OffsetForLeaderEpoch") {
+TEST_CASE("consumers handle every error code in OffsetForLeaderEpoch responses") {
   try_every_code(api_key::offset_for_leader_epoch, {2, 4}, [](const fault& what) { return read_under(what, true); });
 }
 

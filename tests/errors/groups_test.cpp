@@ -155,50 +155,50 @@ fake::verdict members_of_leave_group(broker_errc code) {
   });
 }
 
-TEST_CASE("members of classic groups get over every answer to FindCoordinator") {
+TEST_CASE("members of classic groups handle every error code in FindCoordinator responses") {
   try_group(api_key::find_coordinator, {0, 6}, group_protocol::classic);
 }
-TEST_CASE("members of groups get over answers to FindCoordinator without a coordinator") {
+TEST_CASE("group members handle FindCoordinator responses that contain no coordinator") {
   for (const group_protocol protocol : {group_protocol::classic, group_protocol::consumer}) {
     try_silence(
         api_key::find_coordinator, 6, [&](const fault& what) { return group_under_fault(protocol).run(what); },
         [](broker_errc) { return fake::verdict::answer(protocol::find_coordinator_response()); });
   }
 }
-TEST_CASE("members of classic groups get over every answer to JoinGroup") {
+TEST_CASE("members of classic groups handle every error code in JoinGroup responses") {
   try_group(api_key::join_group, {0, 9}, group_protocol::classic, {ends_the_member});
 }
-TEST_CASE("members of classic groups get over every answer to SyncGroup") {
+TEST_CASE("members of classic groups handle every error code in SyncGroup responses") {
   try_group(api_key::sync_group, {0, 5}, group_protocol::classic, {ends_the_member, awaits_the_lost});
 }
-TEST_CASE("members of classic groups get over every answer to Heartbeat") {
+TEST_CASE("members of classic groups handle every error code in Heartbeat responses") {
   try_group(api_key::heartbeat, {0, 4}, group_protocol::classic, {ends_the_member});
 }
-TEST_CASE("members of classic groups get over every answer to OffsetFetch") {
+TEST_CASE("members of classic groups handle every error code in OffsetFetch responses") {
   try_group(api_key::offset_fetch, {1, 10}, group_protocol::classic);
 }
-TEST_CASE("members of classic groups get over every answer to OffsetFetch for a partition") {
+TEST_CASE("members of classic groups handle every error code in OffsetFetch responses for a partition") {
   try_group(api_key::offset_fetch, {2, 10}, group_protocol::classic, {}, partitions_of_offset_fetch);
 }
-TEST_CASE("members of classic groups get over every answer to OffsetCommit") {
+TEST_CASE("members of classic groups handle every error code in OffsetCommit responses") {
   try_group(api_key::offset_commit, {2, 10}, group_protocol::classic, {ends_the_member, awaits_the_lost});
 }
-TEST_CASE("members of classic groups leave whatever the answer to LeaveGroup is") {
+TEST_CASE("members of classic groups leave regardless of the LeaveGroup error code") {
   try_group(api_key::leave_group, {0, 5}, group_protocol::classic);
 }
-TEST_CASE("members of classic groups leave whatever the answer to LeaveGroup says of the member") {
+TEST_CASE("members of classic groups leave regardless of the per-member LeaveGroup error code") {
   try_group(api_key::leave_group, {3, 5}, group_protocol::classic, {}, members_of_leave_group);
 }
-TEST_CASE("members of new groups get over every answer to FindCoordinator") {
+TEST_CASE("members of consumer protocol groups handle every error code in FindCoordinator responses") {
   try_group(api_key::find_coordinator, {0, 6}, group_protocol::consumer);
 }
-TEST_CASE("members of new groups get over every answer to ConsumerGroupHeartbeat") {
+TEST_CASE("members of consumer protocol groups handle every error code in ConsumerGroupHeartbeat responses") {
   try_group(api_key::consumer_group_heartbeat, {0, 1}, group_protocol::consumer, {ends_new_member});
 }
-TEST_CASE("members of new groups get over every answer to OffsetFetch") {
+TEST_CASE("members of consumer protocol groups handle every error code in OffsetFetch responses") {
   try_group(api_key::offset_fetch, {9, 10}, group_protocol::consumer);
 }
-TEST_CASE("members of new groups get over every answer to OffsetCommit") {
+TEST_CASE("members of consumer protocol groups handle every error code in OffsetCommit responses") {
   try_group(api_key::offset_commit, {9, 10}, group_protocol::consumer, {ends_the_member});
 }
 

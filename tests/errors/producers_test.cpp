@@ -52,7 +52,7 @@ expectation expectation_for_produce(broker_errc code, bool idempotent) {
   return is_retriable(code) ? expectation::passes : expectation::refused;
 }
 
-TEST_CASE("producers get over every answer to Produce") {
+TEST_CASE("producers handle every error code in Produce responses") {
   for (const bool idempotent : {false, true}) {
     INFO((idempotent ? "idempotent" : "plain"));
     try_every_code(api_key::produce, {3, 13}, [&](const fault& what) {
@@ -61,18 +61,18 @@ TEST_CASE("producers get over every answer to Produce") {
   }
 }
 
-TEST_CASE("producers get over every answer to Metadata") {
+TEST_CASE("producers handle every error code in Metadata responses") {
   try_every_code(api_key::metadata, {4, 13},
                  [&](const fault& what) { return produce_under(what, true, expectation::either); });
 }
 
-TEST_CASE("idempotent producers get over every answer to InitProducerId") {
+TEST_CASE("idempotent producers handle every error code in InitProducerId responses") {
   try_every_code(api_key::init_producer_id, {0, 5}, [&](const fault& what) {
     return produce_under(what, true, is_retriable(what.code) ? expectation::passes : expectation::either);
   });
 }
 
-TEST_CASE("idempotent producers get over answers to InitProducerId without an id") {
+TEST_CASE("idempotent producers handle InitProducerId responses that contain no producer id") {
   try_silence(
       api_key::init_producer_id, 5, [](const fault& what) { return produce_under(what, true, expectation::passes); },
       [](broker_errc) {
@@ -82,7 +82,7 @@ TEST_CASE("idempotent producers get over answers to InitProducerId without an id
       });
 }
 
-TEST_CASE("producers get over every answer to ApiVersions") {
+TEST_CASE("producers handle every error code in ApiVersions responses") {
   try_every_code(api_key::api_versions, {0, 4},
                  [&](const fault& what) { return produce_under(what, true, expectation::passes); });
 }

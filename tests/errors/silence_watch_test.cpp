@@ -44,7 +44,8 @@ class watched_reader : public cluster_fixture {
   bool polls = false;
 };
 
-TEST_CASE_METHOD(watched_reader, "ten seconds without a record that is there are silence") {
+TEST_CASE_METHOD(watched_reader,
+                 "the silence watch flags a consumer that returns no available record for ten seconds") {
   CHECK_FALSE(is_silent(start + 11s));
   CHECK(is_silent(start + 13s));
 }
@@ -69,7 +70,7 @@ TEST_CASE_METHOD(watched_reader,
   CHECK(is_silent(start + 1h + 13s));
 }
 
-TEST_CASE_METHOD(watched_reader, "ten seconds without partitions are silence of a member that polls") {
+TEST_CASE_METHOD(watched_reader, "the silence watch flags a polling member that has no partitions for ten seconds") {
   fetch(1, start);
   watch.heard(client::event::topics_subscribed{{"t"}, {}}, start);
   CHECK_FALSE(is_silent(start + 1min));

@@ -38,7 +38,7 @@ std::string watch_repeating(std::size_t count, std::chrono::milliseconds pause, 
   return verdict;
 }
 
-TEST_CASE("the same question with the same answer is a storm, though the member is another each time") {
+TEST_CASE("the storm watch flags identical requests and responses even if the member id changes") {
   const std::string verdict = watch_repeating(100, 1ms);
   for (const char* part : {"Heartbeat v4", "broker:9092", "\"groupId\":\"g\"", "\"errorCode\":25"}) {
     INFO(part);
@@ -46,7 +46,7 @@ TEST_CASE("the same question with the same answer is a storm, though the member 
   }
 }
 
-TEST_CASE("answers that change and questions with pauses between them are no storm") {
+TEST_CASE("the storm watch ignores changing responses and requests that back off") {
   CHECK(watch_repeating(100, 1ms, true).empty());
   CHECK(watch_repeating(100, 60ms).empty());
 }

@@ -139,28 +139,28 @@ void try_mover(api_key key, protocol::version_range versions, const std::string&
   try_every_code(key, versions, [&](const fault& what) { return mover(cluster_version).run(what); }, known);
 }
 
-TEST_CASE("transactional producers get over every answer to FindCoordinator") {
+TEST_CASE("transactional producers handle every error code in FindCoordinator responses") {
   try_mover(api_key::find_coordinator, {1, 6}, "4.3", {});
 }
-TEST_CASE("transactional producers get over every answer to InitProducerId") {
+TEST_CASE("transactional producers handle every error code in InitProducerId responses") {
   try_mover(api_key::init_producer_id, {0, 5}, "4.3", {});
 }
-TEST_CASE("transactional producers get over every answer to AddPartitionsToTxn") {
+TEST_CASE("transactional producers handle every error code in AddPartitionsToTxn responses") {
   try_mover(api_key::add_partitions_to_txn, {0, 3}, "3.9");
 }
-TEST_CASE("transactional producers get over every answer to AddOffsetsToTxn") {
+TEST_CASE("transactional producers handle every error code in AddOffsetsToTxn responses") {
   try_mover(api_key::add_offsets_to_txn, {0, 4}, "3.9");
 }
-TEST_CASE("transactional producers get over every answer to TxnOffsetCommit") {
+TEST_CASE("transactional producers handle every error code in TxnOffsetCommit responses") {
   try_mover(api_key::txn_offset_commit, {0, 4}, "3.9");
   try_mover(api_key::txn_offset_commit, {5, 5}, "4.3");
   try_mover(api_key::txn_offset_commit, {6, 6}, "4.4");
 }
-TEST_CASE("transactional producers get over every answer to EndTxn") {
+TEST_CASE("transactional producers handle every error code in EndTxn responses") {
   try_mover(api_key::end_txn, {0, 4}, "3.9", {is_unclear, is_fenced});
   try_mover(api_key::end_txn, {5, 5}, "4.3", {is_unclear, is_fenced});
 }
-TEST_CASE("transactional producers get over every answer to Produce") {
+TEST_CASE("transactional producers handle every error code in Produce responses") {
   try_mover(api_key::produce, {3, 11}, "3.9");
   try_mover(api_key::produce, {12, 13}, "4.3");
 }

@@ -46,7 +46,7 @@ class reused_record {
   message record_;
 };
 
-TEST_CASE("async_send sends the record that it was given, also if it starts when the record's data has changed") {
+TEST_CASE("async_send sends the original record even if the caller's data changes before it starts") {
   fake_cluster cluster;
   cluster.create_topic("t");
   reused_record record;
@@ -106,7 +106,7 @@ TEST_CASE("a null key and a null value stay null in a record that is sent later"
   CHECK(written[1].value == std::string());
 }
 
-TEST_CASE("timeouts, errors and tokens may be left out of any asynchronous call") {
+TEST_CASE("the timeout, error and token arguments are optional in every asynchronous call") {
   fake_cluster cluster;
   cluster.create_topic("t");
   const std::string brokers = cluster.bootstrap_servers();
@@ -147,7 +147,7 @@ TEST_CASE("timeouts, errors and tokens may be left out of any asynchronous call"
   });
 }
 
-TEST_CASE("clients tell their executor") {
+TEST_CASE("asynchronous clients return the executor they were constructed with") {
   asio::thread_pool pool(1);
   {
     const async::producer sender(pool, {.bootstrap_servers = "127.0.0.1:1"});

@@ -346,7 +346,7 @@ bool outlives_its_client(const operation& what) {
   return what.name == "share_consumer async_close";
 }
 
-TEST_CASE("the table of asynchronous operations has a row for each that the headers declare") {
+TEST_CASE("the table of asynchronous operations has a row for each operation in the headers") {
   std::set<std::string> declared;
   for (const std::string client : {"admin", "consumer", "producer", "share_consumer"}) {
     std::ifstream header(source_folder() + "/include/kafka/async_" + client + ".hpp");
@@ -470,7 +470,7 @@ TEST_CASE("an operation that is cancelled before the context runs sends nothing 
   succeed(context, [&](const any_handler& done) { all.transactional.async_abort(done); });
 }
 
-TEST_CASE("a cancelled commit of a consumer leaves an earlier one of the same partition in effect") {
+TEST_CASE("cancelling a consumer's commit leaves an earlier commit of the same partition in effect") {
   fake_cluster cluster;
   cluster.create_topic("t");
   cluster.stop_node(1);
@@ -488,7 +488,7 @@ TEST_CASE("a cancelled commit of a consumer leaves an earlier one of the same pa
   REQUIRE(cluster.committed_offset("g", "t", 0) == 1);
 }
 
-TEST_CASE("a commit that is cancelled after its request was sent has an unknown outcome, and can only be repeated") {
+TEST_CASE("a commit that is cancelled after its request was sent has an unknown outcome and can only be retried") {
   fake_cluster cluster;
   asio::io_context context;
   async::producer sender(context, {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "id"});
@@ -513,7 +513,7 @@ TEST_CASE("a commit that is cancelled after its request was sent has an unknown 
   succeed(context, [&](const any_handler& done) { sender.async_commit(done); });
 }
 
-TEST_CASE("a share poll that is cancelled when it has its records leaves them to the next one, at the same attempt") {
+TEST_CASE("a share poll that is cancelled after acquiring records passes them to the next poll at the same attempt") {
   fake_cluster cluster;
   cluster.create_topic("t");
   cluster.append("t", 0, {{.value = "job"}});

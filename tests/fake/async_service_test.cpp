@@ -18,7 +18,7 @@ namespace asio = boost::asio;
 using namespace std::chrono_literals;
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
-TEST_CASE("an asynchronous poll with a timeout returns no records when it has passed, and those that come before") {
+TEST_CASE("an asynchronous poll returns records that arrive before its timeout, and none once it expires") {
   fake_cluster cluster;
   cluster.create_topic("t");
   run([&](asio::io_context& context) -> asio::awaitable<void> {
@@ -63,7 +63,7 @@ TEST_CASE("wakeup ends the asynchronous poll that waits, or the next one, and a 
   CHECK(polls == 1);
 }
 
-TEST_CASE("asynchronous polls of a member that is fenced fail, each after a pause") {
+TEST_CASE("asynchronous polls of a fenced member fail, each after a delay") {
   fake_cluster cluster;
   cluster.create_topic("t");
   cluster.control(api_key::join_group, [](auto& request) { return request.fail(broker_errc::fenced_instance_id); });
@@ -81,7 +81,7 @@ TEST_CASE("asynchronous polls of a member that is fenced fail, each after a paus
   });
 }
 
-TEST_CASE("async_room tells what was missing when its time is over") {
+TEST_CASE("async_room reports what it was waiting for when it times out") {
   fake_cluster cluster;
   cluster.control(api_key::metadata, [](auto& request) { return request.swallow(); });
   error failure;
@@ -94,7 +94,7 @@ TEST_CASE("async_room tells what was missing when its time is over") {
   CHECK_THAT(failure.message(), Catch::Matchers::Contains("topic orders was not found in the metadata"));
 }
 
-TEST_CASE("operations of a producer that begin after its close fail with closed") {
+TEST_CASE("producer operations that start after close fail with closed") {
   fake_cluster cluster;
   cluster.create_topic("t");
   run([&](asio::io_context& context) -> asio::awaitable<void> {
@@ -113,7 +113,7 @@ TEST_CASE("operations of a producer that begin after its close fail with closed"
   });
 }
 
-TEST_CASE("operations of consumers and admins that begin after their close fail with closed") {
+TEST_CASE("consumer and admin operations that start after close fail with closed") {
   fake_cluster cluster;
   cluster.create_topic("t");
   const std::vector<std::string> topics{"t"};
@@ -155,7 +155,8 @@ TEST_CASE("async_close delivers records that still wait for their topic") {
   CHECK(cluster.records("t", 0).size() == 1);
 }
 
-TEST_CASE("async_close keeps to its time while records wait for their topic, and a shorter one ends no longer one") {
+TEST_CASE(
+    "async_close honours its timeout while records wait for metadata, and a shorter close does not end a longer one") {
   fake_cluster cluster;
   cluster.create_topic("t");
   run([&](asio::io_context& context) -> asio::awaitable<void> {

@@ -65,7 +65,7 @@ void check_refusal(const fake_cluster& cluster, const security_config& security,
   CHECK_THAT(why.message(), !Catch::Matchers::Contains("open-sesame"));
 }
 
-TEST_CASE("records go out and come back over TLS and each way to log in") {
+TEST_CASE("records are produced and consumed over TLS and with each SASL mechanism") {
   for (const char* mechanism : {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"}) {
     for (const auto& [user, password] :
          std::map<std::string, secret>{{"alice", "sesame"}, {"b,o=b", "\xEF\xAC\x81 , = \" \\"}}) {
@@ -86,13 +86,13 @@ TEST_CASE("records go out and come back over TLS and each way to log in") {
   }
 }
 
-TEST_CASE("a refused login is told with who it was, and why") {
+TEST_CASE("an authentication failure is reported with the user name and the reason") {
   const fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext});
   check_refusal(cluster, login("PLAIN", "alice", "open-sesame"), {"alice", "PLAIN", "Invalid username or password"});
   check_refusal(cluster, login("SCRAM-SHA-512", "nobody", "open-sesame"), {"nobody", "SCRAM-SHA-512"});
 }
 
-TEST_CASE("a refused login ends a transactional producer's first call as soon, and its next one") {
+TEST_CASE("an authentication failure promptly fails a transactional producer's first call and its next one") {
   const fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext});
   producer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "t"};
   config.connection = over(login("PLAIN", "alice", "open-sesame"));
@@ -106,21 +106,21 @@ TEST_CASE("a refused login ends a transactional producer's first call as soon, a
   CHECK(std::chrono::steady_clock::now() - begin < soon);
 }
 
-TEST_CASE("a mechanism that is not offered is told with those that are") {
+TEST_CASE("an unsupported SASL mechanism is reported with the enabled mechanisms") {
   const fake_cluster cluster =
       start({.protocol = security_protocol::sasl_plaintext, .mechanisms = {"SCRAM-SHA-256", "OAUTHBEARER"}});
   check_refusal(cluster, login("PLAIN"), {"PLAIN", "SCRAM-SHA-256", "OAUTHBEARER"});
 }
 
-TEST_CASE("a login at a listener without logins is not passed over") {
+TEST_CASE("SASL authentication against a listener without SASL fails") {
   check_refusal(fake_cluster(), login("PLAIN"), {"asks for no login"});
 }
 
-TEST_CASE("a client without a login gets an error that says that the port expects one") {
+TEST_CASE("a client without SASL settings gets an error stating that the listener requires authentication") {
   check_refusal(start({.protocol = security_protocol::sasl_plaintext}), {}, {"expects a login"});
 }
 
-TEST_CASE("a refused token is told with the broker's reason") {
+TEST_CASE("a rejected token is reported with the broker's reason") {
   const fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext,
                                       .check_token = [](std::string_view token, const auto& extensions) {
                                         return token == "good" && extensions.contains("logicalCluster") ? "eve" : "";
@@ -138,7 +138,7 @@ TEST_CASE("a refused token is told with the broker's reason") {
   check_refusal(cluster, with_token("open-sesame"), {"invalid_token"});
 }
 
-TEST_CASE("a file with a token is read again for each login") {
+TEST_CASE("a token file is read again for each authentication") {
   std::mutex mutex;
   std::vector<std::string> shown;
   fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext,
@@ -161,7 +161,7 @@ TEST_CASE("a file with a token is read again for each login") {
   CHECK(shown.back() == "second");
 }
 
-TEST_CASE("a certificate is refused for what is wrong with it") {
+TEST_CASE("an invalid server certificate is rejected with the specific reason") {
   fake_cluster cluster = start({.protocol = security_protocol::ssl});
   CHECK_FALSE(try_it(cluster, tls(cluster)));
   for (const auto& [kind, word] :
@@ -182,7 +182,7 @@ TEST_CASE("a certificate is refused for what is wrong with it") {
   CHECK_FALSE(try_it(cluster, lenient));
 }
 
-TEST_CASE("a client's certificate is needed, and must be the right one") {
+TEST_CASE("mutual TLS requires a valid client certificate") {
   for (const char* version : {"TLSv1.2", "TLSv1.3"}) {
     const fake_cluster cluster = start({.protocol = security_protocol::ssl, .client_auth = fake_client_auth::required});
     const auto showing = [&](fake_certificate kind) {
@@ -203,14 +203,14 @@ TEST_CASE("a client's certificate is needed, and must be the right one") {
   }
 }
 
-TEST_CASE("TLS on one side only is told as that") {
+TEST_CASE("a TLS mismatch between client and broker is reported as such") {
   const fake_cluster secured = start({.protocol = security_protocol::ssl});
   const fake_cluster open;
   CHECK_THAT(try_it(secured, {}).message(), Catch::Matchers::Contains("TLS"));
   CHECK_THAT(try_it(open, tls(secured)).message(), Catch::Matchers::Contains("plain"));
 }
 
-TEST_CASE("a session is renewed on its connection while records go on") {
+TEST_CASE("a SASL session is reauthenticated on the same connection while records keep flowing") {
   fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext, .session_lifetime = 1100ms});
   cluster.create_topic("t");
   producer out({.bootstrap_servers = cluster.bootstrap_servers(), .connection = over(login("SCRAM-SHA-256"))});

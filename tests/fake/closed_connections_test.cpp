@@ -71,7 +71,7 @@ TEST_CASE("a call succeeds although the only bootstrap server closes its first t
   CHECK(client.list_topics().empty());
 }
 
-TEST_CASE("a missing login is reported with the mechanisms that the port offers") {
+TEST_CASE("missing SASL settings are reported with the mechanisms that the listener offers") {
   const fake_cluster cluster = cluster_of(1, true);
   error failure;
   (void)admin({.bootstrap_servers = cluster.bootstrap_servers()}).list_topics(false, failure);
@@ -84,7 +84,7 @@ TEST_CASE("a missing login is reported with the mechanisms that the port offers"
   CHECK_THAT(failed[0].mend, Contains("SASL_PLAINTEXT"));
 }
 
-TEST_CASE("diagnose connects again and asks with an older ApiVersions, as clients do") {
+TEST_CASE("diagnose reconnects and retries with an older ApiVersions version, as clients do") {
   const bool logs_in = GENERATE(false, true);
   fake_cluster cluster = cluster_of(2, logs_in);
   cluster.control(api_key::api_versions, [](fake_request& request) {
@@ -94,7 +94,7 @@ TEST_CASE("diagnose connects again and asks with an older ApiVersions, as client
   CHECK(failures_of(cluster, logs_in).empty());
 }
 
-TEST_CASE("diagnose does not recommend a login for a port that closes every connection but expects none") {
+TEST_CASE("diagnose does not recommend SASL for a port that closes every connection but does not require it") {
   fake_cluster cluster = cluster_of(1, false);
   close_at(cluster, api_key::metadata, fake_cluster::always);
   const std::vector<finding> failed = failures_of(cluster);

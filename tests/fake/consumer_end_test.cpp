@@ -37,7 +37,7 @@ rebalance_listener writing_to(std::string& reported) {
   return out;
 }
 
-TEST_CASE_METHOD(end_fixture, "a member that was too slow hears at its close that its partitions are lost") {
+TEST_CASE_METHOD(end_fixture, "close reports partitions as lost if the member exceeded its poll interval") {
   protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
   CAPTURE(static_cast<int>(protocol));
   consumer_config config = settings(protocol);
@@ -52,7 +52,7 @@ TEST_CASE_METHOD(end_fixture, "a member that was too slow hears at its close tha
   REQUIRE(reported == " lost why");
 }
 
-TEST_CASE_METHOD(end_fixture, "a member that the group has counted out hears at its close that all is lost") {
+TEST_CASE_METHOD(end_fixture, "close reports all partitions as lost if the group has removed the member") {
   protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
   CAPTURE(static_cast<int>(protocol));
   consumer_config config = settings(protocol);
@@ -135,7 +135,7 @@ TEST_CASE_METHOD(end_fixture, "a consumer may be destroyed by each of its callba
   REQUIRE(calls_after == 0);
 }
 
-TEST_CASE_METHOD(end_fixture, "a close goes on though a listener destroys the consumer inside it") {
+TEST_CASE_METHOD(end_fixture, "close completes even if a listener destroys the consumer during the call") {
   const bool is_async = GENERATE(false, true);
   CAPTURE(is_async);
   consumer_config config = settings();

@@ -102,7 +102,7 @@ class progress_fixture : public group_cluster {
 };
 
 TEST_CASE_METHOD(progress_fixture,
-                 "each key ends with its last value if more ranges are handled than a text can name") {
+                 "each key ends with its last value if more ranges are processed than the commit metadata can hold") {
   // Short ranges first, and a long one at the end. The blocked key comes last, too, so that its gaps cannot be closed.
   append(2000, [](std::int64_t offset) {
     return offset < 1800 && offset % 2 == 0 ? "blocked" : std::to_string(offset % 100);
@@ -181,7 +181,7 @@ TEST_CASE_METHOD(progress_fixture, "poll returns no records while the removal of
   CHECK(committed().metadata.empty());
 }
 
-TEST_CASE_METHOD(progress_fixture, "run passes on the ranges that it has not reached") {
+TEST_CASE_METHOD(progress_fixture, "run carries over the processed ranges that it has not reached") {
   append(50, [](std::int64_t offset) { return offset % 10 == 0 ? "blocked" : own_key(offset); });
   leave_ranges(0, 45);
   consumer_config config = settings();
@@ -197,8 +197,9 @@ TEST_CASE_METHOD(progress_fixture, "run passes on the ranges that it has not rea
   CHECK(wrong_rows() == 0);
 }
 
-TEST_CASE_METHOD(progress_fixture,
-                 "a text of version 1 skips its records, but for those whose key is delivered before") {
+TEST_CASE_METHOD(
+    progress_fixture,
+    "version 1 progress metadata skips its records unless an earlier record with the same key is delivered") {
   append(20, [](std::int64_t offset) { return offset % 10 == 0 ? "repeated" : own_key(offset); });
   commit_version_1({{{1, 20}}, 0});
   if (GENERATE(false, true)) {
@@ -219,7 +220,7 @@ TEST_CASE_METHOD(progress_fixture,
   }
 }
 
-TEST_CASE_METHOD(progress_fixture, "records with a lower leader epoch than a text names are handled") {
+TEST_CASE_METHOD(progress_fixture, "records with a lower leader epoch than the progress metadata are processed") {
   append(20, own_key);
   commit_version_1({{{1, 20}}, 1});
   finish(GENERATE(true, false));
@@ -235,7 +236,7 @@ TEST_CASE_METHOD(progress_fixture, "ranges are skipped across a change of leader
   CHECK(calls == 41);
 }
 
-TEST_CASE_METHOD(progress_fixture, "records that replace handled ones while run_parallel is running are handled") {
+TEST_CASE_METHOD(progress_fixture, "records that replace processed ones while run_parallel is running are processed") {
   with_both_protocols();
   const std::int64_t blocked = GENERATE(10, 70);
   CAPTURE(blocked);
@@ -295,7 +296,7 @@ TEST_CASE_METHOD(progress_fixture,
   CHECK(last.leader_epoch == 0);
 }
 
-TEST_CASE_METHOD(progress_fixture, "committed returns what commit_async was called with before") {
+TEST_CASE_METHOD(progress_fixture, "committed returns the offsets of an earlier commit_async") {
   consumer reader = assigned();
   cluster.control(
       api_key::offset_commit, [](auto& request) { return request.fail(broker_errc::coordinator_load_in_progress); }, 2);

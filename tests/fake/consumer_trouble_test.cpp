@@ -60,8 +60,9 @@ struct outage_fixture : group_cluster {
 
 // --- groups that refuse
 
-TEST_CASE_METHOD(outage_fixture,
-                 "a member without the right to its group says so once, polls on, and joins when it may") {
+TEST_CASE_METHOD(
+    outage_fixture,
+    "a member without permission for its group reports that once, keeps polling, and joins once permitted") {
   with_both_protocols();
   write(0, 1);
   const auto refusing =
@@ -80,7 +81,8 @@ TEST_CASE_METHOD(outage_fixture,
   REQUIRE_FALSE(reader.is_refused());
 }
 
-TEST_CASE_METHOD(outage_fixture, "a member that is fenced says so at the end of each poll, until it subscribes anew") {
+TEST_CASE_METHOD(outage_fixture,
+                 "a fenced member reports the error at the end of each poll until it subscribes again") {
   with_both_protocols();
   write(0, 1);
   consumer_config config = settings();
@@ -100,7 +102,8 @@ TEST_CASE_METHOD(outage_fixture, "a member that is fenced says so at the end of 
   REQUIRE(records == 1);
 }
 
-TEST_CASE_METHOD(outage_fixture, "run tells of a refused member and goes on, or throws if nobody would hear of it") {
+TEST_CASE_METHOD(outage_fixture,
+                 "run passes a group rejection to on_error and continues, or throws if there is no on_error") {
   const auto refusing = cluster.control(
       api_key::join_group, [](auto& request) { return request.fail(broker_errc::group_authorization_failed); });
   write(0, 1);
@@ -121,7 +124,8 @@ TEST_CASE_METHOD(outage_fixture, "run tells of a refused member and goes on, or 
 
 // --- brokers and topics that are not there
 
-TEST_CASE_METHOD(outage_fixture, "an outage is returned once to polls that ask for errors, and thrown by none") {
+TEST_CASE_METHOD(outage_fixture,
+                 "an outage is reported once to polls that take an error argument, and is never thrown") {
   cluster.stop_node(1);
   consumer reader(settings());
   reader.subscribe({"t"});
@@ -133,7 +137,7 @@ TEST_CASE_METHOD(outage_fixture, "an outage is returned once to polls that ask f
   REQUIRE(other.poll(3s).empty());
 }
 
-TEST_CASE_METHOD(outage_fixture, "topics and partitions that are not there are told, subscribed to or assigned") {
+TEST_CASE_METHOD(outage_fixture, "missing topics and partitions are reported, whether subscribed to or assigned") {
   consumer reader(settings());
   SECTION("a topic that is subscribed to") {
     reader.subscribe({"tt"});
@@ -149,7 +153,8 @@ TEST_CASE_METHOD(outage_fixture, "topics and partitions that are not there are t
   REQUIRE(reported[0] == broker_errc::unknown_topic_or_partition);
 }
 
-TEST_CASE_METHOD(outage_fixture, "an async_poll that asks for errors ends with an outage, another waits on") {
+TEST_CASE_METHOD(outage_fixture,
+                 "an outage completes an async_poll that takes an error argument, while one without keeps waiting") {
   cluster.stop_node(1);
   asio::io_context context;
   async::consumer reader(context.get_executor(), settings());
@@ -190,8 +195,7 @@ std::vector<error> heard_by(
   return reported;
 }
 
-TEST_CASE_METHOD(outage_fixture,
-                 "each loop and each poll that asks for errors hears within ten seconds of no progress") {
+TEST_CASE_METHOD(outage_fixture, "each loop and each poll with an error argument reports a stall within ten seconds") {
   write(0, 1);
   cluster.control(api_key::fetch, [](auto& request) { return request.fail(broker_errc::fenced_leader_epoch); });
   const auto make = [this] {
@@ -240,7 +244,7 @@ TEST_CASE_METHOD(outage_fixture,
   }
 }
 
-TEST_CASE_METHOD(outage_fixture, "poll without errors throws nothing for an unknown error that passes") {
+TEST_CASE_METHOD(outage_fixture, "poll without an error argument does not throw for a transient unknown error") {
   write(0, 1);
   cluster.control(api_key::fetch, [](auto& request) { return request.fail(broker_errc::unknown_server_error); }, 2);
   consumer reader(settings());
@@ -252,7 +256,8 @@ TEST_CASE_METHOD(outage_fixture, "poll without errors throws nothing for an unkn
 
 // --- positions
 
-TEST_CASE_METHOD(outage_fixture, "a partition that is assigned without a position goes on where its group stored it") {
+TEST_CASE_METHOD(outage_fixture,
+                 "a partition that is assigned without a position resumes at the group's committed offset") {
   write(0, 4);
   write(1, 4);
   store(0, 3);
@@ -268,7 +273,7 @@ TEST_CASE_METHOD(outage_fixture, "a partition that is assigned without a positio
   REQUIRE(records == 7);
 }
 
-TEST_CASE_METHOD(outage_fixture, "positions that do not move are stored again and again") {
+TEST_CASE_METHOD(outage_fixture, "unchanged positions are committed again periodically") {
   with_both_protocols();
   write(0, 1);
   std::atomic<int> commits = 0;
@@ -302,7 +307,8 @@ TEST_CASE_METHOD(outage_fixture, "positions that do not move are stored again an
   REQUIRE(commits <= 40);  // a machine under load counts beats slowly
 }
 
-TEST_CASE_METHOD(outage_fixture, "partitions are not new to a group that stored others, but not all of them") {
+TEST_CASE_METHOD(outage_fixture,
+                 "partitions without a committed offset are not treated as new when the group has committed others") {
   with_both_protocols();
   write(0, 2);
   write(1, 2);
@@ -316,7 +322,7 @@ TEST_CASE_METHOD(outage_fixture, "partitions are not new to a group that stored 
   REQUIRE(records == 0);
 }
 
-TEST_CASE_METHOD(outage_fixture, "what no broker could take is refused at once, and changes nothing") {
+TEST_CASE_METHOD(outage_fixture, "invalid consumer arguments are rejected immediately and change nothing") {
   consumer reader(settings());
   reader.assign({{"t", 0, position::at(0)}});
   store(0, 1);

@@ -77,7 +77,7 @@ TEST_CASE_METHOD(whole_topics_fixture,
   REQUIRE(reader.assigned().size() == 3);
 }
 
-TEST_CASE_METHOD(whole_topics_fixture, "a topic that is created later is read whole") {
+TEST_CASE_METHOD(whole_topics_fixture, "an assigned topic that is created later is read from the beginning") {
   consumer reader(settings());
   reader.assign_topics({"orders", "later"}, position::newest());
   wait_for_positions(reader, 2);
@@ -86,7 +86,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "a topic that is created later is read wh
   REQUIRE(read(reader, 1) == found{"first"});
 }
 
-TEST_CASE_METHOD(whole_topics_fixture, "whole topics go on at the offsets that the group has stored") {
+TEST_CASE_METHOD(whole_topics_fixture, "whole topics resume at the group's committed offsets") {
   consumer_config config = settings();
   config.group_id = "g";
   config.offset_reset = offset_reset::earliest;
@@ -124,7 +124,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "partitions of whole topics can be paused
   REQUIRE(read(reader, 1).size() == 1);
 }
 
-TEST_CASE_METHOD(whole_topics_fixture, "another assignment ends that of whole topics") {
+TEST_CASE_METHOD(whole_topics_fixture, "a new assignment replaces an assignment of whole topics") {
   consumer reader(settings());
   reader.assign_topics({"orders"}, position::oldest());
   reader.assign({{"orders", 1, position::oldest()}});
@@ -136,7 +136,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "another assignment ends that of whole to
   REQUIRE(reader.assigned() == std::vector<topic_partition>{{"orders", 1}});
 }
 
-TEST_CASE_METHOD(whole_topics_fixture, "whole topics and a subscription exclude each other") {
+TEST_CASE_METHOD(whole_topics_fixture, "assigning whole topics and subscribing are mutually exclusive") {
   consumer_config config = settings();
   config.group_id = "g";
   consumer reader(config);
@@ -148,7 +148,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "whole topics and a subscription exclude 
   REQUIRE_THROWS_AS(reader.subscribe({"orders"}), error);
 }
 
-TEST_CASE_METHOD(whole_topics_fixture, "a poll throws when a whole topic may not be read") {
+TEST_CASE_METHOD(whole_topics_fixture, "poll throws if the consumer has no permission to read an assigned topic") {
   // Metadata of this version have an error for each topic, but none for the whole response, which fail() would set.
   cluster = fake_cluster({.broker_version = "3.9"});
   cluster.create_topic("orders");

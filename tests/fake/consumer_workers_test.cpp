@@ -55,7 +55,7 @@ class handled_offsets {
   std::map<std::int64_t, int> times_;
 };
 
-TEST_CASE_METHOD(workers_fixture, "one busy key holds up no other, as long as a thread is free") {
+TEST_CASE_METHOD(workers_fixture, "a busy key does not delay other keys while a thread is free") {
   // Later, after quick ones, it is taken together with others.
   const std::int64_t busy = GENERATE(0, 300);
   CAPTURE(busy);
@@ -79,7 +79,7 @@ TEST_CASE_METHOD(workers_fixture, "one busy key holds up no other, as long as a 
   REQUIRE(stored() == 500);
 }
 
-TEST_CASE_METHOD(workers_fixture, "records that were handled beyond an unfinished one are never handled again") {
+TEST_CASE_METHOD(workers_fixture, "records that were processed after an unfinished one are never processed again") {
   const std::string next_loop = GENERATE("run_parallel", "run", "run_batches");
   const std::string chosen = GENERATE("by a classic group", "by a group", "by hand");
   CAPTURE(next_loop, chosen);
@@ -126,7 +126,7 @@ TEST_CASE_METHOD(workers_fixture, "records that were handled beyond an unfinishe
   REQUIRE(stored() == 310);
 }
 
-TEST_CASE_METHOD(workers_fixture, "the same consumer goes on after a failure without repeating anything") {
+TEST_CASE_METHOD(workers_fixture, "a consumer resumes after a failure without processing any record twice") {
   write(200);
   handled_offsets seen;
   std::atomic<bool> has_failed = false;
@@ -143,7 +143,7 @@ TEST_CASE_METHOD(workers_fixture, "the same consumer goes on after a failure wit
   REQUIRE(stored() == 200);
 }
 
-TEST_CASE_METHOD(workers_fixture, "poll returns also what was handled beyond the committed offset") {
+TEST_CASE_METHOD(workers_fixture, "poll also returns records that were processed after the committed offset") {
   write(20);
   handled_offsets seen;
   consumer first = member();
@@ -161,7 +161,7 @@ TEST_CASE_METHOD(workers_fixture, "poll returns also what was handled beyond the
   REQUIRE(count == 20);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a broker that refuses the note beside an offset stores the offset all the same") {
+TEST_CASE_METHOD(workers_fixture, "the offset is still committed if the broker rejects its metadata") {
   fake_cluster other(quick({.broker_configs = {{"offset.metadata.max.bytes", "8"}}}));
   other.create_topic("t");
   for (int index = 0; index < 50; ++index) other.append("t", 0, {{.key = std::to_string(index), .value = "v"}});
@@ -180,7 +180,7 @@ TEST_CASE_METHOD(workers_fixture, "a broker that refuses the note beside an offs
   REQUIRE(other.committed_offset("g", "t", 0) == 5);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a slow key leaves room for all other records and partitions") {
+TEST_CASE_METHOD(workers_fixture, "a slow key does not block other records and partitions") {
   // Each batch has one record of the slow key: alone it must not keep the whole batch in memory.
   cluster.create_topic("u", 2);
   constexpr int batches = 60;
@@ -215,7 +215,8 @@ TEST_CASE_METHOD(workers_fixture, "a slow key leaves room for all other records 
   REQUIRE(cluster.committed_offset("g", "u", 0) == batches * 21);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a loop that waits for its last handler stores nothing that it left to others") {
+TEST_CASE_METHOD(workers_fixture,
+                 "a loop that waits for its last handler does not commit records that it left to other members") {
   cluster.create_topic("u");
   cluster.append("u", 0, {{.value = "slow"}});
   consumer_config config = settings();
@@ -238,7 +239,8 @@ TEST_CASE_METHOD(workers_fixture, "a loop that waits for its last handler stores
   REQUIRE(stored() == 10);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a loop that is stopped right before partitions go skips nothing of the others") {
+TEST_CASE_METHOD(workers_fixture,
+                 "a loop that is stopped just before a revocation skips no records of its other partitions") {
   cluster.create_topic("u", 2);
   const auto write_both = [&] {
     for (const std::int32_t partition : {0, 1}) {
@@ -295,7 +297,8 @@ TEST_CASE_METHOD(workers_fixture, "a loop that is stopped right before partition
   REQUIRE(times.size() == 80);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a loop that is stopped while partitions go still closes their gaps") {
+TEST_CASE_METHOD(workers_fixture,
+                 "a loop that is stopped during a revocation still processes the gaps in the revoked partitions") {
   cluster.append("t", 0, {{.key = "a"}, {.key = "a"}, {.key = "b"}});
   consumer first = member();
   consumer second(settings());
@@ -319,7 +322,7 @@ TEST_CASE_METHOD(workers_fixture, "a loop that is stopped while partitions go st
   REQUIRE(stored() == 3);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a new member gets partitions soon, and nothing is handled twice") {
+TEST_CASE_METHOD(workers_fixture, "a new member gets partitions promptly, and no record is processed twice") {
   protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
   CAPTURE(static_cast<int>(protocol));
   cluster.create_topic("u", 4);
@@ -376,7 +379,7 @@ TEST_CASE_METHOD(workers_fixture, "a handler on another thread may close the con
   REQUIRE(stored() == handled);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a handler of a thread that pauses or seeks gets no records from before") {
+TEST_CASE_METHOD(workers_fixture, "a handler on a worker thread gets no stale records after it pauses or seeks") {
   const bool is_seek = GENERATE(false, true);
   CAPTURE(is_seek);
   write(100);

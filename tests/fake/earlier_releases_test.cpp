@@ -43,7 +43,7 @@ struct old_file {
   std::vector<std::string> warnings;
 };
 
-TEST_CASE("admin request knows DescribeTopicPartitions") {
+TEST_CASE("admin request supports DescribeTopicPartitions") {
   CHECK(to_string(api_key::describe_topic_partitions) == "DescribeTopicPartitions");
   const fake_cluster cluster;
   error failure;
@@ -52,7 +52,9 @@ TEST_CASE("admin request knows DescribeTopicPartitions") {
   CHECK(failure == client_errc::unsupported_version);  // the embedded cluster does not offer it
 }
 
-TEST_CASE_METHOD(old_file, "with a framework's transactional id, the producer's first call decides on transactions") {
+TEST_CASE_METHOD(
+    old_file,
+    "with a framework's transactional id, the producer's first call determines whether it uses transactions") {
   fake_cluster cluster;
   cluster.create_topic("t");
   auto config = loaded<producer_config>(GENERATE("spring.kafka.producer.transaction-id-prefix=tx-",
@@ -82,7 +84,7 @@ TEST_CASE_METHOD(old_file, "with a framework's transactional id, the producer's 
   }
 }
 
-TEST_CASE_METHOD(old_file, "a transactional id for the client itself is not optional") {
+TEST_CASE_METHOD(old_file, "a transactional id that is set for the client itself makes transactions mandatory") {
   CHECK_FALSE(loaded<producer_config>("transactional.id=a").transactions_optional);
   CHECK_FALSE(loaded<producer_config>("spring.kafka.producer.properties.transactional.id=a").transactions_optional);
   auto config = loaded<producer_config>("spring.kafka.producer.transaction-id-prefix=a");
@@ -112,7 +114,7 @@ TEST_CASE_METHOD(old_file, "lines that earlier versions skipped load with one wa
   CHECK_THAT(warnings[0], Contains("file: skipped line ") && Contains(name));
 }
 
-TEST_CASE_METHOD(old_file, "where a line is skipped, the setting for all clients counts") {
+TEST_CASE_METHOD(old_file, "the setting for all clients applies when a more specific line is skipped") {
   const auto config = loaded<producer_config>(
       "kafka.bootstrap.servers=a:1\n%prod.kafka.bootstrap.servers=${KAFKA_NO_SUCH_VARIABLE}\nkafka.acks=0\n"
       "mp.messaging.outgoing.a.acks=1\nmp.messaging.outgoing.b.acks=all\nmp.messaging.outgoing.a.linger.ms=7\n");
@@ -145,7 +147,7 @@ std::string login_after(const std::string& prefix) {
          prefix + "sasl.password=b\n";
 }
 
-TEST_CASE_METHOD(old_file, "servers are skipped only if no login that is written for them would go to others") {
+TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials would not be sent to other servers") {
   const std::string unset = "=${env:KAFKA_NO_SUCH_VARIABLE}\n";
   const std::string plain = "bootstrap.servers=a:1\n";
   const std::string quarkus = "kafka.bootstrap.servers=a:1\n";
@@ -187,7 +189,8 @@ TEST_CASE_METHOD(old_file, "servers are skipped only if no login that is written
              Contains("is for another channel"));
 }
 
-TEST_CASE_METHOD(old_file, "a group or an isolation level that cannot be applied is skipped, also beside a login") {
+TEST_CASE_METHOD(old_file,
+                 "a group or an isolation level that cannot be applied is skipped even if SASL is configured") {
   const std::string text =
       GENERATE("group.id=all\nconfig.providers=env\nconsumer.group.id=${env:KAFKA_NO_SUCH_VARIABLE}\n" +
                    login_after("consumer."),

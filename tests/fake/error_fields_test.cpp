@@ -64,7 +64,7 @@ TEST_CASE_METHOD(second_partition,
   CHECK(offsets == std::vector<std::int64_t>{0, 4});
 }
 
-TEST_CASE_METHOD(second_partition, "an error of a fetch names its partition, and an offset only if skipping helps") {
+TEST_CASE_METHOD(second_partition, "a fetch error has its partition, and has a next offset only if skipping helps") {
   cluster.append("t", 1, std::vector<fake_record>(5));
   consumer reader(reading());
   SECTION("a position outside the log") {
@@ -148,7 +148,7 @@ TEST_CASE_METHOD(second_partition, "the error of one item of an admin call names
 }
 
 TEST_CASE_METHOD(second_partition,
-                 "run_parallel handles the records before an error's next offset before it reports the error") {
+                 "run_parallel processes the records before an error's next offset before it reports the error") {
   const bool is_truncated = GENERATE(false, true);
   cluster.append("t", 1, std::vector<fake_record>(5));
   if (is_truncated) {

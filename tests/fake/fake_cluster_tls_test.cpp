@@ -95,7 +95,7 @@ std::size_t topics_seen_by(wire_connection& client) {
   return client.ask(protocol::metadata_request{.topics = std::nullopt}).topics.size();
 }
 
-TEST_CASE("a cluster with TLS serves who trusts its CA, also behind an intermediate one") {
+TEST_CASE("a TLS cluster serves clients that trust its CA, also through an intermediate CA") {
   for (const auto kind : {fake_certificate::valid, fake_certificate::with_intermediate}) {
     fake_cluster cluster(with({.protocol = security_protocol::ssl, .certificate = kind}));
     cluster.create_topic("t");
@@ -106,7 +106,7 @@ TEST_CASE("a cluster with TLS serves who trusts its CA, also behind an intermedi
   }
 }
 
-TEST_CASE("answers larger than a socket's buffer arrive whole over TLS") {
+TEST_CASE("responses larger than the socket buffer arrive complete over TLS") {
   fake_cluster cluster(with({.protocol = security_protocol::ssl}));
   const uuid topic = cluster.create_topic("t", 1, {.configs = {{"max.message.bytes", "30000000"}}});
   constexpr std::size_t size = 20'000'000;
@@ -121,7 +121,7 @@ TEST_CASE("answers larger than a socket's buffer arrive whole over TLS") {
   (void)client.take<protocol::metadata_response>();
 }
 
-TEST_CASE("a client finds what is wrong with a server's certificate, until another one is shown") {
+TEST_CASE("a client detects an invalid server certificate until the certificate is replaced") {
   const std::map<fake_certificate, std::string> faults{
       {fake_certificate::expired, "expired"},          {fake_certificate::not_yet_valid, "not valid before"},
       {fake_certificate::other_host, "other.example"}, {fake_certificate::foreign_ca, "not trusted"},
@@ -140,7 +140,7 @@ TEST_CASE("a client finds what is wrong with a server's certificate, until anoth
   CHECK(topics_seen_by(client) == 0);
 }
 
-TEST_CASE("where a client's certificate is needed, only the right one is served, by its name") {
+TEST_CASE("a listener that requires a client certificate accepts only a valid one and uses its name as the principal") {
   fake_cluster_options options = with({.protocol = security_protocol::ssl, .client_auth = fake_client_auth::required});
   options.broker_configs = {{"authorizer.class.name", "StandardAuthorizer"}, {"super.users", "User:CN=alice"}};
   fake_cluster cluster(options);
@@ -161,13 +161,13 @@ TEST_CASE("where a client's certificate is needed, only the right one is served,
   CHECK(stranger.channel().failure() == client_errc::authentication_failed);
 }
 
-TEST_CASE("a certificate that is only asked for may be missing") {
+TEST_CASE("a listener that only requests a client certificate accepts clients without one") {
   fake_cluster cluster(with({.protocol = security_protocol::ssl, .client_auth = fake_client_auth::requested}));
   tls_wire_connection client(cluster.port(1), trusting(cluster));
   CHECK(topics_seen_by(client) == 0);
 }
 
-TEST_CASE("logins are spoken inside of TLS") {
+TEST_CASE("SASL authentication works over TLS") {
   fake_cluster cluster(with({.protocol = security_protocol::sasl_ssl, .users = {{"alice", "sesame"}}}));
   const auto answer_to = [&](std::string_view password) {
     tls_wire_connection client(cluster.port(1), trusting(cluster));
@@ -185,7 +185,7 @@ TEST_CASE("logins are spoken inside of TLS") {
   CHECK(cluster.login_count() == 2);
 }
 
-TEST_CASE("a TLS listener closes connections without TLS, and a listener without TLS those with it") {
+TEST_CASE("a TLS listener closes plaintext connections, and a plaintext listener closes TLS connections") {
   const fake_cluster cluster(with({.protocol = security_protocol::ssl}));
   wire_connection plain(cluster.port(1));
   plain.send(protocol::metadata_request{});
@@ -197,7 +197,7 @@ TEST_CASE("a TLS listener closes connections without TLS, and a listener without
   CHECK_FALSE(client.channel().is_ready());
 }
 
-TEST_CASE("certificates are those of clusters with TLS only") {
+TEST_CASE("certificates are available only from clusters with TLS") {
   const fake_cluster open;
   CHECK_THROWS_AS((void)open.ca_pem(), std::invalid_argument);
   CHECK_THROWS_AS((void)open.make_client_certificate(), std::invalid_argument);

@@ -20,7 +20,7 @@ std::string topic_number(int number) {
   return "t" + std::to_string(number);
 }
 
-TEST_CASE("enqueue takes records for topics that nobody knows yet, and each topic gets them in order") {
+TEST_CASE("enqueue accepts records for topics without metadata and preserves the order per topic") {
   fake_cluster cluster;
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
   constexpr int topics = 40;
@@ -73,7 +73,7 @@ TEST_CASE("a record that cannot be sent fails through its callback, on the IO th
   REQUIRE(failures[2] == client_errc::timed_out);
 }
 
-TEST_CASE("a callback may enqueue again, also after a record waited in vain") {
+TEST_CASE("a callback may enqueue again, even after a record timed out while waiting") {
   fake_cluster cluster({.auto_create_topics = false});
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 100ms});
@@ -104,7 +104,7 @@ TEST_CASE("without a callback, the next flush reports that an enqueued record fa
   REQUIRE_FALSE(sender.flush(10s));
 }
 
-TEST_CASE("a transaction has what was enqueued in it, and the next one nothing of it") {
+TEST_CASE("a transaction contains the records enqueued during it, and the next transaction contains none of them") {
   fake_cluster cluster;
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "t"});
   sender.init_transactions();
@@ -124,7 +124,7 @@ TEST_CASE("a transaction has what was enqueued in it, and the next one nothing o
   REQUIRE(cluster.records("dropped", 0).size() == 1);
 }
 
-TEST_CASE("a commit fails if a record was refused of which nobody else hears") {
+TEST_CASE("a commit fails if a record was rejected and the failure was not reported elsewhere") {
   fake_cluster cluster({.auto_create_topics = false});
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 2s, .transactional_id = "t"});
@@ -155,7 +155,7 @@ TEST_CASE("purge discards records that wait for their topic") {
   REQUIRE(sender.metrics().records_pending == 0);
 }
 
-TEST_CASE("on_delivery hears of records that were enqueued without a callback") {
+TEST_CASE("on_delivery is called for records that were enqueued without a callback") {
   fake_cluster cluster;
   std::atomic<std::size_t> delivered{0};
   producer_config config{.bootstrap_servers = cluster.bootstrap_servers()};
@@ -179,7 +179,7 @@ TEST_CASE("a record that waits for its topic keeps the time at which it was enqu
   REQUIRE(cluster.records("new", 0).at(0).timestamp <= now.count());
 }
 
-TEST_CASE("enqueue refuses records at once while more than buffer.memory of them wait") {
+TEST_CASE("enqueue rejects records immediately while the waiting records exceed buffer.memory") {
   fake_cluster cluster;
   cluster.control(api_key::metadata, [](fake_request& request) { return request.drop_connection(); });
   constexpr int count = 500;
@@ -212,7 +212,7 @@ TEST_CASE("close sends what was enqueued, and later records fail") {
   REQUIRE(late == client_errc::closed);
 }
 
-TEST_CASE("a record that cannot be sent is reported without an exception, too") {
+TEST_CASE("a record that cannot be sent is also reported by the non-throwing overloads") {
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});

@@ -27,7 +27,7 @@ void create_keyed(fake_cluster& cluster) {
   cluster.create_topic("keyed", 1, {.configs = {{"cleanup.policy", "compact"}}});
 }
 
-TEST_CASE("every way of sending reports a refused record") {
+TEST_CASE("every way of sending reports a rejected record") {
   fake_cluster cluster;
   create_keyed(cluster);
   const message keyless{.topic = "keyed", .value = "v"};
@@ -99,7 +99,7 @@ void check_outcomes(const std::string& what, const producer_config& config,
   REQUIRE(std::all_of(called.begin(), called.end(), [](const auto& times) { return times == 1 || times == 100; }));
 }
 
-TEST_CASE("each record that was accepted has one outcome by the time its producer is gone, whatever happens") {
+TEST_CASE("each accepted record has exactly one outcome by the time its producer is destroyed, under any failure") {
   using event = std::function<void(fake_cluster&, producer&)>;
   const auto answering = [](const std::function<fake_verdict(fake_request&)>& verdict, std::size_t times) -> event {
     return [=](fake_cluster& cluster, producer&) { cluster.control(api_key::produce, verdict, times); };
@@ -121,7 +121,7 @@ TEST_CASE("each record that was accepted has one outcome by the time its produce
   }
 }
 
-TEST_CASE("what was refused once is asked for again with the next record") {
+TEST_CASE("a request that was rejected once is sent again for the next record") {
   for (const api_key key : {api_key::metadata, api_key::init_producer_id}) {
     fake_cluster cluster;
     cluster.create_topic("t");
@@ -144,7 +144,7 @@ TEST_CASE("what was refused once is asked for again with the next record") {
   }
 }
 
-TEST_CASE("a record for a partition that is yet to be added waits for it, whichever way it is sent") {
+TEST_CASE("a record for a partition that does not exist yet waits for it, however it is sent") {
   fake_cluster cluster;
   cluster.create_topic("t", 1);
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
@@ -163,7 +163,7 @@ TEST_CASE("a record for a partition that is yet to be added waits for it, whiche
   REQUIRE(cluster.records("t", 3).size() == 1);
 }
 
-TEST_CASE("names, times and partitions that no cluster has are refused at once") {
+TEST_CASE("invalid topic names, timestamps and partitions are rejected immediately") {
   const std::string servers = fake_cluster().bootstrap_servers();  // nobody is there
   producer sender({.bootstrap_servers = servers});
   const auto begun = std::chrono::steady_clock::now();
@@ -203,7 +203,7 @@ error failure_of_trying(boost::asio::io_context& context, async::producer& sende
   return *reported;
 }
 
-TEST_CASE("try_send says that a topic or a partition does not exist, and that the brokers refuse it") {
+TEST_CASE("try_send reports a missing topic or partition, and a topic that the brokers reject") {
   fake_cluster cluster({.auto_create_topics = false});
   cluster.cap_version(api_key::metadata, 12);  // later ones tell some errors for all topics at once
   cluster.create_topic("t");
@@ -223,7 +223,7 @@ TEST_CASE("try_send says that a topic or a partition does not exist, and that th
   while (cluster.records("secret", 0).empty()) context.run_one();
 }
 
-TEST_CASE("in a transaction that can only be aborted a record for a topic that is not there fails at once, too") {
+TEST_CASE("a record for a missing topic fails immediately in a transaction that can only be aborted") {
   fake_cluster cluster({.auto_create_topics = false});
   create_keyed(cluster);
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 10min, .transactional_id = "mover"});
@@ -253,7 +253,7 @@ TEST_CASE("in a transaction that can only be aborted a record for a topic that i
   REQUIRE(cluster.records("missing", 0).size() == 1);
 }
 
-TEST_CASE("a time-out of for ever lets everything arrive") {
+TEST_CASE("all records are delivered with an infinite timeout") {
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .linger = 100ms});

@@ -173,7 +173,7 @@ TEST_CASE("a commit that follows async_begin at once fails if a record between t
   REQUIRE(self.commit().severity() == error_class::abortable);
 }
 
-TEST_CASE("an abort that is cancelled at once continues") {
+TEST_CASE("an abort continues even if it is cancelled immediately") {
   open_transaction self;
   REQUIRE(self.cancel([&](error& why, auto&& done) { self.sender.async_abort(why, done); }) == client_errc::cancelled);
   REQUIRE(self.commit() == client_errc::invalid_state);
@@ -189,7 +189,7 @@ TEST_CASE("a transaction accepts records again after its commit was cancelled un
   REQUIRE(self.cluster.records("t", 0).size() == 2);
 }
 
-TEST_CASE("a commit that timed out unsent can be aborted after its repetition was cancelled") {
+TEST_CASE("a commit that timed out unsent can be aborted after its retry was cancelled") {
   open_transaction self;
   REQUIRE_FALSE(self.wait([&](error& why, auto&& done) { self.sender.async_flush(why, done); }));
   self.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(300ms); }, 1);
@@ -227,7 +227,8 @@ TEST_CASE("the response to a cancelled async_send_offsets does not confirm other
   REQUIRE(why.severity() == error_class::abortable);
 }
 
-TEST_CASE("a commit whose request was sent has an unknown outcome if it is cancelled after its producer's end") {
+TEST_CASE(
+    "a commit whose request was sent has an unknown outcome if it is cancelled after its producer has shut down") {
   open_transaction self;
   const std::future<void> asked = arrival_of(self.cluster, api_key::end_txn);
   self.cluster.control(api_key::end_txn, [](fake_request& request) { return request.apply_then_swallow(); });
@@ -321,7 +322,7 @@ TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits
   REQUIRE(sender.metrics().records_pending == 2);
 }
 
-TEST_CASE("enqueued records that wait for room fail at max_block, although nothing else happens") {
+TEST_CASE("enqueued records that wait for buffer space fail after max_block even if the producer is otherwise idle") {
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 65'536, .max_block = 10ms});

@@ -124,7 +124,7 @@ TEST_CASE_METHOD(header_relay,
   CHECK(passed == 4 * found);
 }
 
-TEST_CASE("headers that belong to no received record are not passed on as if there were none") {
+TEST_CASE("converting headers that do not belong to a received record throws") {
   const header_range loose(std::string_view("\2a\2b", 4), 1);
   CHECK(loose.find("a").value() == "b");
   CHECK_THROWS_AS(message{.headers = loose}, error);

@@ -19,7 +19,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST_CASE("run accepts what returned, and releases and reports what threw") {
+TEST_CASE("run accepts a record if the handler returns, and releases and reports it if the handler throws") {
   const job_queue jobs(3);
   share_consumer worker = jobs.member();
   std::vector<error> problems;
@@ -52,7 +52,7 @@ TEST_CASE("run_parallel gives each free thread one record of a batch, and leaves
   REQUIRE(jobs.state().records.empty());
 }
 
-TEST_CASE("threads of several members handle each record once") {
+TEST_CASE("the threads of several members process each record once") {
   job_queue jobs(0);
   for (int batch = 0; batch < 100; ++batch) jobs.cluster.append("t", 0, std::vector<fake_record>(200));
   std::vector<std::atomic<int>> seen(20'000);
@@ -74,7 +74,7 @@ TEST_CASE("threads of several members handle each record once") {
   REQUIRE(jobs.state().start_offset == 20'000);
 }
 
-TEST_CASE("of two threads that decide the same records, the first counts") {
+TEST_CASE("if two threads acknowledge the same records, the first acknowledgement wins") {
   const job_queue jobs(500);
   share_consumer worker = jobs.member();
   const acquired_records found = worker.poll(30s);
@@ -87,7 +87,7 @@ TEST_CASE("of two threads that decide the same records, the first counts") {
   REQUIRE(worker.metrics().accepted == 500 - rejected);
 }
 
-TEST_CASE("run starts no record whose lock is lost, and reports the decision that failed") {
+TEST_CASE("run skips records whose lock is lost and reports the failed acknowledgement") {
   job_queue jobs(5);
   share_consumer worker = jobs.member();
   std::vector<int> attempts;
@@ -105,7 +105,7 @@ TEST_CASE("run starts no record whose lock is lost, and reports the decision tha
   REQUIRE(worker.flush().at(0).first_offset == 1);
 }
 
-TEST_CASE("close returns a decision that failed before it, unless another call has") {
+TEST_CASE("close returns an earlier failed acknowledgement unless another call has reported it") {
   const bool flushes = GENERATE(false, true);
   job_queue jobs(1);
   share_consumer worker = jobs.member();
@@ -118,7 +118,7 @@ TEST_CASE("close returns a decision that failed before it, unless another call h
   REQUIRE(worker.close().code() == (flushes ? error() : error(client_errc::connection_lost)).code());
 }
 
-TEST_CASE("the end of a share consumer sends its decisions, and its records stay readable") {
+TEST_CASE("destroying a share consumer sends its acknowledgements and leaves its records readable") {
   const job_queue jobs(2);
   acquired_records found;
   {
@@ -169,7 +169,7 @@ TEST_CASE("a handler may destroy its share consumer") {
   REQUIRE(jobs.state().start_offset == 1);
 }
 
-TEST_CASE("wrong use of a share consumer is refused with the reason") {
+TEST_CASE("misuse of a share consumer is rejected with the reason") {
   const job_queue jobs(1);
   REQUIRE_THROWS_AS(share_consumer({.bootstrap_servers = "127.0.0.1:1"}), error);
   REQUIRE_THROWS_AS(
@@ -215,7 +215,7 @@ TEST_CASE("the offsets of a share group are listed, and changed only while it ha
   REQUIRE(jobs.manager.list_share_group_offsets({"g"}).at(0).offsets.empty());
 }
 
-TEST_CASE("a coroutine polls, decides, flushes and closes") {
+TEST_CASE("a coroutine can poll, acknowledge, flush and close a share consumer") {
   const job_queue jobs(3);
   const consumer_config config = jobs.config();
   const std::vector<std::string> topics{"t"};
@@ -234,7 +234,7 @@ TEST_CASE("a coroutine polls, decides, flushes and closes") {
   run(work);
 }
 
-TEST_CASE("an asynchronous poll ends by cancellation, wakeup or the end of its consumer") {
+TEST_CASE("an asynchronous share poll ends on cancellation, wakeup or consumer shutdown") {
   const job_queue jobs(0);
   boost::asio::io_context context;
   std::optional<async::share_consumer> worker(std::in_place, context, jobs.config());

@@ -67,7 +67,7 @@ struct either_loop : job_queue {
   std::vector<error> problems;
 };
 
-TEST_CASE("a loop retries a record that threw or was released after the delay, and handles others meanwhile") {
+TEST_CASE("a loop retries a failed or released record after the delay and processes others meanwhile") {
   either_loop jobs(3);
   jobs.retry_backoff = 1s;
   const bool throws = GENERATE(true, false);
@@ -126,7 +126,7 @@ TEST_CASE("a member that stopped during a long job acquires no further record") 
   REQUIRE((*found.begin()).attempt() == 1);
 }
 
-TEST_CASE("a loop that stops still handles a record at its last delivery, which a release would skip") {
+TEST_CASE("a stopping loop still processes a record on its last delivery, because releasing it would skip it") {
   job_queue jobs(1);
   share_consumer worker = jobs.member();
   for (int attempt = 1; attempt < 5; ++attempt) REQUIRE(worker.poll(30s).size() == 1);
@@ -144,7 +144,7 @@ TEST_CASE("a loop that stops still handles a record at its last delivery, which 
   REQUIRE(worker.metrics().accepted == 1);
 }
 
-TEST_CASE("records that a loop took for quick jobs go to another member when a job is slow") {
+TEST_CASE("records that a loop acquired ahead go to another member when a job is slow") {
   const job_queue jobs(100);
   share_consumer worker = jobs.member();
   std::size_t by_other = 0;
@@ -162,7 +162,8 @@ TEST_CASE("records that a loop took for quick jobs go to another member when a j
   REQUIRE(by_other == 79);
 }
 
-TEST_CASE("with_dead_letters writes the letter before it rejects, however the handler fails and though writes fail") {
+TEST_CASE(
+    "with_dead_letters writes to the dead-letter topic before it rejects, even if the handler or earlier writes fail") {
   either_loop jobs(1);
   REQUIRE(delivery_count_limit(jobs.manager, "g") == 5);
   jobs.fail_writes(2);
@@ -194,7 +195,7 @@ TEST_CASE("with_dead_letters writes the letter before it rejects, however the ha
                                          {"__dlq.errors.message", reason}});
 }
 
-TEST_CASE("a record whose letter cannot be written at the last attempt is delivered again after the member has ended") {
+TEST_CASE("a record whose dead-letter write fails on the last attempt is redelivered after the member has closed") {
   either_loop jobs(1);
   jobs.fail_writes(SIZE_MAX);
   jobs.run(
@@ -206,7 +207,7 @@ TEST_CASE("a record whose letter cannot be written at the last attempt is delive
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 4}});
 }
 
-TEST_CASE("close returns the error of a dead letter that it has to give up") {
+TEST_CASE("close returns the error of a dead-letter write that it has to abandon") {
   job_queue jobs(1);
   jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
   REQUIRE(jobs.member().poll(30s).size() == 1);
@@ -241,7 +242,7 @@ struct last_deliveries : job_queue {
   }
 };
 
-TEST_CASE("a loop that stops handles all last deliveries though on_error throws") {
+TEST_CASE("a stopping loop processes all last deliveries even if on_error throws") {
   const last_deliveries jobs;
   share_consumer worker(jobs.with_limit());
   jobs.acquire(worker);
@@ -252,7 +253,7 @@ TEST_CASE("a loop that stops handles all last deliveries though on_error throws"
   REQUIRE(calls == 2);
 }
 
-TEST_CASE("a loop takes the attempts of its dead letters for the limit before its first record, on all its threads") {
+TEST_CASE("a loop uses the dead-letter attempts as the delivery limit before its first record, on all its threads") {
   const last_deliveries jobs;
   producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
   share_consumer worker(jobs.config());
@@ -273,7 +274,7 @@ TEST_CASE("after unsubscribe, polls return the waiting last deliveries, and clos
   REQUIRE(worker.close().message().find("offset 2 of t") != std::string::npos);
 }
 
-TEST_CASE("a poll that waits looks again if the records that ended its demand have left the queue") {
+TEST_CASE("a waiting poll fetches again if the records that satisfied its demand have left the queue") {
   const job_queue jobs(1);
   consumer_config config = jobs.config();
   client::runtime_options options = client::runtime_options_of(config);
@@ -286,7 +287,7 @@ TEST_CASE("a poll that waits looks again if the records that ended its demand ha
   client::shut_down_and_wait(*engine, client_errc::closed);
 }
 
-TEST_CASE("terminal cancellation writes no dead letter for a job that has a delivery left") {
+TEST_CASE("terminal cancellation does not dead-letter a record that has a delivery left") {
   job_queue jobs(1);
   jobs.cluster.create_topic("failed");
   boost::asio::io_context context;
@@ -344,7 +345,7 @@ struct waiting_handlers : job_queue {
   std::optional<async::share_consumer> worker{std::in_place, *context, config()};
 };
 
-TEST_CASE("async_run keeps to its concurrency, and lets its handlers finish after stop or total cancellation") {
+TEST_CASE("async_run honours its concurrency limit and lets its handlers finish after stop or total cancellation") {
   waiting_handlers loop;
   error second;
   loop.worker->async_poll(second, [](boost::system::error_code, const acquired_records&) {});
@@ -359,7 +360,7 @@ TEST_CASE("async_run keeps to its concurrency, and lets its handlers finish afte
   REQUIRE(loop.state().records.empty());
 }
 
-TEST_CASE("terminal cancellation and the end of the consumer cancel the handlers of async_run") {
+TEST_CASE("terminal cancellation and consumer shutdown cancel the handlers of async_run") {
   waiting_handlers loop;
   const bool cancels = GENERATE(false, true);
   cancels ? loop.cancel.emit(boost::asio::cancellation_type::terminal) : loop.worker.reset();

@@ -7,7 +7,7 @@
 namespace kafka::test {
 namespace {
 
-TEST_CASE("each item of an admin call has a right result or a cause, whatever happens to the others") {
+TEST_CASE("each item of an admin call has a correct result or a cause, regardless of the other items") {
   const auto [first, count] = seeds(100);
   std::size_t succeeded = 0;
   std::size_t failed = 0;

@@ -19,7 +19,7 @@ void lose_answer(admin_fixture& self, api_key key) {
   self.cluster.control(key, [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_drop, {}, {}}; }, 1);
 }
 
-TEST_CASE_METHOD(admin_fixture, "access rules are created, listed by filter and deleted") {
+TEST_CASE_METHOD(admin_fixture, "ACLs are created, listed by filter and deleted") {
   enable_access_rules(*this);
   const acl_binding reads{.name = "orders", .principal = "User:alice", .operation = acl_operation::read};
   const acl_binding writes{
@@ -41,7 +41,7 @@ TEST_CASE_METHOD(admin_fixture, "access rules are created, listed by filter and 
   CHECK(get<rules>(admin_calls::describe_acls({})) == rules{writes});
 }
 
-TEST_CASE_METHOD(admin_fixture, "a cluster without an authorizer refuses rules, each with the reason") {
+TEST_CASE_METHOD(admin_fixture, "a cluster without an authorizer rejects each ACL with the reason") {
   CHECK(call(admin_calls::describe_acls({})).failure == broker_errc::security_disabled);
   const auto refused = get<std::vector<acl_result>>(admin_calls::create_acls({{.name = "t", .principal = "User:a"}}));
   CHECK(refused.at(0).failure == broker_errc::security_disabled);
@@ -76,7 +76,7 @@ TEST_CASE_METHOD(admin_fixture, "quotas are set key by key, checked, and found b
   CHECK(refused.at(2).failure == broker_errc::invalid_request);
 }
 
-TEST_CASE_METHOD(admin_fixture, "SCRAM users get and lose credentials, and a lost answer is no failure") {
+TEST_CASE_METHOD(admin_fixture, "SCRAM credentials are set and deleted, even if a response is lost") {
   salted_change made;
   made.change = {"alice", scram_mechanism::sha_256, secret("gone by now"), 4096};
   made.salt = "salt";
@@ -104,7 +104,7 @@ TEST_CASE_METHOD(admin_fixture, "SCRAM users get and lose credentials, and a los
   CHECK(get<users>(admin_calls::describe_scram_users({})).at(0).credentials.size() == 1);
 }
 
-TEST_CASE("each broker describes its own disks, and one that is not there has a failure") {
+TEST_CASE("each broker describes its own log directories, and a missing broker yields an error") {
   admin_fixture self(3);
   self.create_topic("t", 6);
   using directories = std::vector<log_directory>;
@@ -133,7 +133,7 @@ TEST_CASE("features and controllers are described") {
   CHECK(quorum.voters.size() == 3);
 }
 
-TEST_CASE_METHOD(admin_fixture, "features change all together or not at all, and a lost answer is no failure") {
+TEST_CASE_METHOD(admin_fixture, "feature updates are atomic and succeed even if a response is lost") {
   const auto level = [&](const std::string& name) {
     for (const cluster_feature& one : get<cluster_features>(admin_calls::describe_features()).features) {
       if (one.name == name) return one.level;
@@ -187,7 +187,7 @@ TEST_CASE("partitions move to other brokers, and their preferred replicas become
   CHECK(all[0].partition == where);
 }
 
-TEST_CASE_METHOD(admin_fixture, "an open transaction is found, described, and aborted by its id or its place") {
+TEST_CASE_METHOD(admin_fixture, "an open transaction is listed, described, and aborted by its id or its partition") {
   create_topic("t");
   fake::cluster_state& state = cluster.state();
   const instant now = client.now();
@@ -229,7 +229,7 @@ TEST_CASE_METHOD(admin_fixture, "an open transaction is found, described, and ab
   CHECK_FALSE(partition.transactions.is_open(77));
 }
 
-TEST_CASE_METHOD(admin_fixture, "a raw request goes out as it is, and its response comes back as it is") {
+TEST_CASE_METHOD(admin_fixture, "a raw request and its response are passed through unchanged") {
   protocol::encoded_message body;
   REQUIRE_FALSE(protocol::encode(protocol::list_groups_request{}, 4, body));
   const shared_bytes bytes = body.flatten();

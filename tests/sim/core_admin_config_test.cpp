@@ -40,7 +40,7 @@ TEST_CASE_METHOD(admin_fixture, "a topic's configuration is changed key by key")
   CHECK(entry_of(reported[0], "retention.ms")->source != config_source::topic);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a change of a configuration that is only checked, or refused, changes nothing") {
+TEST_CASE_METHOD(admin_fixture, "a configuration change that is only validated, or is rejected, has no effect") {
   create_topic("t");
   const config_resource topic{resource_kind::topic, "t"};
   CHECK_FALSE(get<results>(admin_calls::alter_configs({{topic, {{"retention.ms", "5000"}}}}, true))[0].failure);
@@ -51,7 +51,7 @@ TEST_CASE_METHOD(admin_fixture, "a change of a configuration that is only checke
   CHECK(cluster.state().find_topic("t")->configs.empty());
 }
 
-TEST_CASE("a broker's configuration is asked of that broker, and each resource has its own outcome") {
+TEST_CASE("a broker's configuration is requested from that broker, and each resource has its own outcome") {
   admin_fixture self(3);
   self.create_topic("t");
   const auto reported = self.get<descriptions>(admin_calls::describe_configs({{resource_kind::broker, "2"},
@@ -81,7 +81,7 @@ TEST_CASE("partitions are added and can be used when the call returns") {
             .failure == broker_errc::invalid_partitions);
 }
 
-TEST_CASE_METHOD(admin_fixture, "partitions that were added though the answer was lost are no failure") {
+TEST_CASE_METHOD(admin_fixture, "adding partitions succeeds if they were added but the response was lost") {
   create_topic("t");
   cluster.control(
       api_key::create_partitions, [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_drop, {}, {}}; }, 1);
@@ -90,7 +90,7 @@ TEST_CASE_METHOD(admin_fixture, "partitions that were added though the answer wa
   CHECK(cluster.state().find_topic("t")->partitions.size() == 3);
 }
 
-TEST_CASE_METHOD(admin_fixture, "fewer partitions than there are stay refused after a lost answer") {
+TEST_CASE_METHOD(admin_fixture, "reducing the partition count is still rejected after a lost response") {
   create_topic("t", 5);
   cluster.control(
       api_key::create_partitions, [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_drop, {}, {}}; }, 1);
@@ -123,7 +123,7 @@ TEST_CASE("deleting all records again after a lost response leaves what was writ
   CHECK(log.end_offset() == 3);
 }
 
-TEST_CASE("a new leader that is behind deletes no less once it has caught up") {
+TEST_CASE("a lagging new leader deletes all requested records once it has caught up") {
   admin_fixture self;
   self.create_topic("t");
   fake::partition_log& log = self.cluster.state().find_partition("t", 0)->log;

@@ -57,7 +57,7 @@ struct half_led_topic : admin_fixture {
   std::vector<topic_partition> places;
 };
 
-TEST_CASE_METHOD(half_led_topic, "a partition without a leader keeps no answer about another one back") {
+TEST_CASE_METHOD(half_led_topic, "a partition without a leader does not delay the results for other partitions") {
   stop_last();
   const std::vector<std::string> causes{"LEADER_NOT_AVAILABLE", "t-2"};
   check(within<std::vector<offset_result>>(5s, admin_calls::list_offsets(ends(), false)), causes);
@@ -73,7 +73,8 @@ TEST_CASE_METHOD(half_led_topic, "a partition without a leader keeps no answer a
   check(within<std::vector<partition_result>>(5s, admin_calls::abort_transactions(open)), causes);
 }
 
-TEST_CASE_METHOD(half_led_topic, "a broker that hangs keeps no answer of another one back, and is named") {
+TEST_CASE_METHOD(half_led_topic,
+                 "an unresponsive broker is named in its error and does not delay results from other brokers") {
   const std::int32_t silent = partition("t", 2).leader;
   hang(silent);
   const std::string name = "(id " + std::to_string(silent) + ")";
@@ -88,7 +89,7 @@ TEST_CASE_METHOD(half_led_topic, "a broker that hangs keeps no answer of another
   check(within<std::vector<config_description>>(8s, admin_calls::describe_configs(brokers)), {"DescribeConfigs", name});
 }
 
-TEST_CASE_METHOD(half_led_topic, "an item that must be asked about again does not wait for a broker that hangs") {
+TEST_CASE_METHOD(half_led_topic, "an item that must be retried does not wait for an unresponsive broker") {
   hang(partition("t", 2).leader);
   const std::int32_t moving = partition("t", 0).leader;
   cluster.control(
@@ -101,7 +102,7 @@ TEST_CASE_METHOD(half_led_topic, "an item that must be asked about again does no
   check(within<std::vector<offset_result>>(8s, admin_calls::list_offsets(ends(), false)), {"ListOffsets"});
 }
 
-TEST_CASE_METHOD(half_led_topic, "a value that no request can carry is an error of its own item alone") {
+TEST_CASE_METHOD(half_led_topic, "a value that cannot be encoded fails only its own item") {
   using kind = config_resource::kind;
   std::vector<config_alteration> wanted;
   for (int number = 0; number < 20; ++number) {
@@ -121,7 +122,7 @@ TEST_CASE_METHOD(half_led_topic, "a value that no request can carry is an error 
   CHECK(offsets[1].failure == client_errc::invalid_argument);
 }
 
-TEST_CASE_METHOD(half_led_topic, "more partitions are there when the new ones have leaders") {
+TEST_CASE_METHOD(half_led_topic, "adding partitions completes when the new partitions have leaders") {
   stop_last();
   const steady_time before = client.now().steady;
   const auto made = get<topic_results>(admin_calls::create_partitions({{.topic = "t", .count = 5}}, false));
@@ -131,7 +132,7 @@ TEST_CASE_METHOD(half_led_topic, "more partitions are there when the new ones ha
 }
 
 TEST_CASE_METHOD(admin_fixture,
-                 "a user who may create a topic but not describe it gets the controller's answer at once") {
+                 "a user who may create a topic but not describe it gets the controller's response immediately") {
   cluster.state().access() = fake::access_rules(std::map<std::string, std::string>{{"authorizer.class.name", "any"}});
   cluster.state().access().add({acl_resource::topic, "t", acl_pattern::literal, std::string(fake::anonymous), "*",
                                 acl_operation::create, acl_permission::allow});
@@ -141,7 +142,8 @@ TEST_CASE_METHOD(admin_fixture,
   CHECK(client.now().steady - before < 1s);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a topic that somebody creates or deletes meanwhile keeps no call waiting") {
+TEST_CASE_METHOD(admin_fixture,
+                 "a call does not keep waiting for a topic that another client creates or deletes meanwhile") {
   create_topic("t");
   const auto on_metadata_after = [this](api_key change, std::function<void()> what) {
     cluster.control(api_key::metadata, [this, change, what = std::move(what)](fake::call&) {
@@ -163,7 +165,7 @@ TEST_CASE_METHOD(admin_fixture, "a topic that somebody creates or deletes meanwh
   CHECK(client.now().steady - before < 20s);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a deletion whose answer was lost does not delete the topic that has the name now") {
+TEST_CASE_METHOD(admin_fixture, "a deletion whose response was lost does not delete a new topic with the same name") {
   create_topic("t");
   const uuid first = cluster.state().find_topic("t")->id;
   cluster.control(api_key::delete_topics, [](auto&) { return fake_verdict{verdict::apply_then_drop, {}, {}}; }, 1);
@@ -177,8 +179,7 @@ TEST_CASE_METHOD(admin_fixture, "a deletion whose answer was lost does not delet
   CHECK(requests(api_key::delete_topics) == 2);
 }
 
-TEST_CASE_METHOD(admin_fixture,
-                 "a topic that was there before is not taken for the work of a call with a lost answer") {
+TEST_CASE_METHOD(admin_fixture, "creating an existing topic still fails after a lost response") {
   create_topic("t");
   cluster.control(api_key::create_topics, [](auto&) { return fake_verdict{verdict::apply_then_drop, {}, {}}; }, 1);
   const auto made = get<topic_results>(admin_calls::create_topics({{.name = "t", .partitions = 1}}, false));
@@ -188,7 +189,7 @@ TEST_CASE_METHOD(admin_fixture,
         broker_errc::unknown_topic_or_partition);
 }
 
-TEST_CASE_METHOD(admin_fixture, "producers are fenced with the time that requests may take") {
+TEST_CASE_METHOD(admin_fixture, "fencing producers uses the request timeout as the transaction timeout") {
   std::int32_t asked = 0;
   cluster.control(api_key::init_producer_id, [&](fake::call& one) {
     asked = one.as<protocol::init_producer_id_request>()->transaction_timeout_ms;
@@ -198,7 +199,7 @@ TEST_CASE_METHOD(admin_fixture, "producers are fenced with the time that request
   CHECK(asked == 30'000);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a topic that is only compacted keeps its records, and others lose theirs") {
+TEST_CASE_METHOD(admin_fixture, "deleting records fails for a compact-only topic and succeeds for other topics") {
   create_topic("state");
   create_topic("events");
   (void)get<std::vector<config_result>>(
@@ -209,7 +210,7 @@ TEST_CASE_METHOD(admin_fixture, "a topic that is only compacted keeps its record
   CHECK_FALSE(gone[1].failure);
 }
 
-TEST_CASE_METHOD(admin_fixture, "rules that leave something open are refused, and the others are created") {
+TEST_CASE_METHOD(admin_fixture, "incomplete ACLs are rejected, and the others are created") {
   cluster.state().access() =
       fake::access_rules({{"authorizer.class.name", "any"}, {"allow.everyone.if.no.acl.found", "true"}});
   acl_binding good{.name = "t", .principal = "User:a"};

@@ -54,7 +54,8 @@ TEST_CASE_METHOD(admin_fixture, "a call that only validates changes nothing") {
   REQUIRE(get<strings>(admin_calls::list_topics(false)).empty());
 }
 
-TEST_CASE_METHOD(admin_fixture, "a deleted topic is gone when the call returns, and one that never was is told") {
+TEST_CASE_METHOD(admin_fixture,
+                 "a deleted topic is gone when the call returns, and deleting a missing topic reports an error") {
   create_topic("t");
   const auto results = get<topic_results>(admin_calls::delete_topics({"t", "never"}));
   REQUIRE_FALSE(results[0].failure);
@@ -62,7 +63,7 @@ TEST_CASE_METHOD(admin_fixture, "a deleted topic is gone when the call returns, 
   REQUIRE(get<strings>(admin_calls::list_topics(false)).empty());
 }
 
-TEST_CASE_METHOD(admin_fixture, "a topic that does not exist is described as that and not created") {
+TEST_CASE_METHOD(admin_fixture, "describing a missing topic reports an error and does not create it") {
   const auto reported = get<std::vector<topic_description>>(admin_calls::describe_topics({"t"}));
   REQUIRE(reported[0].name == "t");
   REQUIRE(reported[0].failure == broker_errc::unknown_topic_or_partition);
@@ -70,7 +71,7 @@ TEST_CASE_METHOD(admin_fixture, "a topic that does not exist is described as tha
   REQUIRE(get<strings>(admin_calls::list_topics(false)).empty());
 }
 
-TEST_CASE_METHOD(admin_fixture, "many topics are created in several requests, each of which a controller takes") {
+TEST_CASE_METHOD(admin_fixture, "creating many topics is split into requests that the controller accepts") {
   std::vector<std::size_t> counts;
   cluster.control(api_key::create_topics, [&](fake::call& one) {
     std::size_t records = 0;
@@ -89,7 +90,7 @@ TEST_CASE_METHOD(admin_fixture, "many topics are created in several requests, ea
   for (const std::size_t records : counts) CHECK(records <= 10'000);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a change whose answer was lost is not told as a failure") {
+TEST_CASE_METHOD(admin_fixture, "a topic change succeeds even if its response was lost") {
   using kind = fake_verdict::kind;
   for (const kind loss : {kind::apply_then_drop, kind::apply_then_swallow}) {
     cluster.control(api_key::create_topics, [loss](auto&) { return fake_verdict{loss, {}, {}}; }, 1);
@@ -123,14 +124,14 @@ TEST_CASE_METHOD(admin_fixture, "a topic is created although metadata left it ou
   REQUIRE(was_left_out);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a change that the controller did not wait for is not told as a failure") {
+TEST_CASE_METHOD(admin_fixture, "a topic change succeeds even if the controller did not wait for it to complete") {
   cluster.control(
       api_key::create_topics,
       [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_fail, broker_errc::request_timed_out, {}}; }, 1);
   REQUIRE_FALSE(get<topic_results>(admin_calls::create_topics({{.name = "t", .partitions = 1}}, false))[0].failure);
 }
 
-TEST_CASE_METHOD(admin_fixture, "names that are empty or not UTF-8 are refused at once, each for itself") {
+TEST_CASE_METHOD(admin_fixture, "empty or non-UTF-8 names are rejected immediately and individually") {
   create_topic("t");
   cluster.stop_node(1);
   const strings names{"", "a\xff"};
@@ -154,7 +155,7 @@ TEST_CASE_METHOD(admin_fixture, "names that are empty or not UTF-8 are refused a
   REQUIRE_FALSE(mixed[1].failure);
 }
 
-TEST_CASE("changes go to the controller, wherever it is by now") {
+TEST_CASE("topic changes go to the current controller") {
   admin_fixture self(3);
   self.cluster.control(
       api_key::create_topics,
@@ -164,7 +165,7 @@ TEST_CASE("changes go to the controller, wherever it is by now") {
   REQUIRE(self.requests(api_key::create_topics) == 3);
 }
 
-TEST_CASE("offsets are asked of each partition's leader, several questions about one partition too") {
+TEST_CASE("offsets are requested from each partition's leader, including several lookups for one partition") {
   admin_fixture self(3);
   self.create_topic("t", 6, 1);
   for (std::int32_t index = 0; index < 6; ++index) {
@@ -194,7 +195,7 @@ TEST_CASE("offsets are asked of each partition's leader, several questions about
   }
 }
 
-TEST_CASE_METHOD(admin_fixture, "offsets of what does not exist are errors of those items alone") {
+TEST_CASE_METHOD(admin_fixture, "offset lookups for missing topics or partitions fail only those items") {
   create_topic("t");
   const auto results = get<std::vector<offset_result>>(admin_calls::list_offsets(
       {{"t", 0, position::newest()}, {"t", 5, position::newest()}, {"no", 0, position::newest()}}, false));
@@ -203,7 +204,7 @@ TEST_CASE_METHOD(admin_fixture, "offsets of what does not exist are errors of th
   REQUIRE(results[2].failure == broker_errc::unknown_topic_or_partition);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a retriable error of one partition is asked again until it is cured") {
+TEST_CASE_METHOD(admin_fixture, "a partition with a retriable error is retried until it succeeds") {
   create_topic("t");
   cluster.control(
       api_key::list_offsets,
@@ -214,7 +215,7 @@ TEST_CASE_METHOD(admin_fixture, "a retriable error of one partition is asked aga
   REQUIRE(requests(api_key::list_offsets) == 4);
 }
 
-TEST_CASE_METHOD(admin_fixture, "a call to a cluster that cannot be reached ends at its deadline and says why") {
+TEST_CASE_METHOD(admin_fixture, "a call to an unreachable cluster fails at its deadline and reports the cause") {
   cluster.stop_node(1);
   const auto done = call(admin_calls::list_topics(false), 10s);
   REQUIRE(done.failure == client_errc::timed_out);

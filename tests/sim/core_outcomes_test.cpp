@@ -106,25 +106,25 @@ void check_every_error(api_key key, std::size_t times) {
   }
 }
 
-TEST_CASE("each record has one outcome whatever Produce is answered with, once, three times or for ever") {
+TEST_CASE("each record has one outcome for any Produce error, returned once, three times or permanently") {
   for (const std::size_t times : {std::size_t{1}, std::size_t{3}, fake_cluster::always}) {
     check_every_error(api_key::produce, times);
   }
 }
 
-TEST_CASE("each record has one outcome whatever InitProducerId is answered with, once, three times or for ever") {
+TEST_CASE("each record has one outcome for any InitProducerId error, returned once, three times or permanently") {
   for (const std::size_t times : {std::size_t{1}, std::size_t{3}, fake_cluster::always}) {
     check_every_error(api_key::init_producer_id, times);
   }
 }
 
-TEST_CASE("each record has one outcome whatever Metadata is answered with, once, three times or for ever") {
+TEST_CASE("each record has one outcome for any Metadata error, returned once, three times or permanently") {
   for (const std::size_t times : {std::size_t{1}, std::size_t{3}, fake_cluster::always}) {
     check_every_error(api_key::metadata, times);
   }
 }
 
-TEST_CASE("a refused producer id fails what waits for it, and the next record gets one") {
+TEST_CASE("a rejected InitProducerId fails the waiting records, and the next record gets a producer id") {
   counted_producer self;
   self.create_topic("t");
   self.cluster.control(
@@ -159,7 +159,7 @@ fake::verdict naming(fake::call& call, const std::vector<std::int32_t>& records,
   return fake::verdict::answer(std::move(response));
 }
 
-TEST_CASE("each record has one outcome whichever records of its batch a broker names as refused") {
+TEST_CASE("each record has one outcome whichever records of its batch the broker rejects") {
   const std::vector<std::vector<std::int32_t>> choices{{},     {0},       {3},          {1, 2},         {0, 1, 2, 3},
                                                        {4, 9}, {-1, 500}, {0, 0, 0, 0}, {3, 2, 1, 0, 7}};
   for (const auto codec : {compression::none, compression::gzip}) {
@@ -200,7 +200,7 @@ TEST_CASE("each record has one outcome whichever records of its batch a broker n
   }
 }
 
-TEST_CASE("of a large batch that is refused as a whole the error names a few records and counts the others") {
+TEST_CASE("the error for a large rejected batch lists a few records and counts the rest") {
   counted_producer self;
   fake::topic_plan plan;
   plan.name = "t";

@@ -18,7 +18,7 @@ producer_config impatient(acks wanted = acks::leader) {
   return out;
 }
 
-TEST_CASE("requests behind a pause are not late: they are neither given up nor sent again") {
+TEST_CASE("requests that are delayed by throttling neither time out nor are resent") {
   for (const acks wanted : {acks::leader, acks::all}) {
     test::producer_fixture self(impatient(wanted));
     self.create_topic("t");
@@ -35,7 +35,7 @@ TEST_CASE("requests behind a pause are not late: they are neither given up nor s
   }
 }
 
-TEST_CASE("a pause longer than the time-out of a request fails none, whichever request it follows") {
+TEST_CASE("throttling for longer than the request timeout fails no request, whichever request triggered it") {
   for (const api_key key : {api_key::metadata, api_key::api_versions, api_key::init_producer_id, api_key::produce}) {
     INFO(to_string(key));
     test::producer_fixture self(impatient(acks::all));
@@ -51,7 +51,7 @@ TEST_CASE("a pause longer than the time-out of a request fails none, whichever r
   }
 }
 
-TEST_CASE("a broker that hangs after a pause is noticed as soon as any other") {
+TEST_CASE("a broker that hangs after throttling is detected as quickly as any other") {
   test::producer_fixture self(impatient(acks::all));
   self.create_topic("t");
   self.send("t", "a");
@@ -69,7 +69,7 @@ TEST_CASE("a broker that hangs after a pause is noticed as soon as any other") {
   REQUIRE(self.values("t") == strings{"a", "b", "c"});
 }
 
-TEST_CASE("a record that expires while the broker pauses says so, and was certainly not written") {
+TEST_CASE("a record that expires during throttling reports that cause and is marked as not written") {
   producer_config config = impatient();
   config.delivery_timeout = 5s;
   test::producer_fixture self(config);
@@ -86,7 +86,7 @@ TEST_CASE("a record that expires while the broker pauses says so, and was certai
   REQUIRE(self.values("t") == strings{"a"});
 }
 
-TEST_CASE("requests that any broker can answer do not wait for a throttled one") {
+TEST_CASE("requests that any broker can serve do not wait for a throttled broker") {
   test::admin_fixture self(2);
   (void)self.get<strings>(admin_calls::list_topics(false));
   self.cluster.state().throttle(api_key::metadata, 30s);
@@ -97,7 +97,7 @@ TEST_CASE("requests that any broker can answer do not wait for a throttled one")
   REQUIRE(self.client.now().steady - before < 1s);
 }
 
-TEST_CASE("an admin call that is over is not sent when the pause ends") {
+TEST_CASE("an admin call that has already ended is not sent when throttling ends") {
   test::admin_fixture self;
   (void)self.get<strings>(admin_calls::list_topics(false));
   self.cluster.state().throttle(api_key::metadata, 10s);

@@ -77,7 +77,7 @@ fake::verdict without_records(fake::call&) {
   });
 }
 
-TEST_CASE_METHOD(waiting_reader, "a partition that makes no progress is told once within ten seconds, and in metrics") {
+TEST_CASE_METHOD(waiting_reader, "a stalled partition is reported once within ten seconds and appears in the metrics") {
   struct {
     api_key key;
     fake::control_function answer;
@@ -100,7 +100,7 @@ TEST_CASE_METHOD(waiting_reader, "a partition that makes no progress is told onc
   check_reported_once(chosen.cause);
 }
 
-TEST_CASE("a partition is told that waits for the end of a transaction") {
+TEST_CASE("a partition that waits for an open transaction is reported as stalled") {
   consumer_config settings;
   settings.read_committed = true;
   waiting_reader self(settings);
@@ -118,7 +118,7 @@ TEST_CASE("a partition is told that waits for the end of a transaction") {
   self.check_reported_once("waiting for an open transaction that begins at offset 0");
 }
 
-TEST_CASE("a partition that waits for the end of a transaction is told while others fill the responses") {
+TEST_CASE("a partition that waits for an open transaction is reported while other partitions fill the responses") {
   consumer_config settings;
   settings.read_committed = true;
   settings.fetch_bytes_max = settings.partition_fetch_bytes_max = 1000;
@@ -148,7 +148,7 @@ TEST_CASE("a partition that waits for the end of a transaction is told while oth
   CHECK_THAT(reported[0].message(), Contains("t-0") && Contains("waiting for an open transaction"));
 }
 
-TEST_CASE_METHOD(waiting_reader, "partitions that are stalled for the same reason are told together") {
+TEST_CASE_METHOD(waiting_reader, "partitions that are stalled for the same reason are reported together") {
   create_topic("many", 8);
   cluster.control(api_key::fetch, failing(broker_errc::not_leader_or_follower));
   std::vector<fetch_machine::assigned> all;
@@ -177,7 +177,7 @@ TEST_CASE_METHOD(waiting_reader, "a client with nothing to do is not stalled") {
   CHECK(stalls().empty());
 }
 
-TEST_CASE("a consumer whose user does not take the records is not stalled") {
+TEST_CASE("a consumer is not stalled if the application does not poll its records") {
   consumer_config settings;
   settings.prefetch_bytes_max = 1;
   waiting_reader self(settings);
@@ -188,7 +188,7 @@ TEST_CASE("a consumer whose user does not take the records is not stalled") {
   CHECK(self.heard(1min).empty());
 }
 
-TEST_CASE_METHOD(waiting_reader, "a client that waits because it is throttled says that") {
+TEST_CASE_METHOD(waiting_reader, "a stall that is caused by throttling is reported with that cause") {
   cluster.control(api_key::fetch, [](fake::call&) {
     return fake::verdict::edited<protocol::fetch_response>([](auto& response) {
       response.throttle_time_ms = 30'000;
@@ -203,7 +203,7 @@ TEST_CASE_METHOD(waiting_reader, "a client that waits because it is throttled sa
   CHECK_THAT(reported[0].message(), Contains("is throttling this client"));
 }
 
-TEST_CASE_METHOD(waiting_reader, "a log that its broker finds damaged is told at once, and read on when it is mended") {
+TEST_CASE_METHOD(waiting_reader, "a corrupt log is reported immediately, and reading resumes once it is repaired") {
   cluster.control(api_key::fetch, failing(broker_errc::corrupt_message));
   assign("t", position::oldest());
   const std::vector<error> reported = heard(30s);
@@ -214,7 +214,7 @@ TEST_CASE_METHOD(waiting_reader, "a log that its broker finds damaged is told at
   CHECK(run_until_received(1, 5s));
 }
 
-TEST_CASE_METHOD(waiting_reader, "an unknown error of a broker that passes is only logged") {
+TEST_CASE_METHOD(waiting_reader, "a transient unknown broker error is only logged") {
   const api_key key = GENERATE(api_key::fetch, api_key::list_offsets);
   cluster.control(key, failing(broker_errc::unknown_server_error), 2);
   assign("t", position::oldest());
@@ -225,7 +225,7 @@ TEST_CASE_METHOD(waiting_reader, "an unknown error of a broker that passes is on
   }));
 }
 
-TEST_CASE_METHOD(waiting_reader, "metadata that is not answered after quick refusals is soon requested again") {
+TEST_CASE_METHOD(waiting_reader, "an unanswered Metadata request after quick rejections is retried promptly") {
   cluster.control(api_key::metadata, [count = 0](fake::call&) mutable -> fake::verdict {
     ++count;
     if (count <= 3) return fake_verdict{fake_verdict::kind::fail, broker_errc::leader_not_available, {}};
@@ -246,7 +246,7 @@ TEST_CASE("a missing topic is reported again when it is assigned again") {
   }
 }
 
-TEST_CASE("records that wait to be written are in the metrics and the log") {
+TEST_CASE("stalled unsent records appear in the metrics and the log") {
   test::producer_fixture self;
   self.create_topic("t");
   self.cluster.control(api_key::produce, failing(broker_errc::not_enough_replicas));

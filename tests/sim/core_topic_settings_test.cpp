@@ -68,7 +68,7 @@ TEST_CASE_METHOD(noted_producer, "the timeout of a record that had to wait count
   CHECK(done[3].completed_at == start + 4s);
 }
 
-TEST_CASE_METHOD(noted_producer, "a hurried batch does not linger, and the next one does") {
+TEST_CASE_METHOD(noted_producer, "an expedited batch does not linger, and the next batch does") {
   send("t", "a");
   records.hurry();
   client.post(event::tick{});

@@ -35,7 +35,7 @@ void end(producer_fixture& self, ending how) {
   self.client.post(event::purge_requested{how == ending::purge_all ? purge::all : purge::queued});
 }
 
-TEST_CASE("a record that ends while its request waits for a connection was certainly not written") {
+TEST_CASE("a record that fails while its request waits for a connection is marked as not written") {
   for (const ending how : {ending::expiry, ending::purge_queued, ending::purge_all, ending::close}) {
     CAPTURE(static_cast<int>(how));
     producer_fixture self(brief(), 2);
@@ -54,7 +54,7 @@ TEST_CASE("a record that ends while its request waits for a connection was certa
   }
 }
 
-TEST_CASE("a record that ends while its connection takes nothing was certainly not written") {
+TEST_CASE("a record that fails while its connection is not writable is marked as not written") {
   for (const acks wanted : {acks::all, acks::leader, acks::none}) {
     for (const ending how : {ending::expiry, ending::purge_queued, ending::purge_all, ending::close}) {
       CAPTURE(static_cast<int>(wanted), static_cast<int>(how));
@@ -78,7 +78,7 @@ TEST_CASE("a record that ends while its connection takes nothing was certainly n
   }
 }
 
-TEST_CASE("records behind one that expired unsent are sent, in order, as soon as the connection takes them") {
+TEST_CASE("records after one that expired unsent are sent in order as soon as the connection is writable") {
   for (const acks wanted : {acks::all, acks::leader}) {
     producer_fixture self(brief(wanted));
     self.create_topic("t", 2);
@@ -102,7 +102,7 @@ TEST_CASE("records behind one that expired unsent are sent, in order, as soon as
   }
 }
 
-TEST_CASE("a transaction whose last request never left was certainly not committed") {
+TEST_CASE("a transaction whose last request was never sent is marked as not committed") {
   producer_config config = brief();
   config.transactional_id = "mover";
   producer_fixture self(config);
@@ -120,7 +120,7 @@ TEST_CASE("a transaction whose last request never left was certainly not committ
   REQUIRE(self.committed_values("t") == strings{"a"});
 }
 
-TEST_CASE("an aborted transaction leaves nothing of what waits for a connection") {
+TEST_CASE("aborting a transaction discards the records that wait for a connection") {
   producer_config config = brief();
   config.delivery_timeout = 60s;
   config.transactional_id = "mover";
@@ -139,7 +139,7 @@ TEST_CASE("an aborted transaction leaves nothing of what waits for a connection"
   REQUIRE(self.values("t").empty());
 }
 
-TEST_CASE("records whose requests never leave use up no retries") {
+TEST_CASE("records whose requests are never sent use up no retries") {
   producer_config config = brief(acks::leader);
   config.delivery_timeout = 60s;
   config.retries = 0;

@@ -112,7 +112,7 @@ fake::control_id answer_with(answered_member& self, api_key key, broker_errc cod
   return control;
 }
 
-TEST_CASE("a member gets over every code that its coordinator answers with, once, three times or for a while") {
+TEST_CASE("a member recovers from every coordinator error code, returned once, three times or for a while") {
   const bool is_modern = GENERATE(false, true);
   const std::size_t times = GENERATE(1U, 3U, std::numeric_limits<std::size_t>::max());
   // Few make a difference for the first answers.

@@ -103,7 +103,8 @@ std::vector<obstacle> obstacles() {
   };
 }
 
-TEST_CASE("a member that waits in vain says so once within ten seconds, with its group and the last answer") {
+TEST_CASE(
+    "a member that cannot make progress reports that once within ten seconds, with its group and the last response") {
   for (const obstacle& one : obstacles()) {
     CAPTURE(static_cast<int>(one.protocol), to_string(one.key), one.cause);
     patient_group self(one.protocol);
@@ -123,7 +124,7 @@ TEST_CASE("a member that waits in vain says so once within ten seconds, with its
   }
 }
 
-TEST_CASE("a member without partitions is no fault while others have them all") {
+TEST_CASE("a member without partitions is not stalled while other members own them all") {
   patient_group self(GENERATE(group_protocol::classic, group_protocol::consumer));
   for (int count = 0; count < 4; ++count) (void)self.add_member();
   self.pass(10min);
@@ -131,7 +132,7 @@ TEST_CASE("a member without partitions is no fault while others have them all") 
   CHECK(self.requests(api_key::describe_groups) + self.requests(api_key::consumer_group_describe) < 40);
 }
 
-TEST_CASE("a member that waits for another one to join is told nothing") {
+TEST_CASE("a member that waits for another member to join reports no error") {
   patient_group self(group_protocol::classic);
   const simulated_member& slow = self.add_member();
   self.pass(5s);

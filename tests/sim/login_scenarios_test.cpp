@@ -31,7 +31,7 @@ class guarded_fixture : public consumer_fixture {
   }
 };
 
-TEST_CASE("sessions that end every ten seconds interrupt nobody for an hour") {
+TEST_CASE("sessions that expire every ten seconds cause no interruption for an hour") {
   guarded_fixture self(guarded(10s));
   REQUIRE(self.run_until_received(1));
   self.client.run_for(1min);
@@ -46,7 +46,7 @@ TEST_CASE("sessions that end every ten seconds interrupt nobody for an hour") {
   CHECK(self.cluster.state().login_count() >= 360);
 }
 
-TEST_CASE("a wrong password is not tried again and again, and a corrected one is found") {
+TEST_CASE("a wrong password is not retried continuously, and a corrected one is picked up") {
   guarded_fixture self(guarded(), "wrong");
   self.client.run_for(1h);
   CHECK(self.cluster.state().login_count() == 0);
@@ -57,7 +57,7 @@ TEST_CASE("a wrong password is not tried again and again, and a corrected one is
   CHECK(self.run_until_received(1, 11s));
 }
 
-TEST_CASE("a password that changes while a session is renewed ends in another login once it is right again") {
+TEST_CASE("a client authenticates again once a password that changed during reauthentication is valid again") {
   guarded_fixture self(guarded(10s));
   REQUIRE(self.run_until_received(1));
   self.cluster.state().accounts().passwords.insert_or_assign("alice", "other");
@@ -80,7 +80,7 @@ std::optional<error> commit_soon(guarded_fixture& self) {
   return result;
 }
 
-TEST_CASE("a commit ends as soon as the login is refused") {
+TEST_CASE("a commit fails as soon as authentication is rejected") {
   guarded_fixture self(guarded(10s), "sesame", {.group_id = "g"});
   REQUIRE(self.run_until_received(1));
   self.cluster.state().accounts().passwords.insert_or_assign("alice", "other");

@@ -30,7 +30,7 @@ TEST_CASE("threads handle every record of a group, each key in order, while memb
   if (level != trouble::everything) REQUIRE(20 * repeated < all);
 }
 
-TEST_CASE("the judge of threads finds what is planted") {
+TEST_CASE("the checker of the parallel simulation detects injected bugs") {
   const topic_partition where{"t", 0};
   const uuid topic{{1}};
   const auto judge_of = [&](auto&& plant) {

@@ -328,7 +328,7 @@ class reader_world : public consumer_fixture {
   std::int32_t sequence_ = 0;
 };
 
-TEST_CASE("a reader gets what it may see once and in order, whatever happens to brokers, transactions and topics") {
+TEST_CASE("a reader gets each visible record once and in order, whatever happens to brokers, transactions and topics") {
   const auto [first, count] = seeds(1000);
   std::size_t received = 0;
   std::size_t recreated = 0;
@@ -356,7 +356,7 @@ TEST_CASE("a partition that comes after others in the responses of its leader is
   REQUIRE_THAT(world.verdict, Catch::Matchers::Equals(""));
 }
 
-TEST_CASE("the judge of readers finds what is planted") {
+TEST_CASE("the checker of the reader simulation detects injected bugs") {
   const auto judged = [](bool committed_only, const std::vector<std::string>& read) {
     partition_judge judge(committed_only);
     judge.written(0, "a", 0);

@@ -28,7 +28,7 @@ struct holding : share_world {
   acquired_records found;
 };
 
-TEST_CASE("others get the records of a killed member within a second") {
+TEST_CASE("other members get the records of a killed member within a second") {
   share_world world;
   world.fill(2);
   std::optional<share_user> killed(world);
@@ -39,7 +39,7 @@ TEST_CASE("others get the records of a killed member within a second") {
   REQUIRE(other.poll(1s).size() == 2);
 }
 
-TEST_CASE("the records of a member that is cut off come again after the lock time") {
+TEST_CASE("the records of a disconnected member are redelivered after the lock duration") {
   holding world;
   world.user.client.set_cut_off(true);
   share_user other(world);
@@ -50,7 +50,7 @@ TEST_CASE("the records of a member that is cut off come again after the lock tim
   REQUIRE(world.user.flush().at(0).failure == client_errc::lock_expired);
 }
 
-TEST_CASE("locks are known as lost as soon as their connection ends, and the records come again") {
+TEST_CASE("locks are marked as lost as soon as their connection closes, and the records are redelivered") {
   holding world;
   const bool restarts = GENERATE(false, true);
   restarts ? world.cluster.stop_node(1) : world.cluster.drop_connections(1);
@@ -64,7 +64,7 @@ TEST_CASE("locks are known as lost as soon as their connection ends, and the rec
   REQUIRE(world.state().start_offset == 0);
 }
 
-TEST_CASE("a decision whose response is lost has an unknown outcome") {
+TEST_CASE("an acknowledgement whose response is lost has an unknown outcome") {
   holding world;
   world.answer(api_key::share_acknowledge, fake_verdict{fake_verdict::kind::apply_then_drop}, 1);
   world.found.accept_all();
@@ -72,7 +72,7 @@ TEST_CASE("a decision whose response is lost has an unknown outcome") {
   REQUIRE(world.user.drain().empty());
 }
 
-TEST_CASE("a new leader is found by its hint, and gets no decisions about old locks") {
+TEST_CASE("a new leader is found from the leader hint and gets no acknowledgements for old locks") {
   holding world(3);
   world.answer(api_key::metadata, fake_verdict{fake_verdict::kind::swallow});
   world.cluster.state().set_leader(world.partition("t"), 2);
@@ -83,7 +83,7 @@ TEST_CASE("a new leader is found by its hint, and gets no decisions about old lo
   REQUIRE(world.state().start_offset == 0);
 }
 
-TEST_CASE("a flush returns the decisions that a change of the leader has made void") {
+TEST_CASE("a flush returns the acknowledgements that a leader change has invalidated") {
   holding world(3);
   world.found.accept_all();
   world.cluster.state().set_leader(world.partition("t"), 2);
@@ -91,7 +91,7 @@ TEST_CASE("a flush returns the decisions that a change of the leader has made vo
   REQUIRE(world.user.drain().size() == 2);
 }
 
-TEST_CASE("a partition without a leader is reported once, and holds up no other") {
+TEST_CASE("a share partition without a leader is reported once and does not delay the others") {
   holding world(3);
   world.cluster.state().move_leader(world.partition("t"), -1, GENERATE(0s, 30s), world.network.now());
   world.fill(3, 1);
@@ -103,7 +103,7 @@ TEST_CASE("a partition without a leader is reported once, and holds up no other"
   REQUIRE(world.user.drain().size() == 2);
 }
 
-TEST_CASE("decisions outlast a lost session and a share coordinator that moves") {
+TEST_CASE("acknowledgements survive a lost share session and a share coordinator change") {
   holding world;
   world.fail(api_key::share_acknowledge,
              GENERATE(broker_errc::share_session_not_found, broker_errc::invalid_share_session_epoch,
@@ -114,7 +114,7 @@ TEST_CASE("decisions outlast a lost session and a share coordinator that moves")
   REQUIRE(world.state().start_offset == 2);
 }
 
-TEST_CASE("lasting refusals of fetches cause growing pauses and one report") {
+TEST_CASE("repeatedly rejected share fetches back off and are reported once") {
   share_world world;
   share_user user(world);
   REQUIRE(user.poll().empty());
@@ -132,7 +132,7 @@ TEST_CASE("lasting refusals of fetches cause growing pauses and one report") {
   REQUIRE(user.drain().size() == 1);
 }
 
-TEST_CASE("a member fetches on while its coordinator moves, loads or has lost the group") {
+TEST_CASE("a member keeps fetching while its coordinator moves, loads or has lost the group") {
   holding world(3);
   const auto member = *world.cluster.state().shares().find("g")->members().begin();
   world.fail(
@@ -149,7 +149,7 @@ TEST_CASE("a member fetches on while its coordinator moves, loads or has lost th
   REQUIRE_FALSE(first_of(world.found).is_lost());
 }
 
-TEST_CASE("a member is refused if the id is a consumer group's, or the cluster has no share groups") {
+TEST_CASE("a member is rejected if the group id belongs to a consumer group or the cluster has no share groups") {
   share_world world;
   const int cause = GENERATE(0, 1, 2);
   if (cause == 0)
@@ -162,7 +162,7 @@ TEST_CASE("a member is refused if the id is a consumer group's, or the cluster h
   REQUIRE(world.requests(api_key::share_group_heartbeat) <= 1);
 }
 
-TEST_CASE("a corrupt batch is rejected, and one of an unknown codec released") {
+TEST_CASE("a corrupt batch is rejected, and a batch with an unknown codec is released") {
   share_world world;
   world.fill(2);
   const std::size_t size = world.partition("t").log.size_bytes();
@@ -184,7 +184,7 @@ TEST_CASE("a corrupt batch is rejected, and one of an unknown codec released") {
   REQUIRE(world.state().start_offset == 3);
 }
 
-TEST_CASE("impossible acquisitions are reported, and cost no record") {
+TEST_CASE("invalid acquired ranges are reported, and no record is lost") {
   share_world world;
   world.fill(3);
   const int fault = GENERATE(range(0, 6));
@@ -201,7 +201,7 @@ TEST_CASE("impossible acquisitions are reported, and cost no record") {
   REQUIRE(user.problems.at(0) == client_errc::malformed_response);
 }
 
-TEST_CASE("an assignment that went to a lost response is asked for again") {
+TEST_CASE("an assignment is requested again if its response was lost") {
   share_world world;
   world.fill(1);
   world.answer(
@@ -210,7 +210,7 @@ TEST_CASE("an assignment that went to a lost response is asked for again") {
   REQUIRE(share_user(world).drain().size() == 1);
 }
 
-TEST_CASE("records whose locks ended while the process stood still are not handed out") {
+TEST_CASE("records whose locks expired while the process was suspended are not returned") {
   share_world world;
   share_user user(world);
   REQUIRE(user.poll().empty());
@@ -223,7 +223,7 @@ TEST_CASE("records whose locks ended while the process stood still are not hande
   REQUIRE(first_of(user.poll()).attempt() == 2);
 }
 
-TEST_CASE("a silent broker does not delay closing beyond its timeout") {
+TEST_CASE("an unresponsive broker does not delay close beyond its timeout") {
   holding world;
   world.answer(api_key::share_acknowledge, fake_verdict{fake_verdict::kind::swallow});
   world.found.accept_all();
@@ -231,7 +231,7 @@ TEST_CASE("a silent broker does not delay closing beyond its timeout") {
   REQUIRE(world.user.decided.at(0).failure.outcome() == write_outcome::unknown);
 }
 
-TEST_CASE("decisions about a deleted topic fail, and its successor is read") {
+TEST_CASE("acknowledgements for a deleted topic fail, and the recreated topic is read") {
   holding world;
   REQUIRE(world.cluster.state().delete_topic("t"));
   world.create_topic("t");
@@ -243,7 +243,7 @@ TEST_CASE("decisions about a deleted topic fail, and its successor is read") {
   REQUIRE(world.state().start_offset == 0);
 }
 
-TEST_CASE("no error code of a share API makes a member hang, storm, keep silent or lose records") {
+TEST_CASE("no error code of a share API makes a member hang, flood the broker, hide the error or lose records") {
   const api_key key = GENERATE(api_key::share_group_heartbeat, api_key::share_fetch, api_key::share_acknowledge,
                                api_key::find_coordinator);
   try_every_code(key, protocol::find_api(key)->versions, [](const fault& what) -> std::string {

@@ -17,7 +17,7 @@ std::vector<fake_share_state::record> locked_at(int delivery, std::size_t count 
   return {count, {fake_share_state::status::acquired, delivery}};
 }
 
-TEST_CASE("a record that waits at its last delivery goes to the next poll after a lost lock or another subscription") {
+TEST_CASE("a waiting record on its last delivery goes to the next poll after a lost lock or a new subscription") {
   share_world world;
   world.fill(1);
   use_up_deliveries(world, 4);
@@ -44,7 +44,7 @@ TEST_CASE("closing reports a record at its last delivery that no poll has return
   REQUIRE((user.given_up.message().find("offset 0 of t") != std::string::npos) == (before == 4));
 }
 
-TEST_CASE("closing during a handler at the last delivery is reported, and a rejection still gets its letter") {
+TEST_CASE("closing during a handler on the last delivery is reported, and a rejected record is still dead-lettered") {
   share_world world;
   world.fill(1);
   const int before = GENERATE(0, 4);
@@ -126,7 +126,7 @@ TEST_CASE("the renewals of a batch and of a record that is kept from it do not o
   REQUIRE(world.state().records == locked_at(1, 9));
 }
 
-TEST_CASE("after the write of a letter has blocked, none is tried for as long, and then another one goes first") {
+TEST_CASE("after a dead-letter write has blocked, writes pause for the same time, and then another record goes first") {
   share_world world;
   world.fill(2);
   share_user user(world, {.poll_records_max = 1});

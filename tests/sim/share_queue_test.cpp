@@ -26,7 +26,7 @@ bool fail_job(const acquired_record& job, int attempts, const error& written) {
   return true;
 }
 
-TEST_CASE("a retry waits twice as long at each attempt up to the maximum, while other records go on") {
+TEST_CASE("the retry delay doubles with each attempt up to the maximum, while other records are processed") {
   share_world world;
   world.set("share.record.lock.duration.ms", "3000");
   world.set("share.delivery.count.limit", "10");
@@ -76,7 +76,7 @@ TEST_CASE("a poll that has timed out acquires no later record") {
   REQUIRE(world.state().records.empty());
 }
 
-TEST_CASE("a demand that has shrunk while nothing came acquires only the smaller number") {
+TEST_CASE("a demand that shrinks while no records arrive acquires only the smaller number") {
   share_world world;
   share_user user(world, {.fetch_wait_max = 5s});
   REQUIRE(user.poll().empty());
@@ -148,7 +148,7 @@ TEST_CASE("records that are put back come with the next poll, in order and at th
   REQUIRE(user.drain() == offsets_from(0, 5));
 }
 
-TEST_CASE("a member that stops releases what a fetch in flight brings, unless that is a last delivery") {
+TEST_CASE("a stopping member releases the records of a fetch in flight, unless they are on their last delivery") {
   share_world world;
   const int deliveries = GENERATE(0, 1, 4);
   world.fill(1);
@@ -213,7 +213,7 @@ TEST_CASE("a long aborted or compacted range is passed quickly, and few records 
   REQUIRE(user.problems.empty());
 }
 
-TEST_CASE("a record whose dead letter cannot be written stays locked, and is rejected once it is written") {
+TEST_CASE("a record whose dead-letter write fails stays locked, and is rejected once the write succeeds") {
   share_world world;
   world.fill(1);
   share_user user(world);
@@ -231,7 +231,8 @@ TEST_CASE("a record whose dead letter cannot be written stays locked, and is rej
   REQUIRE(world.state().start_offset == 1);
 }
 
-TEST_CASE("an unwritten dead letter outlasts the end of one member, and the next one reports if it gives up") {
+TEST_CASE(
+    "a pending dead-letter write survives the shutdown of one member, and the next member reports if it gives up") {
   share_world world;
   world.set("share.delivery.count.limit", "2");
   world.fill(1);

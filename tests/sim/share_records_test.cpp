@@ -5,7 +5,7 @@
 namespace kafka::test {
 namespace {
 
-TEST_CASE("a new share group begins where its setting says, within a second") {
+TEST_CASE("a new share group starts at its configured offset within a second") {
   share_world world;
   world.fill(3);
   world.network.run_for(2h);
@@ -19,7 +19,7 @@ TEST_CASE("a new share group begins where its setting says, within a second") {
   REQUIRE(user.drain(1s) == offsets_from(5, 1));
 }
 
-TEST_CASE("a share group reads topics and partitions that come later, though metadata are late") {
+TEST_CASE("a share group reads topics and partitions that are created later, even if the metadata lags") {
   share_world world(1, 0);
   share_user user(world);
   REQUIRE(user.poll().empty());
@@ -36,7 +36,7 @@ TEST_CASE("a share group reads topics and partitions that come later, though met
   REQUIRE(user.drain(20s).size() == 3);
 }
 
-TEST_CASE("accepted and rejected records never come again, and the first decision counts") {
+TEST_CASE("accepted and rejected records are never redelivered, and the first acknowledgement wins") {
   share_world world;
   world.fill(3);
   share_user user(world);
@@ -58,7 +58,7 @@ TEST_CASE("accepted and rejected records never come again, and the first decisio
   REQUIRE(first_of(again).attempt() == 2);
 }
 
-TEST_CASE("forgotten records are released at once, and nothing is acquired ahead of a poll") {
+TEST_CASE("dropped records are released immediately, and nothing is acquired ahead of a poll") {
   share_world world;
   world.fill(2);
   share_user user(world);
@@ -104,7 +104,7 @@ TEST_CASE("renewals keep a connection from becoming idle") {
   }
 }
 
-TEST_CASE("renewals that are refused are reported once, and spoil no decision") {
+TEST_CASE("rejected renewals are reported once and do not affect acknowledgements") {
   share_world world;
   if (GENERATE(true, false)) {
     world.set("share.renew.acknowledge.enable", "false");
@@ -123,7 +123,7 @@ TEST_CASE("renewals that are refused are reported once, and spoil no decision") 
   REQUIRE(world.state().start_offset == 4);
 }
 
-TEST_CASE("a lock that ended unnoticed fails its own decision, and no other of the partition") {
+TEST_CASE("a lock that expired unnoticed fails only its own acknowledgement") {
   share_world world;
   world.set("share.record.lock.duration.ms", "1000");
   world.answer(api_key::share_fetch, fake::verdict::edited<protocol::share_fetch_response>(
@@ -144,7 +144,7 @@ TEST_CASE("a lock that ended unnoticed fails its own decision, and no other of t
   REQUIRE(user.drain() == offsets_from(0, 1));
 }
 
-TEST_CASE("a record that always fails becomes a dead letter, and the others are read once") {
+TEST_CASE("a record that always fails goes to the dead-letter topic, and the others are read once") {
   share_world world;
   REQUIRE_FALSE(world.cluster.state().create_topic(
       {.name = "dlq.t", .configs = {{"errors.deadletterqueue.group.enable", "true"}}}, false));
@@ -165,7 +165,7 @@ TEST_CASE("a record that always fails becomes a dead letter, and the others are 
   REQUIRE(world.values("dlq.t") == std::vector<std::string>{"7"});
 }
 
-TEST_CASE("one record without a decision stops its partition, which is logged") {
+TEST_CASE("an unacknowledged record stalls its partition, and the stall is logged") {
   share_world world;
   world.fill(1);
   share_user user(world);
@@ -177,7 +177,7 @@ TEST_CASE("one record without a decision stops its partition, which is logged") 
   REQUIRE(user.drain(200ms).size() == 1000);
 }
 
-TEST_CASE("twenty members with exact numbers of records divide one batch") {
+TEST_CASE("twenty members with exact record limits share one batch") {
   share_world world;
   world.fill(20);
   std::deque<share_user> users;
@@ -188,7 +188,7 @@ TEST_CASE("twenty members with exact numbers of records divide one batch") {
   }
 }
 
-TEST_CASE("an exact number of records holds for all brokers together") {
+TEST_CASE("an exact record limit applies across all brokers") {
   share_world world(3, 3);
   for (const int index : {0, 1, 2}) world.fill(5, index);
   share_user user(world, {.poll_records_max = 2, .exact_records = true});
@@ -215,7 +215,7 @@ TEST_CASE("redelivered records of a large batch keep their locks while they wait
   REQUIRE(user.flush().empty());
 }
 
-TEST_CASE("closing sends the decisions and frees the other records, at the cost of one attempt") {
+TEST_CASE("closing sends the acknowledgements and releases the other records, which uses up one attempt") {
   share_world world;
   world.fill(10);
   share_user user(world, {.poll_records_max = 2});
@@ -226,7 +226,7 @@ TEST_CASE("closing sends the decisions and frees the other records, at the cost 
   REQUIRE_FALSE((*++found.begin()).accept());
 }
 
-TEST_CASE("a decision waits for a fetch that is in flight, which is short then") {
+TEST_CASE("an acknowledgement waits for a fetch in flight, which then has a short wait time") {
   share_world world;
   world.fill(1);
   share_user user(world, {.fetch_wait_max = 10s});
@@ -238,7 +238,7 @@ TEST_CASE("a decision waits for a fetch that is in flight, which is short then")
   REQUIRE_FALSE(user.decided[0].failure);
 }
 
-TEST_CASE("decisions about a partition that was taken away succeed, and bring no more of its records") {
+TEST_CASE("acknowledgements for a revoked partition succeed and fetch no more of its records") {
   share_world world(1, 2);
   for (const int index : {0, 1}) world.fill(1, index);
   share_user user(world);
@@ -266,7 +266,7 @@ TEST_CASE("a member that does not poll leaves its partitions to others until it 
   REQUIRE(idle.drain().size() == 1);
 }
 
-TEST_CASE("markers, aborted records and holes of compaction are answered, too") {
+TEST_CASE("transaction markers, aborted records and compaction gaps are also acknowledged") {
   share_world world;
   world.set("share.isolation.level", "read_committed");
   for (const bool commits : {true, false}) {

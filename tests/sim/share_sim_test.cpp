@@ -264,7 +264,8 @@ class share_run : share_world {
   bool is_calm_ = false;
 };
 
-TEST_CASE("each record of a share group is ended once, by a decision, and each decision is reported truly") {
+TEST_CASE(
+    "each record of a share group is finished once by an acknowledgement, and each result is reported correctly") {
   const seeds tried(300);
   for (std::uint64_t seed = tried.first; seed < tried.first + tried.count; ++seed) {
     INFO(again(seed, "sim_share"));

@@ -22,7 +22,7 @@ TEST_CASE("base64 is written and read as in RFC 4648") {
   }
 }
 
-TEST_CASE("base64 that no encoder writes is refused") {
+TEST_CASE("non-canonical or invalid base64 is rejected") {
   for (const char* text : {"Z", "Zg", "Zg=", "Zh==", "Zm9=", "Zg==Zg==", "====", "Z===", "Zm-_", "Zm9v\n", " Zm9"}) {
     CAPTURE(text);
     CHECK_FALSE(decode_base64(text));

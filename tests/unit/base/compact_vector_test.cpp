@@ -120,7 +120,7 @@ TEST_CASE("compact vectors are equal if their elements are") {
   CHECK(numbers{1, 2} != numbers{1});
 }
 
-TEST_CASE("a compact vector refuses an index that it lacks, and a size that no memory has") {
+TEST_CASE("a compact vector rejects an index out of range and an impossible size") {
   compact_vector<std::string> texts(2);
   CHECK_THROWS_AS(texts.at(2), std::out_of_range);
   CHECK_THROWS_AS(texts.reserve(SIZE_MAX / sizeof(std::string) + 2), std::bad_alloc);

@@ -12,7 +12,7 @@ constexpr kafka::steady_time start{std::chrono::hours(240)};
 
 }  // namespace
 
-TEST_CASE("a deadline lies its wait after now") {
+TEST_CASE("a deadline is the current time plus the timeout") {
   CHECK(kafka::deadline_after(start, 1500ms) == start + 1500ms);
   CHECK(kafka::deadline_after(start, 0ms) == start);
 }

@@ -19,7 +19,7 @@ json_member find(std::string_view text, std::string_view name) {
 
 }  // namespace
 
-TEST_CASE("members are found by name, whatever stands around them") {
+TEST_CASE("JSON members are found by name regardless of the surrounding content") {
   const std::string_view text = R"( {"x":{"a":"no"},"y":[{},[1,null]],"a":"first","b":-1.5e+3,"a" : "last","c":true} )";
   CHECK(find(text, "a").text.reveal() == "last");
   CHECK(find(text, "b").text.reveal() == "-1.5e+3");
@@ -30,12 +30,12 @@ TEST_CASE("members are found by name, whatever stands around them") {
   CHECK(find("{}", "a").is == json_member::kind::missing);
 }
 
-TEST_CASE("escapes become the characters they stand for") {
+TEST_CASE("JSON escapes are decoded") {
   CHECK(find(R"({"a":"\"\\\/\b\f\n\r\t\u00e9\uFB01\ud83d\ude00"})", "a").text.reveal() ==
         "\"\\/\b\f\n\r\t\xC3\xA9\xEF\xAC\x81\xF0\x9F\x98\x80");
 }
 
-TEST_CASE("what is no JSON object is refused") {
+TEST_CASE("text that is not a JSON object is rejected") {
   for (const char* text : {"",
                            "[]",
                            "1",

@@ -5,7 +5,7 @@
 
 using namespace kafka;
 
-TEST_CASE("a URL falls into what a request needs") {
+TEST_CASE("a URL is split into the parts that a request needs") {
   auto url = parse_http_url("HTTPS://Idp.example:8443/a/b?c=d#e");
   REQUIRE(url);
   CHECK(url->is_secure);
@@ -23,7 +23,7 @@ TEST_CASE("a URL falls into what a request needs") {
   CHECK(url->authority() == "[::1]");
 }
 
-TEST_CASE("only what stays on this machine counts as loopback") {
+TEST_CASE("only addresses of the local machine count as loopback") {
   for (const char* text : {"http://localhost", "http://LOCALHOST:80/", "http://127.8.8.8/", "http://[::1]/"}) {
     CHECK(parse_http_url(text)->is_loopback());
   }
@@ -32,7 +32,7 @@ TEST_CASE("only what stays on this machine counts as loopback") {
   }
 }
 
-TEST_CASE("what is no URL, or hides a password or a second line, is refused") {
+TEST_CASE("a URL is rejected if it is malformed or contains a password or a line break") {
   for (const char* text : {"", "idp", "file:///x", "http:/x", "http://", "http://:80", "http://a:", "http://a:0",
                            "http://a:x", "http://a:65536", "http://a:80x", "http://u@a", "http://u:p@a/", "http://a/ b",
                            "http://a/\r\nb", "http://a\\b", "http://[::1", "http://[g]", "http://a/\xC3\xA9"}) {
@@ -41,7 +41,7 @@ TEST_CASE("what is no URL, or hides a password or a second line, is refused") {
   }
 }
 
-TEST_CASE("a file is named by its whole path on this machine") {
+TEST_CASE("a file URL must contain an absolute local path") {
   for (const char* text : {"file:///run/a%20b", "file:/run/a%20b", "FILE://localhost/run/a b"}) {
     CAPTURE(text);
     CHECK(parse_file_url(text) == "/run/a b");

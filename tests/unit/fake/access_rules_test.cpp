@@ -19,7 +19,7 @@ TEST_CASE("without an authorizer everything is allowed") {
   CHECK(access.allows(anonymous, resource_type::topic, "t", acl_operation::write));
 }
 
-TEST_CASE("a resource without rules is forbidden unless the brokers say otherwise") {
+TEST_CASE("access to a resource without ACLs is denied unless the broker configuration allows it") {
   CHECK_FALSE(access_rules(with_authorizer).allows(anonymous, resource_type::topic, "t", acl_operation::read));
   auto configs = with_authorizer;
   configs.emplace("allow.everyone.if.no.acl.found", "true");
@@ -31,7 +31,7 @@ TEST_CASE("a resource without rules is forbidden unless the brokers say otherwis
   CHECK(access_rules(configs).allows(anonymous, resource_type::cluster, "kafka-cluster", acl_operation::alter));
 }
 
-TEST_CASE("the right to write includes describing, and a deny rule wins") {
+TEST_CASE("write permission implies describe permission, and a deny rule takes precedence") {
   access_rules access(with_authorizer);
   access.add(rule_for("orders-", acl_operation::write, acl_permission::allow, acl_pattern::prefixed));
   CHECK(access.allows(anonymous, resource_type::topic, "orders-1", acl_operation::write));

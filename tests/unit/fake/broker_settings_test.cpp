@@ -17,7 +17,7 @@ std::string broker_refusal(const std::string& name, const std::string& value) {
   }
 }
 
-TEST_CASE("the standards of the table of broker settings are those of the struct") {
+TEST_CASE("the defaults in the table of broker settings match those of the struct") {
   std::map<std::string, std::string> standards;
   for (const auto& key : broker_config_keys()) standards.emplace(key.name, key.standard);
   const broker_settings reported(standards);
@@ -40,7 +40,7 @@ TEST_CASE("the standards of the table of broker settings are those of the struct
   CHECK(settings.groups.consumer_size_max == reported.groups.consumer_size_max);
 }
 
-TEST_CASE("each setting of groups reaches their coordinators") {
+TEST_CASE("each group setting reaches the group coordinators") {
   const group_settings settings = broker_settings({{"group.initial.rebalance.delay.ms", "1"},
                                                    {"group.min.session.timeout.ms", "2"},
                                                    {"group.max.session.timeout.ms", "3"},
@@ -58,7 +58,7 @@ TEST_CASE("each setting of groups reaches their coordinators") {
   CHECK(settings.consumer_size_max == 7);
 }
 
-TEST_CASE("a broker setting that nobody understands, or with an impossible value, is refused by name") {
+TEST_CASE("an unknown broker setting or an invalid value is rejected with the setting's name") {
   CHECK(broker_refusal("group.unknown", "1").find("'group.unknown'") != std::string::npos);
   CHECK(broker_refusal("group.max.size", "many").find("group.max.size") != std::string::npos);
   CHECK(broker_refusal("group.max.size", "0").find("at least 1") != std::string::npos);
@@ -67,7 +67,7 @@ TEST_CASE("a broker setting that nobody understands, or with an impossible value
   CHECK(broker_refusal("log.cleanup.policy", "compact").empty());
 }
 
-TEST_CASE("broker settings override the options that stand for the same") {
+TEST_CASE("broker settings override the equivalent options") {
   const fake_cluster_options options = with_broker_configs({.broker_configs = {{"auto.create.topics.enable", "false"},
                                                                                {"num.partitions", "7"},
                                                                                {"default.replication.factor", "2"},

@@ -25,7 +25,7 @@ void store_by_hand(script& cluster, std::int64_t retention_ms = -1) {
   REQUIRE(cluster.ask(cluster.connect(), request, version).topics.at(0).partitions.at(0).error_code == 0);
 }
 
-TEST_CASE("offsets stored by hand are forgotten a retention after the last commit") {
+TEST_CASE("manually committed offsets expire one retention period after the last commit") {
   script cluster({.broker_configs = {{"offsets.retention.minutes", "1"}}});
   cluster.create_topic("t");
   store_by_hand(cluster);
@@ -49,7 +49,7 @@ TEST_CASE("a commit with a retention of its own is kept that long") {
   CHECK(offset_of_group(cluster) == -1);
 }
 
-TEST_CASE("members of the new protocol keep the offsets of what they read") {
+TEST_CASE("offsets of subscribed topics do not expire while a consumer protocol group has members") {
   script cluster({.broker_configs = {{"offsets.retention.minutes", "1"}}});
   const uuid id = cluster.create_topic("t");
   consumer_client one(cluster, "one", {"t"});
@@ -65,7 +65,7 @@ TEST_CASE("members of the new protocol keep the offsets of what they read") {
   CHECK(offset_of_group(cluster) == -1);
 }
 
-TEST_CASE("a transactional id that nobody uses is forgotten, with what partitions know of its producer") {
+TEST_CASE("an unused transactional id expires, together with its producer state in the partitions") {
   script cluster(
       {.broker_configs = {{"transactional.id.expiration.ms", "60000"}, {"producer.id.expiration.ms", "60000"}}});
   cluster.create_topic("t");
@@ -85,7 +85,7 @@ TEST_CASE("a transactional id that nobody uses is forgotten, with what partition
   CHECK(producer.produced("t", 1) == none);
 }
 
-TEST_CASE("a partition takes any sequence of a producer that it forgot") {
+TEST_CASE("a partition accepts any sequence number from an expired producer") {
   script cluster({.broker_configs = {{"producer.id.expiration.ms", "60000"}}});
   const uuid id = cluster.create_topic("t");
   const auto send = [&](std::int32_t sequence) {

@@ -43,7 +43,7 @@ sasl_authenticate_response log_in(script& cluster, connection_id client, const s
   return cluster.take<sasl_authenticate_response>(client);
 }
 
-TEST_CASE("a client that must log in gets versions, then mechanisms, and is served afterwards") {
+TEST_CASE("a SASL client gets the versions, then the mechanisms, and is served after authenticating") {
   script cluster(with_users());
   const auto client = cluster.connect();
   const auto versions = cluster.ask(
@@ -59,7 +59,7 @@ TEST_CASE("a client that must log in gets versions, then mechanisms, and is serv
   CHECK(cluster.core.state().login_count() == 1);
 }
 
-TEST_CASE("a request before the login ends the connection without an answer") {
+TEST_CASE("a request before authentication closes the connection without a response") {
   script cluster(with_users());
   const auto hasty = cluster.connect();
   cluster.send(hasty, protocol::metadata_request{});
@@ -74,7 +74,7 @@ TEST_CASE("a request before the login ends the connection without an answer") {
   CHECK(cluster.answers(curious) == 0);
 }
 
-TEST_CASE("a wrong password and an unknown user are refused in the same words, late, and the connection ends") {
+TEST_CASE("a wrong password and an unknown user get the same delayed error, and the connection closes") {
   script cluster(with_users());
   std::vector<std::string> texts;
   for (const char* user : {"alice", "nobody"}) {
@@ -95,7 +95,7 @@ TEST_CASE("a wrong password and an unknown user are refused in the same words, l
   CHECK(cluster.core.state().login_count() == 0);
 }
 
-TEST_CASE("a mechanism that is not offered is answered with those that are") {
+TEST_CASE("the response to a disabled mechanism lists the enabled mechanisms") {
   auto options = with_users();
   options.security.mechanisms = {"OAUTHBEARER"};
   script cluster(options);
@@ -109,7 +109,7 @@ TEST_CASE("a mechanism that is not offered is answered with those that are") {
   CHECK(cluster.is_closed(client));
 }
 
-TEST_CASE("a listener without logins says so and serves on") {
+TEST_CASE("a listener without SASL rejects a handshake and keeps serving requests") {
   script cluster;
   const auto client = cluster.connect();
   CHECK(code_of(cluster.ask(client, mechanism("PLAIN")).error_code) == broker_errc::illegal_sasl_state);
@@ -117,7 +117,7 @@ TEST_CASE("a listener without logins says so and serves on") {
   CHECK(cluster.ask(client, protocol::metadata_request{}).brokers.size() == 1);
 }
 
-TEST_CASE("a request in the middle of a login is answered with an error, and the connection ends") {
+TEST_CASE("a request during authentication gets an error, and the connection closes") {
   script cluster(with_users());
   const auto client = cluster.connect();
   (void)cluster.ask(client, mechanism("PLAIN"));
@@ -128,7 +128,7 @@ TEST_CASE("a request in the middle of a login is answered with an error, and the
   CHECK(cluster.is_closed(client));
 }
 
-TEST_CASE("before the login requests may be no larger than half a mebibyte") {
+TEST_CASE("requests before authentication are limited to 512 KiB") {
   script cluster(with_users());
   const auto client = cluster.connect();
   (void)cluster.ask(client, mechanism("PLAIN"));
@@ -151,7 +151,7 @@ TEST_CASE("a session that was not renewed in time ends with the next request") {
   CHECK(cluster.answers(client) == 0);
 }
 
-TEST_CASE("a session may be renewed on its connection, also after its end") {
+TEST_CASE("a session may be renewed on its connection, even after it has expired") {
   script cluster(with_users(10s));
   const auto client = cluster.connect();
   (void)log_in(cluster, client);
@@ -164,7 +164,7 @@ TEST_CASE("a session may be renewed on its connection, also after its end") {
   CHECK(cluster.core.state().login_count() == 3);
 }
 
-TEST_CASE("a session is renewed by who it belongs to, with the same mechanism") {
+TEST_CASE("reauthentication requires the same principal and the same mechanism") {
   script cluster(with_users(10s));
   const auto other_user = cluster.connect();
   (void)log_in(cluster, other_user);
@@ -182,7 +182,7 @@ TEST_CASE("a session is renewed by who it belongs to, with the same mechanism") 
   CHECK(cluster.is_closed(other_mechanism));
 }
 
-TEST_CASE("a login that fails while a session is renewed names that") {
+TEST_CASE("a failure during reauthentication is reported as such") {
   script cluster(with_users(10s));
   const auto client = cluster.connect();
   (void)log_in(cluster, client);
@@ -190,7 +190,7 @@ TEST_CASE("a login that fails while a session is renewed names that") {
   CHECK(cluster.is_closed(client));
 }
 
-TEST_CASE("nothing is renewed where sessions last for ever, nor twice within a second") {
+TEST_CASE("reauthentication is rejected if sessions never expire, or twice within a second") {
   script for_ever(with_users());
   const auto client = for_ever.connect();
   (void)log_in(for_ever, client);
@@ -207,7 +207,7 @@ TEST_CASE("nothing is renewed where sessions last for ever, nor twice within a s
   CHECK(log_in(cluster, hasty).error_code == 0);
 }
 
-TEST_CASE("a handshake behind a long poll is answered after it, however late") {
+TEST_CASE("a handshake after a long poll gets its response after the poll, however late") {
   script cluster(with_users(10s));
   const uuid id = cluster.create_topic("t");
   const auto client = cluster.connect();
@@ -229,7 +229,7 @@ std::vector<std::byte> sized(std::string_view token) {
   return out;
 }
 
-TEST_CASE("after a handshake in version 0 tokens come and go without headers") {
+TEST_CASE("after a version 0 handshake, SASL tokens are exchanged without headers") {
   if (net::check_mechanism("SCRAM-SHA-256")) {
     SUCCEED("no SCRAM without OpenSSL");
     return;
@@ -259,7 +259,7 @@ TEST_CASE("after a handshake in version 0 tokens come and go without headers") {
   CHECK(cluster.is_closed(refused));
 }
 
-TEST_CASE("a changed password counts for the next login, and a changed lifetime too") {
+TEST_CASE("a changed password or session lifetime applies to the next authentication") {
   script cluster(with_users());
   const auto old = cluster.connect();
   (void)log_in(cluster, old);
@@ -270,7 +270,7 @@ TEST_CASE("a changed password counts for the next login, and a changed lifetime 
   CHECK(log_in(cluster, cluster.connect(), "alice", "other").session_lifetime_ms == 5000);
 }
 
-TEST_CASE("access is given to who logged in") {
+TEST_CASE("ACLs apply to the authenticated user") {
   auto options = with_users();
   options.broker_configs = {{"authorizer.class.name", "StandardAuthorizer"}, {"super.users", "User:bob"}};
   script cluster(options);
@@ -287,7 +287,7 @@ TEST_CASE("access is given to who logged in") {
   CHECK(seen_by("alice", "sesame") == 1);
 }
 
-TEST_CASE("a certificate names its client where nobody logs in") {
+TEST_CASE("the client certificate determines the principal when SASL is not used") {
   script cluster({.broker_configs = {{"authorizer.class.name", "StandardAuthorizer"}, {"super.users", "User:CN=bob"}}});
   (void)cluster.create_topic("t");
   const auto client = cluster.connect();

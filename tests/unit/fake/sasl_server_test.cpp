@@ -59,7 +59,7 @@ net::credentials bearer(std::string_view token) {
 
 }  // namespace
 
-TEST_CASE("a user who knows the password is logged in, whatever characters it and the name have") {
+TEST_CASE("a user with the correct password authenticates, whatever characters the name and password contain") {
   const std::string mechanism = GENERATE("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
   if (net::check_mechanism(mechanism)) {
     CHECK_FALSE(fake::make_sasl_server(mechanism, accounts, "nonce"));
@@ -80,14 +80,14 @@ TEST_CASE("a user who knows the password is logged in, whatever characters it an
                    mechanism));
 }
 
-TEST_CASE("a token is taken or refused as its judge says, and the refusal is told twice") {
+TEST_CASE("a token is accepted or rejected by the validator, and a rejection is reported twice") {
   CHECK(log_in(bearer("good.token")).user == "bob");
   const auto refusal = log_in(bearer("bad.token"));
   CHECK(refusal.code == broker_errc::sasl_authentication_failed);
   CHECK(refusal.text == R"({"status":"invalid_token"})");
 }
 
-TEST_CASE("messages that no client of a mechanism sends are refused in Kafka's words") {
+TEST_CASE("malformed SASL messages are rejected with Kafka's error texts") {
   const auto answer = [](std::string_view mechanism, std::string_view bytes) {
     return fake::make_sasl_server(mechanism, accounts, "nonce", true)->received(bytes).text;
   };

@@ -9,7 +9,7 @@
 
 using kafka::test::errors_of;
 
-TEST_CASE("the ready log handler writes time, level and text in one line") {
+TEST_CASE("log_to_stderr writes the time, level and text on one line") {
   kafka::producer_config config;
   config.log = kafka::log_to_stderr;
   const std::string text = errors_of([&] { config.log(kafka::log_level::warning, "b1:9092: connection refused"); });
@@ -18,7 +18,7 @@ TEST_CASE("the ready log handler writes time, level and text in one line") {
       text, std::regex(R"(20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z warning b1:9092: connection refused\n)")));
 }
 
-TEST_CASE("the ready log handler writes control characters as escapes and leaves other text alone") {
+TEST_CASE("log_to_stderr escapes control characters and leaves other text unchanged") {
   const std::string text = errors_of([] {
     kafka::log_to_stderr(kafka::log_level::info,
                          "a\nb\x1b[31m\x7f \xc2\x9b"

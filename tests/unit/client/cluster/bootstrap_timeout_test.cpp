@@ -68,7 +68,8 @@ class unreachable_cluster {
   network_actions out_;
 };
 
-TEST_CASE("calls fail for good, with every cause, when all bootstrap servers have refused for long enough") {
+TEST_CASE(
+    "calls fail permanently with every cause when all bootstrap servers have refused connections for long enough") {
   unreachable_cluster cluster(500ms);
   const auto took = cluster.fail_until_given_up(nobody_listens, refusal::none);
   CHECK(took >= 500ms);
@@ -80,14 +81,14 @@ TEST_CASE("calls fail for good, with every cause, when all bootstrap servers hav
              Contains("b:2: Connection refused") && Contains("; check that the broker is running"));
 }
 
-TEST_CASE("of silent servers each gets one attempt") {
+TEST_CASE("each unresponsive bootstrap server gets one attempt") {
   unreachable_cluster cluster(500ms);
   const error silence(client_errc::request_timed_out, "no answer");
   CHECK(cluster.fail_until_given_up(silence, refusal::none, 2000ms) == 4000ms);
   CHECK_THAT(cluster.reason().cause(), Contains("(security.protocol)"));
 }
 
-TEST_CASE("calls wait while a name server is busy, and without a limit") {
+TEST_CASE("calls keep waiting while the name server is busy or no bootstrap timeout is set") {
   CHECK(unreachable_cluster(500ms).fail_until_given_up({client_errc::resolve_failed, "busy"}, refusal::passing) >= 10s);
   CHECK(unreachable_cluster(0ms).fail_until_given_up(nobody_listens, refusal::none) >= 10s);
 }
@@ -99,7 +100,7 @@ TEST_CASE("once a broker has accepted the client, outages are waited out") {
   CHECK(cluster.errors().empty());
 }
 
-TEST_CASE("while calls wait for a first broker, one line says why") {
+TEST_CASE("the cause is logged once while calls wait for the first broker") {
   unreachable_cluster cluster(0ms);
   (void)cluster.fail_until_given_up(nobody_listens, refusal::none);
   const std::vector<std::string> lines = cluster.errors();
@@ -108,7 +109,7 @@ TEST_CASE("while calls wait for a first broker, one line says why") {
                            Contains("; check that the broker is running"));
 }
 
-TEST_CASE("a token that cannot be had ends the first contact, one that takes its time does not") {
+TEST_CASE("bootstrapping fails if a token cannot be obtained, but not if it is only slow") {
   unreachable_cluster cluster(500ms);
   network_actions out;
   (void)cluster.directory().acquire(-1, lane::control, cluster.now(), out);
@@ -120,7 +121,7 @@ TEST_CASE("a token that cannot be had ends the first contact, one that takes its
   CHECK_THAT(cluster.reason().cause(), Contains("idp:443: no answer"));
 }
 
-TEST_CASE("waiting producers hear of the end even if the last failure is the same as before") {
+TEST_CASE("waiting producers are notified of the bootstrap timeout even if the last failure is unchanged") {
   connection_config config;
   config.bootstrap_connect_timeout = 500ms;
   core client({.connection = config, .bootstrap = {{-1, "a", 1, {}}}});
@@ -144,7 +145,7 @@ TEST_CASE("waiting producers hear of the end even if the last failure is the sam
   CHECK(now < first_attempt + 2s);
 }
 
-TEST_CASE("an error that names the setting gets no second advice") {
+TEST_CASE("no advice is added to an error that already names the setting") {
   const error tls = error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, "a:1: the port uses TLS"},
                                            "; set security.protocol");
   CHECK(with_advice(tls) == tls);

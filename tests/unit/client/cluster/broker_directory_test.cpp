@@ -36,7 +36,7 @@ TEST_CASE_METHOD(fixture, "each lane of a node has a connection of its own") {
   REQUIRE(directory.acquire(-1, lane::fetch, start, out) == state::connecting);
 }
 
-TEST_CASE_METHOD(fixture, "a broker that cannot be reached is tried again after growing pauses of at most a second") {
+TEST_CASE_METHOD(fixture, "an unreachable broker is retried with a backoff of at most one second") {
   steady_time now = start;
   auto pause = 0ms;
   for (int attempt = 0; attempt < 12; ++attempt) {
@@ -51,7 +51,8 @@ TEST_CASE_METHOD(fixture, "a broker that cannot be reached is tried again after 
   REQUIRE(pause >= 800ms);
 }
 
-TEST_CASE_METHOD(fixture, "what logins wait for explains late requests, unless a connection has failed") {
+TEST_CASE_METHOD(fixture,
+                 "a pending authentication is the reported cause of late requests, unless a connection has failed") {
   const error awaited(client_errc::connect_failed, "no token yet");
   directory.login_awaited(awaited, false, start);
   CHECK(directory.last_failure() == awaited);
@@ -64,7 +65,7 @@ TEST_CASE_METHOD(fixture, "what logins wait for explains late requests, unless a
   CHECK_FALSE(directory.awaits_login());
 }
 
-TEST_CASE_METHOD(fixture, "an outage is logged when it begins, after growing pauses and when it ends") {
+TEST_CASE_METHOD(fixture, "an outage is logged when it begins, at increasing intervals and when it ends") {
   directory.learn({{1, "a", 1, {}}}, out);
   const std::int32_t server = directory.describe(-1) == "a:1" ? -1 : -2;  // the same broker
   directory.ready(connect(server, lane::fetch, start), {}, out);
@@ -85,7 +86,7 @@ TEST_CASE_METHOD(fixture, "an outage is logged when it begins, after growing pau
   CHECK(lines[6] == action::write_log{log_level::info, "connected to a:1 (id 1) again"});
 }
 
-TEST_CASE_METHOD(fixture, "an idle connection that ends is no failure and may be opened again at once") {
+TEST_CASE_METHOD(fixture, "a closed idle connection is not a failure and may be reopened immediately") {
   const connection_id made = connect(-1, lane::control, start);
   directory.ready(made, {}, out);
   (void)directory.closed(made, error(client_errc::connection_lost), start, out);
@@ -93,7 +94,7 @@ TEST_CASE_METHOD(fixture, "an idle connection that ends is no failure and may be
   REQUIRE_FALSE(directory.last_failure());
 }
 
-TEST_CASE_METHOD(fixture, "that somebody is no broker is not forgotten when it then says nothing") {
+TEST_CASE_METHOD(fixture, "a not_kafka error is kept when the peer later stops responding") {
   steady_time now = start;
   for (const client_errc each : {client_errc::not_kafka, client_errc::request_timed_out}) {
     (void)directory.closed(connect(-1, lane::control, now), error(each), now, out);
@@ -140,7 +141,7 @@ TEST_CASE_METHOD(fixture, "a broker gets a connection of its own if the bootstra
   CHECK(connect(2, lane::control, start) != made);
 }
 
-TEST_CASE_METHOD(fixture, "a broker that pauses is asked what any can answer only if there is no other") {
+TEST_CASE_METHOD(fixture, "a throttled broker gets requests for any broker only if no other broker is available") {
   directory.update({{1, "x", 1, {}}, {2, "y", 1, {}}}, out);
   directory.ready(connect(1, lane::control, start), {}, out);
   REQUIRE(directory.choose(lane::control, start) == 1);
@@ -151,13 +152,14 @@ TEST_CASE_METHOD(fixture, "a broker that pauses is asked what any can answer onl
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "an answer without brokers forgets none") {
+TEST_CASE_METHOD(fixture, "a metadata response without brokers does not remove known brokers") {
   directory.update({{1, "x", 1, {}}}, out);
   directory.update({}, out);
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "any broker means a connected one, then a known one, then a bootstrap server") {
+TEST_CASE_METHOD(fixture,
+                 "a request for any broker prefers a connected broker, then a known one, then a bootstrap server") {
   REQUIRE(directory.choose(lane::control, start).value() < 0);
   directory.update({{1, "x", 1, {}}, {2, "y", 2, {}}}, out);
   REQUIRE(directory.choose(lane::control, start).value() > 0);
@@ -165,13 +167,13 @@ TEST_CASE_METHOD(fixture, "any broker means a connected one, then a known one, t
   REQUIRE(directory.choose(lane::control, start) == -2);
 }
 
-TEST_CASE_METHOD(fixture, "when every known broker is gone the bootstrap servers are the way back") {
+TEST_CASE_METHOD(fixture, "the client falls back to the bootstrap servers when all known brokers are gone") {
   directory.update({{1, "x", 1, {}}}, out);
   (void)directory.closed(connect(1, lane::control, start), error(client_errc::connect_failed), start, out);
   REQUIRE(directory.choose(lane::control, start).value() < 0);
 }
 
-TEST_CASE_METHOD(fixture, "a client that is called outdated goes back to the bootstrap servers, one after the other") {
+TEST_CASE_METHOD(fixture, "a client that must rebootstrap tries the bootstrap servers in turn") {
   const std::int32_t first = directory.choose(lane::control, start).value();
   const connection_id asked = connect(first, lane::control, start);
   directory.ready(asked, {}, out);
@@ -196,7 +198,7 @@ TEST_CASE_METHOD(fixture, "a client that is called outdated goes back to the boo
   REQUIRE(directory.find(produces));
 }
 
-TEST_CASE("without recovery the brokers that metadata named are all there are") {
+TEST_CASE("without metadata recovery, only the brokers in the metadata are used") {
   broker_directory directory({.metadata_recovery = metadata_recovery::none}, {{-1, "one", 1, {}}}, 7);
   network_actions out;
   REQUIRE(directory.choose(lane::control, start) == -1);
@@ -211,7 +213,7 @@ TEST_CASE("without recovery the brokers that metadata named are all there are") 
   REQUIRE(directory.choose(lane::control, next) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "when nobody tells about the cluster the bootstrap servers are asked first, once") {
+TEST_CASE_METHOD(fixture, "when no broker returns metadata, the bootstrap servers are tried first, once") {
   directory.update({{1, "x", 1, {}}}, out);
   const connection_id made = connect(1, lane::control, start);
   directory.ready(made, {}, out);
@@ -222,7 +224,7 @@ TEST_CASE_METHOD(fixture, "when nobody tells about the cluster the bootstrap ser
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "there is no choice while all back off, and it says when there will be") {
+TEST_CASE_METHOD(fixture, "no broker is chosen while all are in backoff, and the next retry time is returned") {
   for (const std::int32_t id : {-1, -2}) {
     (void)directory.closed(connect(id, lane::control, start), error(client_errc::connect_failed), start, out);
   }
@@ -232,7 +234,7 @@ TEST_CASE_METHOD(fixture, "there is no choice while all back off, and it says wh
   REQUIRE(directory.choose(lane::control, next));
 }
 
-TEST_CASE_METHOD(fixture, "a node that metadata does not name is unknown") {
+TEST_CASE_METHOD(fixture, "a node that is not in the metadata is unknown") {
   REQUIRE(directory.acquire(42, lane::control, start, out) == state::unknown);
 }
 

@@ -25,7 +25,7 @@ struct known_cluster {
 };
 
 TEST_CASE_METHOD(known_cluster,
-                 "connections name the cluster and the broker that metadata named, and no bootstrap server") {
+                 "connections carry the cluster id and node id from the metadata, except those to bootstrap servers") {
   const auto broker = opened(5);
   CHECK(broker.cluster_id == "cluster");
   CHECK(broker.node_id == 5);
@@ -34,7 +34,7 @@ TEST_CASE_METHOD(known_cluster,
   CHECK(bootstrap.node_id == -1);
 }
 
-TEST_CASE("brokers are told nothing of the kind where they are not to check") {
+TEST_CASE("no cluster id or node id is sent when the check is disabled") {
   broker_directory directory({.check_cluster = false}, {{-1, "bootstrap", 1, {}}}, 7);
   network_actions out;
   directory.update({{5, "a", 2, {}}}, out);
@@ -45,8 +45,7 @@ TEST_CASE("brokers are told nothing of the kind where they are not to check") {
   CHECK(opened.node_id == -1);
 }
 
-TEST_CASE_METHOD(known_cluster,
-                 "after another broker answered at its address the bootstrap servers are asked, not that address") {
+TEST_CASE_METHOD(known_cluster, "the client rebootstraps after a different broker responds at a known address") {
   const auto broker = opened(5);
   REQUIRE(directory.choose(lane::control, now) == 5);
   REQUIRE(directory.closed(broker.connection, error(broker_errc::rebootstrap_required), now, out));

@@ -13,7 +13,8 @@ using state = broker_directory::state;
 const steady_time begin{1h};
 const error wrong_password(client_errc::authentication_failed, "wrong password");
 
-TEST_CASE("a user's first call after a refusal logs in again, what nobody waits for after ten seconds") {
+TEST_CASE(
+    "after an authentication failure, the next user call retries immediately and background work after ten seconds") {
   login_gate gate;
   REQUIRE_FALSE(gate.closed(begin));
   gate.refused(wrong_password, begin);
@@ -24,7 +25,7 @@ TEST_CASE("a user's first call after a refusal logs in again, what nobody waits 
   CHECK_FALSE(gate.closed(begin + 1ms));
 }
 
-TEST_CASE("a user who calls without a pause logs in a few times a minute") {
+TEST_CASE("continuous calls cause only a few authentication attempts per minute") {
   login_gate gate;
   int logins = 0;
   for (steady_time now = begin; now < begin + 60s; now += 10ms) {
@@ -61,7 +62,7 @@ class refusing_cluster {
   connection_id last_ = 0;
 };
 
-TEST_CASE("one refused login is not repeated at the other brokers") {
+TEST_CASE("rejected credentials are not retried on the other brokers") {
   refusing_cluster cluster;
   REQUIRE(cluster.connect(begin) == state::connecting);
   cluster.refuse(refusal::login, begin);
@@ -80,7 +81,7 @@ TEST_CASE("one refused login is not repeated at the other brokers") {
   CHECK(cluster.directory().acquire(-1, lane::produce, begin + 1s, out) == state::connecting);
 }
 
-TEST_CASE("the other brokers are tried where one has a wrong certificate, until all have") {
+TEST_CASE("the other brokers are tried if one has an invalid certificate, until all have failed") {
   refusing_cluster cluster;
   for (int broker = 0; broker != 3; ++broker) {
     REQUIRE_FALSE(cluster.directory().why_refused(any_node, begin));
@@ -92,7 +93,7 @@ TEST_CASE("the other brokers are tried where one has a wrong certificate, until 
   CHECK(cluster.connect(begin + 10s) == state::connecting);
 }
 
-TEST_CASE("brokers that cannot be reached after they refused a client are tried again after pauses") {
+TEST_CASE("brokers that become unreachable after rejecting a client are retried with backoff") {
   refusing_cluster cluster;
   for (int broker = 0; broker != 3; ++broker) {
     REQUIRE(cluster.connect(begin) == state::connecting);
@@ -105,7 +106,7 @@ TEST_CASE("brokers that cannot be reached after they refused a client are tried 
   CHECK(attempts == 3);
 }
 
-TEST_CASE("a broker that refuses a client which others take is left alone for a while") {
+TEST_CASE("a broker that rejects a client that other brokers accept is avoided for a while") {
   refusing_cluster cluster;
   REQUIRE(cluster.connect(begin) == state::connecting);
   cluster.accept();
@@ -120,7 +121,7 @@ TEST_CASE("a broker that refuses a client which others take is left alone for a 
   CHECK(cluster.directory().acquire(1, lane::produce, begin + 10s, out) == state::connecting);
 }
 
-TEST_CASE("names that cannot be looked up fail calls at once after bootstrap.resolve.timeout.ms") {
+TEST_CASE("calls fail immediately when host names stay unresolvable for bootstrap.resolve.timeout.ms") {
   const error no_name(client_errc::resolve_failed, "a: no such host");
   for (const auto limit : {0ms, 500ms}) {
     connection_config config;

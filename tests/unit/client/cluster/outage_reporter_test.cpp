@@ -16,7 +16,7 @@ error moved(const std::string& broker) {
   return {broker_errc::not_leader_or_follower, "Fetch to " + broker};
 }
 
-TEST_CASE("a problem is told once after it has lasted, and its end, too") {
+TEST_CASE("a problem is reported once after it has persisted, and so is its end") {
   outage_reporter watch;
   const error why(broker_errc::coordinator_load_in_progress);
   watch.observe(subject::group, why, start);
@@ -30,7 +30,7 @@ TEST_CASE("a problem is told once after it has lasted, and its end, too") {
   CHECK_FALSE(over[0].why);
 }
 
-TEST_CASE("the user knows of a problem from when it is told until it ends") {
+TEST_CASE("a problem counts as reported from its report until it ends") {
   outage_reporter watch;
   watch.observe(subject::brokers, error(client_errc::connect_failed), start);
   CHECK_FALSE(watch.has_reported(subject::brokers));
@@ -41,7 +41,7 @@ TEST_CASE("the user knows of a problem from when it is told until it ends") {
   CHECK_FALSE(watch.has_reported(subject::brokers));
 }
 
-TEST_CASE("a problem that has lasted already is told at once") {
+TEST_CASE("a problem that has already persisted is reported immediately") {
   outage_reporter watch;
   watch.observe(subject::group, error(client_errc::timed_out), start, true);
   CHECK(watch.take(start).size() == 1);
@@ -56,7 +56,7 @@ TEST_CASE("a repeated request reports the problem again, but not earlier than th
   CHECK(watch.take(start + 12s).size() == 1);
 }
 
-TEST_CASE("stalled partitions are over when the last one that was told makes progress") {
+TEST_CASE("a stall ends when the last reported partition makes progress") {
   outage_reporter watch;
   watch.observe(subject::stalled, {{"t-0", moved("b1")}, {"t-1", moved("b1")}}, start);
   REQUIRE(watch.take(start).size() == 1);
@@ -68,7 +68,7 @@ TEST_CASE("stalled partitions are over when the last one that was told makes pro
   CHECK_FALSE(over[0].why);
 }
 
-TEST_CASE("partitions that are stalled for one reason are told in one error") {
+TEST_CASE("partitions that are stalled for the same reason are reported in one error") {
   outage_reporter watch;
   watch.observe(subject::stalled, {{"t-0", moved("one")}, {"t-1", moved("two")}, {"t-2", moved("one")}}, start);
   const std::vector<outage> reported = watch.take(start);
@@ -97,7 +97,7 @@ TEST_CASE("a stall lasts from check to check, and any progress ends it") {
   CHECK(clock.lasts() == 0s);
 }
 
-TEST_CASE("a process that was stopped for an hour is not stalled for an hour") {
+TEST_CASE("time during which the process was suspended does not count as a stall") {
   stall_clock clock;
   clock.check(true, 0, 1s);
   clock.check(true, 0, 1h);

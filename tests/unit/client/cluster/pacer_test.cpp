@@ -80,13 +80,13 @@ void check_growing(const std::vector<milliseconds>& pauses) {
   }
 }
 
-TEST_CASE("after two answers in vain each further request waits longer, whatever the error") {
+TEST_CASE("after two unproductive responses, each further request waits longer, whatever the error") {
   for (const auto code : {broker_errc::unknown_member_id, broker_errc::not_coordinator, broker_errc{999}}) {
     check_growing(asking().pauses(protocol::heartbeat_request{}, refused(code), 8));
   }
 }
 
-TEST_CASE("an answer without an error that says nothing is one in vain") {
+TEST_CASE("an empty response without an error counts as unproductive") {
   protocol::list_offsets_response no_offset;
   no_offset.topics.emplace_back().partitions.emplace_back().offset = -1;
   check_growing(asking(owner::fetcher).pauses(protocol::list_offsets_request{}, no_offset, 8));
@@ -100,7 +100,7 @@ TEST_CASE("an answer without an error that says nothing is one in vain") {
       asking().pauses(protocol::consumer_group_heartbeat_request{}, protocol::consumer_group_heartbeat_response{}, 8));
 }
 
-TEST_CASE("other generations and member ids do not make it another question") {
+TEST_CASE("requests that differ only in generation or member id count as the same request") {
   asking self;
   protocol::join_group_request join;
   for (int attempt = 0; attempt < 3; ++attempt) {
@@ -113,7 +113,7 @@ TEST_CASE("other generations and member ids do not make it another question") {
   }
 }
 
-TEST_CASE("a topic that was not asked about before is looked up at once, whatever became of the others") {
+TEST_CASE("a new topic is looked up immediately, regardless of earlier lookups of other topics") {
   asking self(owner::metadata);
   protocol::metadata_request request;
   protocol::metadata_response response;
@@ -125,7 +125,7 @@ TEST_CASE("a topic that was not asked about before is looked up at once, whateve
   }
 }
 
-TEST_CASE("one good answer makes up for all before it") {
+TEST_CASE("one successful response resets the backoff") {
   asking self;
   (void)self.pauses(protocol::heartbeat_request{}, refused(broker_errc::unknown_server_error), 6);
   (void)self.ask(protocol::heartbeat_request{});
@@ -133,14 +133,14 @@ TEST_CASE("one good answer makes up for all before it") {
   check_growing(self.pauses(protocol::heartbeat_request{}, refused(broker_errc::unknown_server_error), 8));
 }
 
-TEST_CASE("requests from long ago do not count") {
+TEST_CASE("old requests do not count towards the backoff") {
   asking self;
   (void)self.pauses(protocol::heartbeat_request{}, refused(broker_errc::unknown_server_error), 6);
   self.now += 10min;
   check_growing(self.pauses(protocol::heartbeat_request{}, refused(broker_errc::unknown_server_error), 8));
 }
 
-TEST_CASE("a caller that pauses between attempts waits no longer") {
+TEST_CASE("a caller that already backs off between attempts gets no extra delay") {
   asking self;
   for (milliseconds own = 16ms; own < 2s; own = std::min<milliseconds>(own * 2, 2s)) {
     REQUIRE(self.ask(protocol::end_txn_request{}) == self.now);
@@ -158,7 +158,7 @@ TEST_CASE("successful requests may be repeated at any rate") {
   CHECK(self.pauses(protocol::offset_commit_request{}, response, 100) == std::vector<milliseconds>(100, 0ms));
 }
 
-TEST_CASE("goodbyes, produced records and admin calls are never held up") {
+TEST_CASE("leave requests, produce requests and admin calls are never delayed") {
   const auto none = std::vector<milliseconds>(10, 0ms);
   protocol::leave_group_response refused_leave;
   refused_leave.error_code = 25;
@@ -184,7 +184,7 @@ TEST_CASE("long polls at the end of a log follow each other at once, however sho
   }
 }
 
-TEST_CASE("a fetch that moves on is never held up, one whose records lead nowhere is") {
+TEST_CASE("a fetch that advances is never delayed, but one whose records make no progress is") {
   asking moving(owner::fetcher);
   for (int offset = 0; offset < 50; ++offset) {
     REQUIRE(moving.ask(fetch_at(offset)) == moving.now);
@@ -194,13 +194,13 @@ TEST_CASE("a fetch that moves on is never held up, one whose records lead nowher
   check_growing(standing.pauses(fetch_at(5), fetched("records"), 8));
 }
 
-TEST_CASE("fetches that are answered at once with errors or with nothing wait") {
+TEST_CASE("fetches back off if they immediately return errors or no records") {
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetched("", broker_errc::offset_out_of_range), 8));
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetched(""), 8));
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), protocol::fetch_response{}, 8));
 }
 
-TEST_CASE("requests without an answer count, but not those that an older broker wants in another form") {
+TEST_CASE("requests without a response count towards the backoff, but version downgrades do not") {
   asking self;
   for (const auto& [code, waits] :
        {std::pair{client_errc::value_not_encodable, false}, std::pair{client_errc::connection_lost, true}}) {

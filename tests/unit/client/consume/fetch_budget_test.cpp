@@ -52,7 +52,7 @@ TEST_CASE("fetching does not read further ahead while polls always find records"
   }
 }
 
-TEST_CASE("polls that lack records although much waits wake fetching up") {
+TEST_CASE("fetching resumes if polls find no records although much data is buffered") {
   fetching one;
   const std::size_t ahead = one.fetch_until_full();
   REQUIRE(one.budget.run_out());  // all of it belongs to paused partitions
@@ -61,7 +61,7 @@ TEST_CASE("polls that lack records although much waits wake fetching up") {
   REQUIRE(one.fetch_until_full() == 2 * ahead);
 }
 
-TEST_CASE("a small limit is the window from the beginning") {
+TEST_CASE("a small prefetch limit is used as the initial window") {
   fetch_budget budget(1000);
   budget.charge(999);
   REQUIRE_FALSE(budget.exhausted());

@@ -35,7 +35,7 @@ TEST_CASE("a record waits only for earlier ones with its key, and the earliest i
   REQUIRE(schedule.all().bytes == 30);
 }
 
-TEST_CASE("the position stays at the first record that is not handled, and what lies beyond is known") {
+TEST_CASE("the position stays at the first unprocessed record, and later processed ranges are tracked") {
   key_schedule schedule;
   const auto one = schedule.open(100, 4);
   std::map<std::int64_t, key_schedule::ticket> records;
@@ -58,7 +58,7 @@ TEST_CASE("the position stays at the first record that is not handled, and what 
   REQUIRE(schedule.beyond(one).ranges.empty());
 }
 
-TEST_CASE("a line that ends keeps what closes its gaps, and drops what nobody has begun behind them") {
+TEST_CASE("an ending line keeps the records that fill its gaps and drops later ones that have not started") {
   key_schedule schedule;
   const auto one = schedule.open(0, -1);
   for (std::int64_t offset = 0; offset < 10; ++offset) {
@@ -82,7 +82,7 @@ TEST_CASE("a line that ends keeps what closes its gaps, and drops what nobody ha
   REQUIRE(schedule.is_still());
 }
 
-TEST_CASE("records in hand of a line that was closed keep others with their keys waiting") {
+TEST_CASE("in-progress records of a closed line still block other records with the same keys") {
   key_schedule schedule;
   const auto gone = schedule.open(0, -1);
   const auto running = schedule.add(gone, 0, 0, 'k', 1);
@@ -114,7 +114,7 @@ TEST_CASE("nothing follows a record that failed until its line is closed") {
   REQUIRE(schedule.take() == later);
 }
 
-TEST_CASE("a thread may take records with one key together, and what it does not begin keeps its place") {
+TEST_CASE("a thread may take several records with one key, and those it does not start keep their place") {
   key_schedule schedule;
   const auto one = schedule.open(0, -1);
   const auto first = schedule.add(one, 0, 0, 'k', 1);
@@ -133,7 +133,7 @@ TEST_CASE("a thread may take records with one key together, and what it does not
   REQUIRE(schedule.take_next(second) == none);
 }
 
-TEST_CASE("a line that is rewound forgets the lost records, and those in hand keep their keys waiting") {
+TEST_CASE("a rewound line forgets the lost records, and in-progress records still block their keys") {
   key_schedule schedule;
   const auto one = schedule.open(0, 0);
   for (const std::uint64_t key : {1U, 2U, 3U, 4U, 1U}) (void)schedule.add(one, schedule.end(one), 0, key, 1);
@@ -206,7 +206,7 @@ class plain_model {
   std::vector<record> records;
 };
 
-TEST_CASE("whatever threads do, keys keep their order, and what counts as handled is handled") {
+TEST_CASE("keys keep their order and only processed records count as processed, in any interleaving of threads") {
   const test::seeds tried(300);
   for (std::uint64_t seed = tried.first; seed < tried.first + tried.count; ++seed) {
     INFO("again: KAFKA_SIM_FIRST=" << seed << " KAFKA_SIM_SEEDS=1");

@@ -43,7 +43,7 @@ struct lookup_fixture {
   offset_lookups lookups{offsets};
 };
 
-TEST_CASE_METHOD(lookup_fixture, "a look-up waits for earlier commits, also repeated ones, and not for later ones") {
+TEST_CASE_METHOD(lookup_fixture, "a lookup waits for earlier commits, including retried ones, but not for later ones") {
   const int kind = GENERATE(0, 1, 2);
   commit(10);
   send_commit();
@@ -64,13 +64,13 @@ TEST_CASE_METHOD(lookup_fixture, "a look-up waits for earlier commits, also repe
   CHECK(sends_fetch());
 }
 
-TEST_CASE_METHOD(lookup_fixture, "a look-up does not wait for commits of other partitions") {
+TEST_CASE_METHOD(lookup_fixture, "a lookup does not wait for commits of other partitions") {
   commit(10);
   lookups.add_manual({"t", 1});
   CHECK(sends_fetch());
 }
 
-TEST_CASE_METHOD(lookup_fixture, "a look-up ignores the response to a request that was sent before it") {
+TEST_CASE_METHOD(lookup_fixture, "a lookup ignores the response to a request that was sent before it") {
   lookups.add_call(1, {zero}, never);
   lookups.add_manual(zero);
   REQUIRE(sends_fetch());
@@ -101,7 +101,7 @@ TEST_CASE_METHOD(lookup_fixture,
   CHECK_FALSE(sends_fetch());
 }
 
-TEST_CASE_METHOD(lookup_fixture, "a call that waits for a commit until its deadline says so") {
+TEST_CASE_METHOD(lookup_fixture, "a lookup that times out waiting for a commit reports that cause") {
   commit(10);
   lookups.add_call(1, {zero}, now + 1s);
   CHECK_FALSE(sends_fetch());

@@ -48,7 +48,7 @@ TEST_CASE("stored progress of all versions is read") {
   }
 }
 
-TEST_CASE("stored progress holds only for the place that it was written for") {
+TEST_CASE("stored progress is valid only for the group, partition and offset that it was written for") {
   const processed_ranges handled{{{1001, 1500}}, 2};
   const std::string text = text_of(handled, somewhere);
   REQUIRE(read_handled(text, somewhere) == handled);
@@ -72,7 +72,7 @@ TEST_CASE("records that replaced the handled ones are not covered") {
   for (const std::int64_t offset : {9, 20, 29, 31}) REQUIRE_FALSE(handled.covers(offset, 5));
 }
 
-TEST_CASE("of too many ranges the first are committed, far below what brokers allow") {
+TEST_CASE("if there are too many ranges, the first ones are committed, well below the brokers' size limit") {
   processed_ranges handled{{}, 3};
   std::int64_t at = 1001;
   for (int count = 0; count < 20'000; ++count) {
@@ -89,7 +89,7 @@ TEST_CASE("of too many ranges the first are committed, far below what brokers al
   REQUIRE(read->ranges == handled.ranges);
 }
 
-TEST_CASE("no other text is taken for stored progress, whatever it is") {
+TEST_CASE("unrelated commit metadata is never parsed as stored progress") {
   const std::string good = text_of({{{1001, 1500}, {1600, 1700}}, 2}, somewhere);
   for (const std::string text : {"", "asio-kafka:", "asio-kafka:1:", "asio-kafka:1:AAAA", "a user's own words"}) {
     REQUIRE_FALSE(read_handled(text, somewhere));

@@ -90,8 +90,9 @@ TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, a
   CHECK(filter.metadata_for(at(10)).empty());
 }
 
-TEST_CASE_METHOD(filtered_partition,
-                 "of version 1, records are skipped and passed on only if no earlier one of their key is delivered") {
+TEST_CASE_METHOD(
+    filtered_partition,
+    "with version 1 metadata, a record is skipped and carried over only if no earlier one with its key is delivered") {
   skip_filter filter(test::version_1_text({{{11, 20}}, 3}, at(10)), 10);
   REQUIRE(filter.accepts(set_of(10, {3}), "g"));
   for (int pass = 0; pass < 2; ++pass) {

@@ -6,7 +6,7 @@
 namespace kafka::client {
 namespace {
 
-TEST_CASE("where the user has set no log, errors alone go to standard error") {
+TEST_CASE("without a log handler, only errors go to standard error") {
   const log_handler log = safe_log({});
   const std::string text = test::errors_of([&] {
     log(log_level::warning, "a broker is away");

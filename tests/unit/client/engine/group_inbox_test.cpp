@@ -22,7 +22,7 @@ action::change_group renaming(std::int32_t generation) {
   return out;
 }
 
-TEST_CASE("a new generation holds at once only if no decision waits for the polling thread") {
+TEST_CASE("a new generation applies immediately only if no assignment change waits for the polling thread") {
   group_inbox inbox;
   CHECK_FALSE(inbox.add(renaming(4)));
   CHECK(inbox.generation() == 4);
@@ -32,7 +32,7 @@ TEST_CASE("a new generation holds at once only if no decision waits for the poll
   CHECK(inbox.generation() == 4);
 }
 
-TEST_CASE("a loss is the reason of the revocations that wait before it") {
+TEST_CASE("pending revocations get the reason of a later partition loss") {
   group_inbox inbox;
   REQUIRE(inbox.add(change_of(decided::revoking, 1)));
   REQUIRE(inbox.add(change_of(decided::lost, 2, error(client_errc::timed_out))));

@@ -16,7 +16,7 @@ struct table_of_member {
   const topic_partition second{"t", 1};
 };
 
-TEST_CASE_METHOD(table_of_member, "what was fetched before a seek is outdated") {
+TEST_CASE_METHOD(table_of_member, "records that were fetched before a seek are outdated") {
   REQUIRE(table.begin_assignment());
   table.assign(first, position::at(5));
   fetched before;

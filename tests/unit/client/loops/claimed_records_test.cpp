@@ -10,7 +10,7 @@
 namespace kafka::client {
 namespace {
 
-TEST_CASE("each record that a thread has taken is begun by it or taken back, never both") {
+TEST_CASE("each claimed record is either started by its thread or taken back, never both") {
   constexpr key_schedule::ticket rounds = 3000;
   constexpr key_schedule::ticket size = 16;
   claimed_records taken;

@@ -8,7 +8,7 @@ namespace {
 
 constexpr std::size_t mebibyte = 1'048'576;
 
-TEST_CASE("a record may have a mebibyte, or as much as a batch where that is more, and a request four mebibytes") {
+TEST_CASE("the default limits are 1 MiB or the batch size per record, and 4 MiB per request") {
   producer_config config{.bootstrap_servers = "a:9092"};
   for (const std::size_t batch : {std::size_t{1}, std::size_t{16'384}, std::size_t{1'000'000}, 3 * mebibyte}) {
     config.batch_bytes_max = batch;
@@ -19,7 +19,7 @@ TEST_CASE("a record may have a mebibyte, or as much as a batch where that is mor
   }
 }
 
-TEST_CASE("a size that is set bounds records, batches and requests") {
+TEST_CASE("an explicit maximum request size limits records, batches and requests") {
   for (const std::int32_t size : {1, 500, 100'000, 900'000}) {
     const produce_limits limits = limits_of({.bootstrap_servers = "a:9092", .request_bytes_max = size});
     REQUIRE(limits.record == static_cast<std::size_t>(size));

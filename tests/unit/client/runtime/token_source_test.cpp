@@ -87,7 +87,7 @@ TEST_CASE("all callers wait for one token request, and later ones get the token 
   CHECK(all.questions.size() == 1);
 }
 
-TEST_CASE("a token is replaced at four fifths of its life, though nobody wants one") {
+TEST_CASE("a token is refreshed at 80 percent of its lifetime even if no connection needs it") {
   bench all;
   all.want(1);
   all.answer({}, all.token("old", 1h));
@@ -97,7 +97,7 @@ TEST_CASE("a token is replaced at four fifths of its life, though nobody wants o
   CHECK(all.questions[1] <= 51min);
 }
 
-TEST_CASE("the old token serves until the new one is there") {
+TEST_CASE("the old token is used until the new one arrives") {
   bench all;
   all.want(1);
   all.answer({}, all.token("old", 1h));
@@ -109,7 +109,7 @@ TEST_CASE("the old token serves until the new one is there") {
   CHECK(all.answers == texts{"1:old", "2:old", "3:new"});
 }
 
-TEST_CASE("a refresh keeps its distance from the last one and from the end, where the life is long enough") {
+TEST_CASE("a refresh honours the minimum period and the expiry buffer if the token lives long enough") {
   security_config config;
   config.login_refresh_jitter = 0;
   const auto refreshed = [&config](std::chrono::milliseconds life) {
@@ -126,7 +126,7 @@ TEST_CASE("a refresh keeps its distance from the last one and from the end, wher
   CHECK(refreshed(1h) == 55min);
 }
 
-TEST_CASE("a failure that may pass is tried again after growing pauses, while others wait") {
+TEST_CASE("a retriable token failure is retried with backoff while callers wait") {
   bench all;
   all.want(1);
   for (int attempt = 0; attempt != 2; ++attempt) {
@@ -141,7 +141,7 @@ TEST_CASE("a failure that may pass is tried again after growing pauses, while ot
   CHECK(all.answers == texts{"1:t"});
 }
 
-TEST_CASE("a provider that wants to be left alone is not asked by anybody until then") {
+TEST_CASE("no token is requested before the retry time that the provider specified") {
   bench all;
   all.want(1);
   all.answer({client_errc::connect_failed, "answers 429"}, {}, 30s);
@@ -156,7 +156,7 @@ TEST_CASE("a provider that wants to be left alone is not asked by anybody until 
   CHECK(all.questions.size() == 2);
 }
 
-TEST_CASE("those who wait hear why there is no token for long") {
+TEST_CASE("waiting callers are notified of the cause when a token is delayed") {
   bench all;
   all.want(1);
   for (int attempt = 0; attempt != 3; ++attempt) {
@@ -170,7 +170,7 @@ TEST_CASE("those who wait hear why there is no token for long") {
   CHECK(all.answers.back() == "2:t");
 }
 
-TEST_CASE("a final failure is told to all who wait, and the provider is not asked by every connection after that") {
+TEST_CASE("a permanent token failure is reported to all waiting callers, and later connections do not each retry it") {
   bench all;
   all.want(1);
   all.want(2);
@@ -186,7 +186,7 @@ TEST_CASE("a final failure is told to all who wait, and the provider is not aske
   CHECK(all.questions.size() == 2);
 }
 
-TEST_CASE("a provider that never answers is given up, asked again, and not listened to any more") {
+TEST_CASE("a token request that never completes times out and is retried, and its late result is ignored") {
   bench all;
   all.want(1);
   const auto first = all.number;
@@ -206,7 +206,7 @@ TEST_CASE("a provider that never answers is given up, asked again, and not liste
   CHECK(all.answers == texts{all.answers[0], "2:t", "3:t"});
 }
 
-TEST_CASE("a connection that logs in again gets another token than the one that ends with its session") {
+TEST_CASE("a reauthenticating connection gets a different token from the one that expires with its session") {
   bench all;
   all.want(1);
   const bearer_token old = all.token("old", 1h);
@@ -235,7 +235,7 @@ TEST_CASE("an expired or empty token is never handed out") {
   CHECK(all.answers.back().starts_with("2:invalid_argument"));
 }
 
-TEST_CASE("a token that does not say when it expires goes to those who wait, and the next one asks anew") {
+TEST_CASE("a token without an expiry goes to the waiting callers, and the next caller requests a new one") {
   bench all;
   all.want(1);
   all.want(2);
@@ -246,7 +246,7 @@ TEST_CASE("a token that does not say when it expires goes to those who wait, and
   CHECK(all.questions.size() == 2);
 }
 
-TEST_CASE("a refused refresh leaves the account in peace while the old token is good") {
+TEST_CASE("a rejected refresh is not retried while the old token is valid") {
   bench all;
   all.want(1);
   all.answer({}, all.token("old", 1h));

@@ -6,7 +6,7 @@
 namespace kafka::fake {
 namespace {
 
-TEST_CASE("ApiVersions 5 refuses a client that means another broker, and one that names half of it") {
+TEST_CASE("ApiVersions 5 rejects a client that expects another broker or sends only one of the two ids") {
   script cluster({.nodes = 2, .broker_version = "4.4"});
   const std::string id = cluster.core.state().cluster_id();
   const auto code = [&](std::optional<std::string> cluster_id, std::int32_t node_id) {
@@ -37,7 +37,7 @@ TEST_CASE("each version of DeleteGroups is announced by the brokers that have it
   CHECK_FALSE(answer.results.at(0).error_message);
 }
 
-TEST_CASE("TxnOffsetCommit 6 names topics by id and says when a group is not there") {
+TEST_CASE("TxnOffsetCommit 6 identifies topics by id and reports a missing group") {
   script cluster({.broker_version = "4.4"});
   const uuid id = cluster.create_topic("t");
   transactional_producer producer(cluster, "tx", true);

@@ -48,7 +48,7 @@ client::record_chunk random_chunk(random_source& random, buffer_pool& pool, std:
 
 }  // namespace
 
-TEST_CASE("iterating gives all records of all chunks, simple ones and others") {
+TEST_CASE("iterating returns all records of all chunks, on both the fast and the general path") {
   buffer_pool pool;
   for (std::uint64_t seed = 1; seed <= 40; ++seed) {
     random_source random(seed);
