@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka::admin reads and changes of access: rules (ACLs) and SCRAM users.
+// The types that kafka::admin uses for access control: ACLs and SCRAM users.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +14,7 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// What a rule is about. The numbers of these four enumerations are Kafka's.
+/// The type of resource that an ACL applies to. The values of these four enumerations match Kafka's.
 enum class acl_resource : std::int8_t {
   unknown = 0,
   /// Only in filters: every type.
@@ -36,7 +36,7 @@ enum class acl_pattern : std::int8_t {
   match = 2,
   /// The name itself, or `*` for all.
   literal = 3,
-  /// All names that begin like this (KIP-290).
+  /// All names with this prefix (KIP-290).
   prefixed = 4,
 };
 
@@ -62,23 +62,23 @@ enum class acl_operation : std::int8_t {
 
 enum class acl_permission : std::int8_t { unknown = 0, any = 1, deny = 2, allow = 3 };
 
-/// Kafka's words: `topic`, `transactional-id`; `literal`; `read`, `delete`, `describe-configs`; `allow`.
+/// Kafka's names: `topic`, `transactional-id`; `literal`; `read`, `delete`, `describe-configs`; `allow`.
 [[nodiscard]] std::string_view to_string(acl_resource value) noexcept;
 [[nodiscard]] std::string_view to_string(acl_pattern value) noexcept;
 [[nodiscard]] std::string_view to_string(acl_operation value) noexcept;
 [[nodiscard]] std::string_view to_string(acl_permission value) noexcept;
-/// The inverse. Ignores case, and takes `_` for `-`. Empty for any other word.
+/// The inverse. Ignores case, and accepts `_` for `-`. Empty for any other word.
 [[nodiscard]] std::optional<acl_resource> parse_acl_resource(std::string_view text) noexcept;
 [[nodiscard]] std::optional<acl_pattern> parse_acl_pattern(std::string_view text) noexcept;
 [[nodiscard]] std::optional<acl_operation> parse_acl_operation(std::string_view text) noexcept;
 [[nodiscard]] std::optional<acl_permission> parse_acl_permission(std::string_view text) noexcept;
 
-/// A rule of the cluster's authorizer. Java's AclBinding.
+/// An ACL of the cluster's authorizer. Java's AclBinding.
 struct acl_binding {
   acl_resource type = acl_resource::topic;
   std::string name{};
   acl_pattern pattern = acl_pattern::literal;
-  /// `User:alice`; `User:*` for everybody.
+  /// `User:alice`; `User:*` for all users.
   std::string principal{};
   /// An address, or `*` for all.
   std::string host = "*";
@@ -91,7 +91,7 @@ struct acl_binding {
 /// `allow User:alice from * to read topic orders`
 [[nodiscard]] std::string to_string(const acl_binding& value);
 
-/// Selects rules. The defaults select all.
+/// Selects ACLs. The defaults select all.
 struct acl_filter {
   acl_resource type = acl_resource::any;
   std::optional<std::string> name{};
@@ -109,7 +109,7 @@ struct acl_result {
 
 /// The outcome for one filter.
 struct acl_deletion {
-  /// The rules that matched it. A rule with a failure is still there.
+  /// The ACLs that matched the filter. An ACL with a failure was not deleted.
   std::vector<acl_result> rules{};
   error failure{};
 };
@@ -133,13 +133,13 @@ struct scram_user {
   error failure{};
 };
 
-/// A new password for a user, or the end of one.
+/// Sets or deletes a user's password.
 struct scram_change {
   std::string user{};
   scram_mechanism mechanism = scram_mechanism::sha_512;
-  /// Unset: deletes the credential. Only its salted hash leaves this process.
+  /// Unset: deletes the credential. Only the salted hash of the password is sent to the broker.
   std::optional<secret> password{};
-  /// Brokers take 4096 to 16384.
+  /// Brokers accept 4096 to 16384.
   std::int32_t iterations = 8192;
 };
 

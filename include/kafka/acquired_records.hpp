@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a share consumer hands out, and what it reports of decisions.
+// The records that a share consumer returns, and the results of acknowledging them.
 #pragma once
 
 #include <cstddef>
@@ -23,11 +23,11 @@ class dead_letter;
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// What becomes of a record of a share group. The numbers are Kafka's.
+/// How a record of a share group is acknowledged. The values match Kafka's.
 enum class decision : std::uint8_t {
-  accept = 1,   ///< It is done, and never delivered again.
-  release = 2,  ///< It is delivered again, to any member, unless this was its last attempt.
-  reject = 3,   ///< It cannot be done, and is never delivered again.
+  accept = 1,   ///< The record was processed and is never delivered again.
+  release = 2,  ///< The record is delivered again, to any member, unless this was its last attempt.
+  reject = 3,   ///< The record cannot be processed and is never delivered again.
   renew = 4,    ///< Only in reports: the result of acquired_record::renew().
 };
 
@@ -35,26 +35,28 @@ enum class decision : std::uint8_t {
 [[nodiscard]] std::string_view to_string(decision what) noexcept;
 
 /// A record that a broker has locked for this member. Borrows from its acquired_records, which may be moved meanwhile.
-/// Cheap to copy. Any thread may call anything; nothing blocks.
+/// Cheap to copy. All functions are thread-safe and do not block.
 class acquired_record : public record_view {
  public:
-  /// 1 at the first delivery.
+  /// The delivery attempt, starting at 1.
   [[nodiscard]] int attempt() const noexcept;
-  /// Whether the lock is known to be gone: it expired, the leader changed, the connection ended, or the consumer was
-  /// closed. Another member may have the record by now, and a decision will fail.
+  /// Whether the lock is known to be lost: it expired, the leader changed, the connection closed, or the consumer was
+  /// closed. Another member may have the record by now, and acknowledging it will fail.
   [[nodiscard]] bool is_lost() const noexcept;
 
-  /// The first decision counts, and is sent soon. False for later ones, and once the consumer is closed.
+  /// Only the first acknowledgement of a record takes effect, and it is sent soon. Later calls return false, as do
+  /// calls after the consumer is closed.
   bool decide(decision what) const noexcept;
   bool accept() const noexcept { return decide(decision::accept); }
   /// In the handler of a loop, such as share_consumer::run, this is the same as retry().
   bool release() const noexcept { return decide(decision::release); }
-  /// Releases the record after share_retry_backoff, doubled for each earlier attempt; earlier if its lock cannot be
-  /// renewed or the consumer closes. No later decision counts. A flush does not wait for the delay.
+  /// Releases the record after share_retry_backoff, doubled for each earlier attempt. Releases it sooner if its lock
+  /// cannot be renewed or the consumer closes. Later acknowledgements have no effect. A flush does not wait for the
+  /// delay.
   bool retry() const noexcept;
   bool reject() const noexcept { return decide(decision::reject); }
-  /// Locks are renewed without this call for max_poll_interval. It renews them at once and begins that time anew, also
-  /// for the records that were acquired together with this one.
+  /// Locks are renewed automatically for max_poll_interval. This call renews the lock immediately and restarts that
+  /// period, also for the records that were acquired together with this one.
   void renew() const noexcept;
 
  private:
@@ -66,8 +68,8 @@ class acquired_record : public record_view {
   client::share_lease* lease_ = nullptr;
 };
 
-/// The result of one poll; owns the fetched buffers. Its end releases every record without a decision. It may move to
-/// another thread, and outlive further polls and the consumer.
+/// The result of one poll; owns the fetched buffers. Destroying it releases every unacknowledged record. It may be
+/// moved to another thread, and may outlive later polls and the consumer.
 class acquired_records {
   struct part {
     std::shared_ptr<client::share_lease> lease;
@@ -118,7 +120,7 @@ class acquired_records {
   [[nodiscard]] std::size_t size() const noexcept { return records_.size(); }
   [[nodiscard]] bool empty() const noexcept { return records_.empty(); }
 
-  /// Accepts the records that have no decision yet.
+  /// Accepts the records that are not acknowledged yet.
   void accept_all() const noexcept;
 
  private:
@@ -128,15 +130,15 @@ class acquired_records {
   std::vector<part> parts_;
 };
 
-/// How the same decision about consecutive records has ended.
+/// The result of acknowledging a range of consecutive records in the same way.
 struct decided_range {
   topic_partition partition = {};
   std::int64_t first_offset = 0;
-  /// Included.
+  /// Inclusive.
   std::int64_t last_offset = 0;
   kafka::decision decision = kafka::decision::accept;
-  /// No error: the broker has stored it. Otherwise the records count as released, unless the outcome is `unknown`: then
-  /// the decision may have been stored all the same.
+  /// No error: the broker has confirmed the acknowledgement. Otherwise the records count as released, unless the
+  /// outcome is `unknown`, in which case the broker may still have applied it.
   error failure = {};
 
   [[nodiscard]] std::uint64_t size() const noexcept {
@@ -144,15 +146,15 @@ struct decided_range {
   }
 };
 
-/// Hears of each decision once, on the client's IO thread or strand. Must not block.
+/// Called once with the result of each acknowledgement, on the client's IO thread or strand. Must not block.
 using decision_handler = std::function<void(const decided_range& result)>;
 
-/// Numbers of records since a share consumer was created.
+/// Record counts since a share consumer was created.
 struct share_metrics {
   std::uint64_t acquired = 0;
-  /// Acquired, and not at their first attempt.
+  /// Acquired records that were redeliveries.
   std::uint64_t redelivered = 0;
-  /// Decisions that brokers have stored.
+  /// Acknowledgements that brokers have confirmed.
   std::uint64_t accepted = 0;
   std::uint64_t released = 0;
   std::uint64_t rejected = 0;

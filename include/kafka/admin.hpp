@@ -82,7 +82,7 @@ struct topic_result {
   kafka::error failure;
 };
 
-/// More partitions for a topic. Java's NewPartitions.
+/// A request to add partitions to a topic. Java's NewPartitions.
 struct new_partitions {
   std::string topic;
   /// The new total.
@@ -100,7 +100,7 @@ struct records_before {
 
 struct deleted_records {
   topic_partition partition;
-  /// The oldest offset that is left.
+  /// The earliest remaining offset.
   std::int64_t oldest = -1;
   kafka::error failure;
 };
@@ -113,15 +113,15 @@ struct offset_result {
   std::int64_t offset = -1;
   timestamp_ms timestamp = -1;
   kafka::error failure;
-  /// Of the leader that wrote the record at this offset, or that will; -1: not known.
+  /// The epoch of the leader that wrote, or will write, the record at this offset; -1: unknown.
   std::int32_t leader_epoch = -1;
 };
 
 /// Inspects and changes a cluster. Each call blocks until every item has its result, for at most api_timeout. The error
-/// of a single item is in its result, and neither delays nor fails another one: a partition without a leader, a broker
-/// that hangs, a name that no request can carry. Retriable errors are retried until the timeout. An item that has no
-/// result by then fails with timed_out, and names what it waited for. If the whole call fails (closed, login refused),
-/// it throws kafka::error, or sets `failure` in the overload that takes one.
+/// of a single item (a partition without a leader, an unresponsive broker, a name that cannot be encoded) is in that
+/// item's result, and neither delays nor fails other items. Retriable errors are retried until the timeout. An item
+/// that has no result by then fails with timed_out, and names what it waited for. If the whole call fails (closed,
+/// authentication_failed), it throws kafka::error, or sets `failure` in the overload that takes one.
 ///
 /// Thread-safe. Owns one IO thread. The destructor is the same as close with a timeout of zero.
 class admin {
@@ -149,13 +149,13 @@ class admin {
   std::vector<topic_result> create_topics(const std::vector<new_topic>& topics, bool validate_only = false);
   std::vector<topic_result> create_topics(const std::vector<new_topic>& topics, bool validate_only, error& failure);
 
-  /// Deletes topics and waits until metadata show that they are gone. Another topic that gets the same name meanwhile
-  /// stays.
+  /// Deletes topics and waits until they are gone from the metadata. A new topic that is created with the same name in
+  /// the meantime is not deleted.
   std::vector<topic_result> delete_topics(const std::vector<std::string>& names);
   std::vector<topic_result> delete_topics(const std::vector<std::string>& names, error& failure);
 
-  /// Adds partitions to topics and waits until the new ones are usable. Keys that were written before stay in their
-  /// partition, so that later records with the same key may go elsewhere.
+  /// Adds partitions to topics and waits until the new ones are usable. Existing records stay in their partitions, so
+  /// later records with the same key may go to a different partition.
   std::vector<topic_result> create_partitions(const std::vector<new_partitions>& topics, bool validate_only = false);
   std::vector<topic_result> create_partitions(const std::vector<new_partitions>& topics, bool validate_only,
                                               error& failure);
@@ -168,7 +168,7 @@ class admin {
   std::vector<config_description> describe_configs(const std::vector<config_resource>& resources);
   std::vector<config_description> describe_configs(const std::vector<config_resource>& resources, error& failure);
 
-  /// Changes single keys of configurations and leaves the others as they are (KIP-339). Needs brokers since 2.3.
+  /// Changes single keys of configurations and leaves the others as they are (KIP-339). Requires Kafka 2.3 or later.
   std::vector<config_result> alter_configs(const std::vector<config_alteration>& alterations,
                                            bool validate_only = false);
   std::vector<config_result> alter_configs(const std::vector<config_alteration>& alterations, bool validate_only,
@@ -182,7 +182,7 @@ class admin {
 
   // --- groups. If a group moves to another coordinator or is still being loaded there, calls retry until the timeout.
 
-  /// Lists the groups of all brokers. The result names the brokers that could not be asked; the call fails only if no
+  /// Lists the groups of all brokers. The result names the brokers that could not be queried; the call fails only if no
   /// broker could be found. Brokers before 2.6 do not report states, so a filter for states fails there.
   group_list list_groups(const group_filter& filter = {});
   group_list list_groups(const group_filter& filter, error& failure);
@@ -197,7 +197,7 @@ class admin {
 
   /// The committed offsets of groups: one result per query, in the same order. A group that does not exist has no
   /// offsets; that is not an error. `require_stable` waits for partitions whose offsets are in open transactions
-  /// (KIP-447). One whose transaction stays open fails alone. Brokers before 2.5 do not know such offsets.
+  /// (KIP-447). If a transaction stays open, only its partitions fail. Brokers before 2.5 do not support this.
   std::vector<group_offsets> list_group_offsets(const std::vector<group_query>& queries, bool require_stable = false);
   std::vector<group_offsets> list_group_offsets(const std::vector<group_query>& queries, bool require_stable,
                                                 error& failure);
@@ -220,13 +220,13 @@ class admin {
   /// Start offset and lag of each partition that these share groups have been assigned.
   std::vector<share_group_offsets> list_share_group_offsets(const std::vector<std::string>& groups);
   std::vector<share_group_offsets> list_share_group_offsets(const std::vector<std::string>& groups, error& failure);
-  /// Sets start offsets, and forgets the states and attempts of records there. Creates the share group if there is
-  /// none. Fails with non_empty_group while it has members.
+  /// Sets start offsets, and discards the record states and delivery counts of those partitions. Creates the share
+  /// group if there is none. Fails with non_empty_group while it has members.
   std::vector<partition_result> alter_share_group_offsets(const std::string& group,
                                                           const std::vector<group_offset>& offsets);
   std::vector<partition_result> alter_share_group_offsets(const std::string& group,
                                                           const std::vector<group_offset>& offsets, error& failure);
-  /// Makes a share group without members forget these topics.
+  /// Deletes a share group's offsets for these topics. The group must have no members.
   std::vector<topic_result> delete_share_group_offsets(const std::string& group,
                                                        const std::vector<std::string>& topics);
   std::vector<topic_result> delete_share_group_offsets(const std::string& group, const std::vector<std::string>& topics,
@@ -241,15 +241,15 @@ class admin {
 
   // --- access and quotas
 
-  /// The rules of the cluster's authorizer that match the filter. Fails with security_disabled if it has none.
+  /// The ACLs that match the filter. Fails with security_disabled if the cluster has no authorizer.
   std::vector<acl_binding> describe_acls(const acl_filter& filter = {});
   std::vector<acl_binding> describe_acls(const acl_filter& filter, error& failure);
 
-  /// Creates rules. A rule that exists already is not an error. Returns one result per rule, in the same order.
+  /// Creates ACLs. An ACL that already exists is not an error. Returns one result per ACL, in the same order.
   std::vector<acl_result> create_acls(const std::vector<acl_binding>& rules);
   std::vector<acl_result> create_acls(const std::vector<acl_binding>& rules, error& failure);
 
-  /// Deletes all rules that match a filter. Returns one result per filter, in the same order.
+  /// Deletes all ACLs that match a filter. Returns one result per filter, in the same order.
   std::vector<acl_deletion> delete_acls(const std::vector<acl_filter>& filters);
   std::vector<acl_deletion> delete_acls(const std::vector<acl_filter>& filters, error& failure);
 
@@ -261,7 +261,7 @@ class admin {
   std::vector<quota_result> alter_quotas(const std::vector<quota_alteration>& alterations, bool validate_only,
                                          error& failure);
 
-  /// The users that log in with SCRAM. Without names: all, sorted.
+  /// Describes SCRAM users. Without names, returns all users, sorted.
   std::vector<scram_user> describe_scram_users(const std::vector<std::string>& names = {});
   std::vector<scram_user> describe_scram_users(const std::vector<std::string>& names, error& failure);
 
@@ -272,14 +272,14 @@ class admin {
 
   // --- brokers, leaders and replicas
 
-  /// The log directories of these brokers, or of all. A broker that cannot be asked has one entry with its failure.
+  /// The log directories of these brokers, or of all. A broker that cannot be queried has one entry with its failure.
   std::vector<log_directory> describe_log_dirs(const std::vector<std::int32_t>& brokers = {});
   std::vector<log_directory> describe_log_dirs(const std::vector<std::int32_t>& brokers, error& failure);
 
   cluster_features describe_features();
   cluster_features describe_features(error& failure);
 
-  /// Changes the levels of features, all or none: one refused update fails the others. Returns one result per update,
+  /// Changes the levels of features, atomically: one rejected update fails the others. Returns one result per update,
   /// in the same order.
   std::vector<feature_result> update_features(const std::vector<feature_update>& updates, bool validate_only = false);
   std::vector<feature_result> update_features(const std::vector<feature_update>& updates, bool validate_only,
@@ -295,11 +295,11 @@ class admin {
   std::vector<partition_result> elect_leaders(election kind, const std::vector<topic_partition>& partitions,
                                               error& failure);
 
-  /// Starts to move partitions to other brokers, which may take hours, or cancels that; see list_reassignments.
+  /// Starts or cancels the reassignment of partitions to other brokers, which may take hours; see list_reassignments.
   std::vector<partition_result> alter_reassignments(const std::vector<replica_placement>& placements);
   std::vector<partition_result> alter_reassignments(const std::vector<replica_placement>& placements, error& failure);
 
-  /// The moves in progress, of these partitions or of all, sorted by topic and partition.
+  /// The reassignments in progress, of these partitions or of all, sorted by topic and partition.
   std::vector<reassignment> list_reassignments(const std::vector<topic_partition>& partitions = {});
   std::vector<reassignment> list_reassignments(const std::vector<topic_partition>& partitions, error& failure);
 
@@ -308,7 +308,7 @@ class admin {
   std::vector<partition_producers> describe_producers(const std::vector<topic_partition>& partitions);
   std::vector<partition_producers> describe_producers(const std::vector<topic_partition>& partitions, error& failure);
 
-  /// Lists the transactions of all brokers. Needs brokers since 3.0.
+  /// Lists the transactions of all brokers. Requires Kafka 3.0 or later.
   transaction_list list_transactions(const transaction_filter& filter = {});
   transaction_list list_transactions(const transaction_filter& filter, error& failure);
 
@@ -316,27 +316,27 @@ class admin {
   std::vector<transaction_description> describe_transactions(const std::vector<std::string>& transactional_ids,
                                                              error& failure);
 
-  /// Aborts transactions that no coordinator ends any more, so that `read_committed` readers can continue. Take the
-  /// values from describe_producers. For a transaction that a coordinator knows, use fence_producers.
+  /// Aborts hanging transactions that no coordinator will complete, so that `read_committed` readers can continue. Take
+  /// the values from describe_producers. For a transaction that a coordinator knows, use fence_producers.
   std::vector<partition_result> abort_transactions(const std::vector<hanging_transaction>& transactions);
   std::vector<partition_result> abort_transactions(const std::vector<hanging_transaction>& transactions,
                                                    error& failure);
 
-  /// Shuts out the producers that use these transactional ids, and aborts their open transactions.
+  /// Fences the producers that use these transactional ids, and aborts their open transactions.
   std::vector<fenced_producer> fence_producers(const std::vector<std::string>& transactional_ids);
   std::vector<fenced_producer> fence_producers(const std::vector<std::string>& transactional_ids, error& failure);
 
   /// Sends a request that this class has no function for, and returns the body of the response. Both have the format of
-  /// Kafka's protocol guide for the version. Not repeated if it fails.
+  /// Kafka's protocol guide for the version. The request is not retried if it fails.
   std::vector<std::byte> request(const raw_request& what);
   std::vector<std::byte> request(const raw_request& what, error& failure);
 
-  /// Waits for at most `timeout` for the calls that other threads have begun, then ends the client. Returns timed_out
+  /// Waits for at most `timeout` for the calls that other threads have begun, then closes the client. Returns timed_out
   /// if some were still running; these, and all later calls, fail with closed.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
-  /// Runs a call to its end. Throws its error if `failure` is null.
+  /// Runs a call to completion. Throws its error if `failure` is null.
   template <class Result>
   Result run(client::admin_call<Result> call, error* failure = nullptr) {
     return client::admin_call<Result>::take(wait(std::move(call.operation), failure));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the calls of kafka::admin and kafka::async::admin do. Only these two classes use it.
+// The shared implementation of kafka::admin and kafka::async::admin. Only these two classes use it.
 #pragma once
 
 #include <cstddef>
@@ -41,13 +41,13 @@ template <class Result>
 struct admin_call {
   std::shared_ptr<admin_operation> operation;
 
-  /// The result of this call, which the library hands back without its type. Null: the call never ran.
+  /// The result of this call, which the library returns type-erased. Null: the call never ran.
   [[nodiscard]] static Result take(const std::shared_ptr<void>& result) {
     return result ? std::move(*static_cast<Result*>(result.get())) : Result{};
   }
 };
 
-/// Makes the operations of the calls. The files in src/client/admin define them.
+/// Creates the operations of the calls. The files in src/client/admin define them.
 struct admin_calls {
   static admin_call<std::vector<std::string>> list_topics(bool internal);
   static admin_call<std::vector<topic_description>> describe_topics(std::vector<std::string> names);

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The library works on the program's Asio objects, so both must be compiled with the same Boost and the same of its
-// macros. The names of the constructors that take an executor contain these: a program that differs does not link, and
-// the linker's message says what it needs.
+// The library uses the application's Asio objects, so both must be compiled with the same Boost version and the same
+// Boost macros. These are encoded in the symbol names of the constructors that take an executor, so a mismatch fails to
+// link, and the linker error shows the required settings.
 #pragma once
 
 #include <boost/version.hpp>
 #if BOOST_VERSION < 108100
 #error "kafka/async.hpp needs Boost 1.81 or newer, in the version that asio-kafka was built with"
 #endif
-#include <boost/asio/buffer.hpp>  // decides about BOOST_ASIO_ENABLE_BUFFER_DEBUGGING
+#include <boost/asio/buffer.hpp>  // may define BOOST_ASIO_ENABLE_BUFFER_DEBUGGING
 
 // KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as 1 or as nothing, otherwise "".
 #define KAFKA_ABI_IF(macro, text) KAFKA_ABI_CHOOSE(macro, text)
@@ -22,8 +22,8 @@
 #define KAFKA_ABI_CACHE_SIZE 1
 #endif
 
-/// What changes the layout of Asio's objects, or how the program and the library find each other's. The C++ standard
-/// and BOOST_ASIO_NO_DEPRECATED do not.
+/// The settings that change the layout of Asio's objects, or how the application and the library find each other's
+/// objects. The C++ standard and BOOST_ASIO_NO_DEPRECATED affect neither.
 // clang-format off
 #define KAFKA_SAME_ASIO [[gnu::abi_tag("needs_asio_kafka_built_with_boost_" BOOST_LIB_VERSION \
   KAFKA_ABI_IF(BOOST_ASIO_NO_TYPEID, "_without_rtti") \

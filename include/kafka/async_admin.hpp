@@ -27,7 +27,7 @@ class admin_engine;
 #pragma GCC visibility push(default)
 namespace kafka::async {
 
-/// The handler of a user who waits for one type of result, as a handler for any.
+/// Adapts the user's handler for one result type to a handler for any result type.
 template <class Result, class Handler>
 struct typed_handler {
   Handler done;
@@ -60,7 +60,7 @@ class admin {
 
   /// Throws kafka::error (invalid_config).
   KAFKA_SAME_ASIO admin(const boost::asio::any_io_executor& executor, admin_config config);
-  /// On the executor of a context, such as boost::asio::io_context.
+  /// Uses the executor of a context, such as boost::asio::io_context.
   template <class Context>
     requires std::convertible_to<Context&, boost::asio::execution_context&>
   admin(Context& context, admin_config config)
@@ -305,7 +305,7 @@ class admin {
     return call(client::admin_calls::request, std::forward<Token>(token), std::move(what));
   }
 
-  /// Ends the client at once, so that `io_context::run` can return. Calls that wait end with closed.
+  /// Closes the client immediately, so that `io_context::run` can return. Pending calls fail with closed.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_close(Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, std::nullopt);
@@ -319,10 +319,10 @@ class admin {
 
  private:
   using engine_ptr = std::shared_ptr<client::admin_engine>;
-  /// Gets the result of any call, as admin_call::take wants it.
+  /// Receives the result of any call, in the form that admin_call::take expects.
   using any_result_handler = result_handler<std::shared_ptr<void>>;
 
-  /// The operation is made when the call begins, which may be later, and with some tokens several times.
+  /// The operation is created when the call begins, which may be later, and with some tokens several times.
   template <class Result, class... Parameters, class Token, class... Arguments>
   auto call(client::admin_call<Result> (*make)(Parameters...), Token&& token, Arguments&&... arguments) {
     const auto begin = [make](const engine_ptr& engine, auto&& handler, auto&&... with) {

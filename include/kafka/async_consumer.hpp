@@ -32,7 +32,7 @@ class consumer_engine;
 #pragma GCC visibility push(default)
 namespace kafka::async {
 
-/// What async_commit can be told to commit. Everything else in its place is a completion token.
+/// The types that async_commit can commit. Any other type in that position is a completion token.
 template <class Argument>
 concept committable =
     std::convertible_to<Argument, const records&> || std::convertible_to<Argument, const record_view&> ||
@@ -45,14 +45,14 @@ concept committable =
 /// each other within max_poll_interval (a waiting poll counts as polling) and the executor has a free thread for
 /// heartbeats. A handler that blocks the only thread of a context for longer than session_timeout loses the partitions.
 /// Rebalances are applied at the start of a poll and while it waits. The rebalance listener is called on the client's
-/// strand; offsets that it commits (async_commit with asio::detached) are still stored.
+/// strand; offsets that it commits (async_commit with asio::detached) still take effect.
 class consumer {
  public:
   using executor_type = boost::asio::any_io_executor;
 
   /// Throws kafka::error (invalid_config).
   KAFKA_SAME_ASIO consumer(const boost::asio::any_io_executor& executor, consumer_config config);
-  /// On the executor of a context, such as boost::asio::io_context.
+  /// Uses the executor of a context, such as boost::asio::io_context.
   template <class Context>
     requires std::convertible_to<Context&, boost::asio::execution_context&>
   consumer(Context& context, consumer_config config)
@@ -115,8 +115,8 @@ class consumer {
   auto async_poll(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
     return poll(timeout, &failure, std::forward<Token>(token));
   }
-  /// Makes the poll that waits, or the next one, complete at once without records: so a loop of polls can end in order.
-  /// Any thread may call this, but no signal handler; wait for signals with boost::asio::signal_set.
+  /// Makes the waiting poll, or the next one, complete at once without records, so that a poll loop can exit cleanly.
+  /// Thread-safe, but not async-signal-safe; wait for signals with boost::asio::signal_set.
   void wakeup();
 
   /// Commits for the group: the positions after all records returned so far, or after the given records or record, or
@@ -182,7 +182,7 @@ class consumer {
                                std::forward<Rest>(rest)...);
   }
 
-  /// These ask the partition leaders; the partitions need not be assigned. See kafka::consumer. They end with
+  /// These query the partition leaders; the partitions need not be assigned. See kafka::consumer. They end with
   /// timed_out, or with a broker's error for one of the partitions; the result then has the other partitions, for
   /// handlers that take both.
   template <class Token = boost::asio::use_awaitable_t<>>
@@ -239,8 +239,8 @@ class consumer {
   }
 
   /// As kafka::consumer::close: all records returned so far count as processed, so do not call it while some of them
-  /// are being handled. Ends with timed_out if the consumer could not leave the group in time. A waiting poll ends with
-  /// closed. A terminal cancellation ends the consumer at once, as its destructor does.
+  /// are still being processed. Ends with timed_out if the consumer could not leave the group in time. A waiting poll
+  /// ends with closed. A terminal cancellation ends the consumer at once, as its destructor does.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);

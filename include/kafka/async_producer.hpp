@@ -33,18 +33,18 @@ class share_engine;
 
 #pragma GCC visibility push(default)
 /// Common to all operations here:
-/// - After its own arguments, an operation takes these, of which any may be left out: a timeout, if it has one; a
-///   `kafka::error&`, which gets the whole error with its cause and must live until completion; and a completion token,
-///   by default use_awaitable.
+/// - After its own arguments, an operation takes these optional ones: a timeout, if it has one; a `kafka::error&`,
+///   which receives the full error with its cause and must live until completion; and a completion token, by default
+///   use_awaitable.
 /// - The signature is `void(boost::system::error_code, T)`, so all completion tokens work as usual in Asio. The code is
 ///   in one of kafka's categories, or asio::error::operation_aborted.
-/// - An operation keeps its own copy of everything else that it is given, also if it starts later (use_awaitable,
+/// - An operation keeps its own copy of everything else that it is given, even if it starts later (use_awaitable,
 ///   deferred): the caller's data may change as soon as the call has returned.
 /// - The completion handler runs on its associated executor, by default the client's, and never inside the initiating
 ///   call.
 /// - Operations can be cancelled through their cancellation slot (terminal, partial or total; async_close only by
-///   terminal). A request that has not left the client by then is not sent. The exception is a record that is in a
-///   batch already: it is sent anyway, and its error has the outcome `unknown`.
+///   terminal). A request that has not left the client by then is not sent. The exception is a record that is already
+///   in a batch: it is sent anyway, and its error has the outcome `unknown`.
 /// - An operation has the same default timeout as the blocking call.
 /// - Destroying a client, or assigning to it, ends its operations with client_errc::closed. Destroying the executor's
 ///   context destroys their handlers. The context must outlive the client, unless such a handler owns the client.
@@ -58,11 +58,11 @@ using plain_handler = boost::asio::any_completion_handler<void(boost::system::er
 template <class Token, class... Result>
 concept completion_token = boost::asio::completion_token_for<Token, void(boost::system::error_code, Result...)>;
 
-/// Tells a completion token from an optional argument in front of it.
+/// Distinguishes a completion token from an optional argument before it.
 template <class Argument, class Other>
 concept other_than = !std::convertible_to<Argument, Other>;
 
-/// Where an operation puts its whole error: a kafka::error, which must live until completion, or nowhere.
+/// Where an operation stores its full error: a kafka::error, which must live until completion, or nowhere.
 class failure_target {
  public:
   failure_target(error* where = nullptr) noexcept : where_(where) {}
@@ -73,7 +73,7 @@ class failure_target {
   error* where_;
 };
 
-/// The record of an async_send on its way to the operation. It refers to the caller's data, but a copy of it owns its
+/// The record of an async_send until the operation starts. It refers to the caller's data, but a copy of it owns its
 /// data: Asio copies the arguments of operations that start after the call.
 class record_argument {
  public:
@@ -136,7 +136,7 @@ class producer {
 
   /// Throws kafka::error (invalid_config).
   KAFKA_SAME_ASIO producer(const boost::asio::any_io_executor& executor, producer_config config);
-  /// On the executor of a context, such as boost::asio::io_context.
+  /// Uses the executor of a context, such as boost::asio::io_context.
   template <class Context>
     requires std::convertible_to<Context&, boost::asio::execution_context&>
   producer(Context& context, producer_config config)
@@ -216,9 +216,9 @@ class producer {
     return async_close(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// Transactions; see kafka::producer. A cancelled call can be repeated. If a commit is cancelled and the error has
-  /// the outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another
-  /// commit is accepted. A cancelled abort continues.
+  /// Transactions; see kafka::producer. A cancelled call can be retried. If a commit is cancelled and the error has the
+  /// outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another commit is
+  /// accepted. A cancelled abort continues.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_init_transactions(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
                                Token&& token = {}) {

@@ -19,8 +19,8 @@
 #pragma GCC visibility push(default)
 namespace kafka::async {
 
-/// The asynchronous version of kafka::share_consumer. The executor sends decisions and renews locks, so a handler that
-/// blocks its only thread for longer than a lock lasts loses its records.
+/// The asynchronous version of kafka::share_consumer. The executor sends acknowledgements and renews locks, so a
+/// handler that blocks its only thread for longer than a lock lasts loses its records.
 class share_consumer {
  public:
   using executor_type = boost::asio::any_io_executor;
@@ -45,8 +45,8 @@ class share_consumer {
   }
   share_consumer(share_consumer&&) noexcept = default;
   share_consumer& operator=(share_consumer&& other) noexcept;
-  /// Begins to close: the executor has work for up to five more seconds, also if async_close had more time.
-  /// `on_decided` hears nothing of that.
+  /// Starts closing. The executor has work for up to five more seconds, even if async_close was given a longer timeout.
+  /// `on_decided` is not called during that time.
   ~share_consumer();
 
   [[nodiscard]] executor_type get_executor() const noexcept { return executor_of(*engine_); }
@@ -54,12 +54,12 @@ class share_consumer {
   void subscribe(const std::vector<std::string>& topics);
   void unsubscribe() { subscribe({}); }
   void set_poll_records_max(std::size_t count) noexcept;
-  /// Makes the poll that waits, or the next one, complete without records. Any thread, but no signal handler.
+  /// Makes the waiting poll, or the next one, complete without records. Thread-safe, but not async-signal-safe.
   void wakeup();
   [[nodiscard]] share_metrics metrics() const;
 
   /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
-  /// decisions and problems that may pass. A cancelled poll leaves its records to the next one.
+  /// acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next one.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(std::chrono::milliseconds timeout = std::chrono::milliseconds::max(), Token&& token = {}) {
     return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);
@@ -73,13 +73,13 @@ class share_consumer {
     return async_poll(std::chrono::milliseconds::max(), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for decisions, retries and
-  /// stopping. The handlers and `on_error` run on one strand of the client's executor. It counts as a waiting poll.
+  /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for acknowledgements, retries
+  /// and stopping. The handlers and `on_error` run on one strand of the client's executor. It counts as a waiting poll.
   ///
   /// Completes after all handlers have ended: without an error after stop(), with operation_aborted if it was
   /// cancelled, with closed if the consumer was closed or destroyed. Like stop(), partial and total cancellation let
-  /// the handlers finish and wait for their decisions. Terminal cancellation and the end of the consumer cancel the
-  /// handlers, and wait for nothing else.
+  /// the handlers finish and wait for their acknowledgements. Terminal cancellation, and closing or destroying the
+  /// consumer, cancel the handlers, and wait for nothing else.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
@@ -92,10 +92,11 @@ class share_consumer {
   auto async_run(std::size_t concurrency, record_handler handler, Rest&&... rest) {
     return async_run(run_options{concurrency}, std::move(handler), std::forward<Rest>(rest)...);
   }
-  /// Ends async_run after the records in hand, and each that starts later. Any thread, but no signal handler.
+  /// Stops async_run once the records in progress are finished. Later calls of async_run stop as well. Thread-safe, but
+  /// not async-signal-safe.
   void stop();
 
-  /// Completes with the decisions that failed since the last flush.
+  /// Completes with the acknowledgements that failed since the last flush.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(1), Token&& token = {}) {
     return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);
@@ -138,8 +139,9 @@ class share_consumer {
   engine_ptr engine_;
 };
 
-/// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt the write of a letter, so
-/// `writer` must live until async_run has completed. A cancelled handler causes a letter only at the last delivery.
+/// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt a write to the dead-letter
+/// topic, so `writer` must live until async_run has completed. The record of a cancelled handler goes to the
+/// dead-letter topic only on its last delivery.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                                share_consumer::record_handler handler);
 

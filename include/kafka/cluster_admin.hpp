@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka::admin reads and changes of brokers: disks, features, controllers, leaders, replicas; and raw requests.
+// The types that kafka::admin uses for log directories, features, controllers, leaders, replicas and raw requests.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace kafka {
 struct stored_replica {
   topic_partition partition{};
   std::int64_t bytes = 0;
-  /// How many records it is behind the leader's high watermark.
+  /// How many records the replica lags behind the leader's high watermark.
   std::int64_t lag = 0;
   /// It is being copied here from another directory of the broker, and will replace that one.
   bool is_future = false;
@@ -29,19 +29,19 @@ struct stored_replica {
 struct log_directory {
   std::int32_t broker = -1;
   std::string path{};
-  /// Of the volume; -1: the broker does not report it (before 3.3).
+  /// The size of the volume; -1: the broker does not report it (before 3.3).
   std::int64_t total_bytes = -1;
   std::int64_t free_bytes = -1;
   /// Sorted by topic and partition.
   std::vector<stored_replica> replicas{};
-  /// Why the broker could not be asked, or kafka_storage_error for a directory that is offline.
+  /// Why the broker could not be queried, or kafka_storage_error for a directory that is offline.
   error failure{};
 };
 
-/// A feature that the brokers of a cluster switch on together (KIP-584), such as `metadata.version`.
+/// A feature that the brokers of a cluster enable together (KIP-584), such as `metadata.version`.
 struct cluster_feature {
   std::string name{};
-  /// The level in force; 0: off.
+  /// The finalized level; 0: off.
   std::int16_t level = 0;
   /// The levels that the broker supports.
   std::int16_t lowest = 0;
@@ -53,11 +53,11 @@ struct cluster_feature {
 struct cluster_features {
   /// Sorted by name.
   std::vector<cluster_feature> features{};
-  /// Grows with each change; -1: unknown.
+  /// Increases with each change; -1: unknown.
   std::int64_t epoch = -1;
 };
 
-/// What an update may do. The numbers are Kafka's.
+/// What an update may do. The values match Kafka's.
 enum class feature_change : std::int8_t {
   upgrade = 1,
   /// To a lower level, if no metadata is lost.
@@ -82,7 +82,7 @@ struct feature_result {
 struct quorum_replica {
   std::int32_t id = -1;
   std::int64_t end_offset = -1;
-  /// When it last asked the leader for more, and when it last had everything. -1: unknown.
+  /// When it last fetched from the leader, and when it was last caught up. -1: unknown.
   timestamp_ms fetched = -1;
   timestamp_ms caught_up = -1;
 };
@@ -97,7 +97,7 @@ struct metadata_quorum {
   std::vector<quorum_replica> observers{};
 };
 
-/// Which replica an election makes the leader. The numbers are Kafka's.
+/// Which replica an election makes the leader. The values match Kafka's.
 enum class election : std::int8_t {
   /// The first one in the partition's list.
   preferred = 0,
@@ -105,17 +105,17 @@ enum class election : std::int8_t {
   unclean = 1,
 };
 
-/// Where a partition is to have its replicas.
+/// The target replicas of a partition.
 struct replica_placement {
   topic_partition partition{};
-  /// The preferred leader first. Unset: cancels the move in progress.
+  /// The preferred leader first. Unset: cancels the reassignment in progress.
   std::optional<std::vector<std::int32_t>> replicas{};
 };
 
-/// A move in progress.
+/// A reassignment in progress.
 struct reassignment {
   topic_partition partition{};
-  /// The old and the new ones.
+  /// Both the old and the new replicas.
   std::vector<std::int32_t> replicas{};
   std::vector<std::int32_t> adding{};
   std::vector<std::int32_t> removing{};
@@ -128,7 +128,7 @@ struct raw_request {
   api_key api{};
   std::int16_t version = 0;
   std::vector<std::byte> body{};
-  /// The broker that must answer; -1: any.
+  /// The broker to send the request to; -1: any.
   std::int32_t broker = -1;
 };
 

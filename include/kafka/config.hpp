@@ -25,16 +25,16 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// What the client does when it can reach none of the brokers in its metadata: ask the bootstrap servers again
+/// What the client does when it can reach none of the brokers in its metadata: go back to the bootstrap servers
 /// (`rebootstrap`), or keep trying those brokers (`none`) (KIP-899).
 enum class metadata_recovery : std::uint8_t { rebootstrap, none };
 
 /// The addresses of brokers to which the client connects: all, or only those of IPv4 or IPv6.
 enum class address_family : std::uint8_t { any, v4, v6 };
 
-/// Called by a new thread of a client, to set its name, priority or processors. `purpose` is `io`, `lookup` (of a host
-/// name; such a thread ends with its result) or `worker` (of consumer::run_parallel). Several threads may call it at
-/// once, also after the client was destroyed. Must not throw.
+/// Called by a new thread of a client, to set its name, priority or CPU affinity. `purpose` is `io`, `lookup` (of a
+/// host name; such a thread ends with its result) or `worker` (of consumer::run_parallel). Several threads may call it
+/// at once, also after the client was destroyed. Must not throw.
 using thread_start_handler = std::function<void(std::string_view purpose)>;
 
 /// How the client connects to brokers. The same for every kind of client.
@@ -55,7 +55,7 @@ struct connection_config {
   std::chrono::milliseconds retry_backoff_max = std::chrono::seconds(1);
   /// The client closes a connection that has been idle for this long. The default is less than the brokers' ten
   /// minutes, so that the client closes idle connections before a broker does. With the default, connections to Azure
-  /// Event Hubs are closed after three minutes, because Azure forgets them after four.
+  /// Event Hubs are closed after three minutes, because Azure drops them after four.
   std::chrono::milliseconds connections_max_idle = std::chrono::minutes(9);
   /// The client refreshes metadata that is older than this, even if nothing needs it.
   std::chrono::milliseconds metadata_max_age = std::chrono::minutes(5);
@@ -67,8 +67,8 @@ struct connection_config {
   std::int32_t send_buffer_bytes = -1;
   std::int32_t receive_buffer_bytes = -1;
   kafka::metadata_recovery metadata_recovery = kafka::metadata_recovery::rebootstrap;
-  /// Only with `rebootstrap`: after failing to get metadata for this long, the client asks the bootstrap servers
-  /// (KIP-1102).
+  /// Only with `rebootstrap`: after failing to get metadata for this long, the client goes back to the bootstrap
+  /// servers (KIP-1102).
   std::chrono::milliseconds rebootstrap_trigger = std::chrono::minutes(5);
   /// Sends brokers the cluster id and node id that the client expects. A different broker that reuses an address then
   /// rejects the connection (KIP-1242).
@@ -78,9 +78,9 @@ struct connection_config {
   std::chrono::milliseconds bootstrap_resolve_timeout = std::chrono::milliseconds(0);
   /// Called first by each thread that the client starts.
   thread_start_handler on_thread_start = {};
-  /// Calls fail at once, with the reason, when each bootstrap server has failed, this long after the first attempt or
-  /// later, and no broker was ever reached. A name server that is busy does not count. Meant for programs that a person
-  /// waits for. 0: each call waits until its own timeout.
+  /// If no broker was ever reached, calls fail at once, with the reason, when every bootstrap server has failed and at
+  /// least this long has passed since the first attempt. A temporary DNS failure does not count. Intended for
+  /// interactive applications. 0: each call waits until its own timeout.
   std::chrono::milliseconds bootstrap_connect_timeout = std::chrono::milliseconds(0);
   kafka::address_family address_family = kafka::address_family::any;
 };
@@ -188,7 +188,7 @@ struct rebalance_listener {
   /// Partitions that were assigned; the list may be empty. Their positions are already set, so the callback may call
   /// seek.
   std::function<void(const std::vector<topic_partition>& partitions)> on_assigned = {};
-  /// Partitions that are being revoked. Offsets committed inside this callback are still stored.
+  /// Partitions that are being revoked. Offsets can still be committed inside this callback.
   std::function<void(const std::vector<topic_partition>& partitions)> on_revoked = {};
   /// Partitions that were lost without notice. Other members may already own them, so their offsets can no longer be
   /// committed.
@@ -212,7 +212,7 @@ struct consumer_config {
   std::string bootstrap_servers = {};
   std::string client_id = "asio-kafka";
   connection_config connection = {};
-  /// The consumer group. Empty: no group; the application assigns partitions itself and no offsets are stored.
+  /// The consumer group. Empty: no group; the application assigns partitions itself and no offsets are committed.
   std::string group_id = {};
   /// With `consumer`, the broker sets session_timeout, heartbeat_interval and the assignors. Setting them here is an
   /// error.
@@ -239,7 +239,7 @@ struct consumer_config {
   std::shared_ptr<kafka::assignor> custom_assignor = {};
   rebalance_listener on_rebalance = {};
   /// Each poll marks the records of earlier polls as processed. Their positions are committed every
-  /// auto_commit_interval, before partitions are revoked, and on close. Off: only commit() stores offsets.
+  /// auto_commit_interval, before partitions are revoked, and on close. Off: offsets are committed only by commit().
   bool auto_commit = true;
   std::chrono::milliseconds auto_commit_interval = std::chrono::seconds(5);
   /// Commits the start position if the group has no committed offset. Otherwise a restart with `latest` would skip the
@@ -290,12 +290,12 @@ struct consumer_config {
   /// For share consumers: acquire no more records than a poll returns (KIP-1206). Off: brokers complete the last batch,
   /// which is faster, as long as the application keeps up.
   bool exact_records = false;
-  /// For share consumers: how long a record that failed at its first attempt stays locked before it is released for the
+  /// For share consumers: how long a record that failed on its first attempt stays locked before it is released for the
   /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
   std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
   std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
-  /// Share groups: the group's share.delivery.count.limit, which brokers do not report to members. The member does not
-  /// release a record unseen at this delivery, because the group would skip it for good.
+  /// Share groups: the group's share.delivery.count.limit, which brokers do not report to members. On this delivery the
+  /// member never releases a record that the application has not seen, because the group would skip it permanently.
   std::int32_t share_delivery_count_limit = 5;
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka::admin reads and changes of configurations.
+// The types that kafka::admin uses for configurations.
 #pragma once
 
 #include <cstdint>
@@ -12,12 +12,12 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// Something with a configuration of its own. Java's ConfigResource.
+/// A resource that has its own configuration. Java's ConfigResource.
 struct config_resource {
-  /// The numbers are Kafka's.
+  /// The values match Kafka's.
   enum class kind : std::int8_t { topic = 2, broker = 4, broker_logger = 8, client_metrics = 16, group = 32 };
   kind type = kind::topic;
-  /// For brokers and their loggers the node id; an empty name stands for the default of all brokers.
+  /// For brokers and their loggers, the node id; an empty name stands for the default of all brokers.
   std::string name{};
 
   friend auto operator<=>(const config_resource&, const config_resource&) = default;
@@ -26,7 +26,7 @@ struct config_resource {
 /// `topic orders`, `broker 1`.
 [[nodiscard]] std::string to_string(const config_resource& value);
 
-/// Where a value comes from. The numbers are Kafka's.
+/// Where a value comes from. The values match Kafka's.
 enum class config_source : std::int8_t {
   unknown = 0,
   topic = 1,
@@ -64,7 +64,7 @@ struct config_description {
 struct config_change {
   enum class operation : std::int8_t {
     set = 0,
-    /// Back to what applies without this value.
+    /// Removes the value, so that the inherited or default value applies.
     unset = 1,
     /// Adds an element to a list, or removes one.
     append = 2,

@@ -172,7 +172,7 @@ class consumer {
   /// consumer (group_authorization_failed). Like poll with an `error&`, run() also reports brokers that do not respond
   /// and topics that do not exist.
   ///
-  /// Many slow records are no problem: between records, every 100 ms, run() commits offsets and applies rebalances, as
+  /// Slow processing is safe: between records, every 100 ms, run() commits offsets and applies rebalances, as
   /// keep_alive does. The consumer loses its partitions only if a single handler call takes longer than
   /// max_poll_interval.
   ///
@@ -185,34 +185,35 @@ class consumer {
   /// call that took more than a quarter of max_poll_interval, batches become smaller.
   void run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
-  /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are handled one
-  /// after the other, in order, and so are the records of a partition that have no key.
+  /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are processed
+  /// one after the other, in order, and so are the records of a partition that have no key.
   ///
   /// Any free thread takes the earliest record whose key no other thread is busy with. A position is committed only
-  /// when all records before it have been handled, and with it what has been handled beyond: the next owner skips that
-  /// (docs/stored-progress.md). At most about a thousand records per thread are read ahead of one partition, and all
-  /// together stay within prefetch_bytes_max.
+  /// when all records before it have been processed. The commit also lists the records that were processed after that
+  /// position, so that the next owner skips them (docs/stored-progress.md). At most about a thousand records per thread
+  /// are read ahead of one partition, and all together stay within prefetch_bytes_max.
   ///
   /// Before partitions are revoked, and before run_parallel ends, the records that were started are finished, and those
-  /// between them are handled as well, for up to 5 s; the new owner reads the others. `on_error` and the rebalance
+  /// between them are processed as well, for up to 5 s; the new owner reads the others. `on_error` and the rebalance
   /// listeners are called on the calling thread. A handler may call close(), which then follows at the end.
   void run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                     std::stop_token stop = {}, const std::function<void(const error& failure)>& on_error = {});
 
   /// Continues reading from another position. Later polls return no record that was fetched before this call. Throws
-  /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset. An offset is one
-  /// of the topic that topic_id_of names: if that was recreated meanwhile, a poll reports topic_recreated.
+  /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset. An offset refers
+  /// to the topic that topic_id_of identifies. If that topic was recreated in the meantime, a poll reports
+  /// topic_recreated.
   void seek(const topic_partition& partition, position to);
   /// The offset of the next record that poll will return. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
-  /// The id of the topic that is read there. That of a recreated topic changes when a poll reports topic_recreated, or
-  /// after a seek to a position without an offset. Zero if the partition is not assigned, or the id is not known yet;
-  /// brokers before 2.8 have no ids.
+  /// The id of the topic that this partition is read from. If the topic is recreated, the id changes when a poll
+  /// reports topic_recreated, or after a seek to a position without an offset. Zero if the partition is not assigned,
+  /// or the id is not known yet; brokers before 2.8 have no ids.
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;
 
   /// Pauses and resumes partitions. Polls return no records of a paused partition; after resume they continue where
-  /// they stopped. Of whole topics (assign_topics), also partitions that are not known yet can be paused; otherwise,
-  /// partitions that are not assigned are ignored.
+  /// they stopped. With assign_topics, you can also pause partitions that are not known yet; otherwise, partitions that
+  /// are not assigned are ignored.
   void pause(const std::vector<topic_partition>& partitions);
   void resume(const std::vector<topic_partition>& partitions);
 
@@ -233,14 +234,14 @@ class consumer {
 
   /// For epoll, libuv and other event loops: a file descriptor that is readable while polls have something to return.
   /// Then call poll with a timeout of 0 until it returns no records. In a group, also do so from a timer, at least
-  /// every auto_commit_interval: that stores positions and tells the group that the program is alive. The descriptor
-  /// belongs to the consumer; only wait for it. Throws kafka::error if the process may open no more files.
+  /// every auto_commit_interval: those polls commit offsets and keep the consumer in its group. The descriptor belongs
+  /// to the consumer; only wait for it. Throws kafka::error if the process is out of file descriptors.
   [[nodiscard]] int descriptor();
 
-  /// Call this during long processing. It does what `poll` does, but returns no records. It tells the group that this
-  /// thread is alive, and it applies rebalances: partitions may be revoked and assigned, and the listener is called
-  /// inside this call. The records of the last poll do not count as processed yet. It is cheap enough to call for every
-  /// record. Call it on the polling thread. Does nothing without a group. Never throws.
+  /// Call this during long processing. It does what `poll` does, but returns no records. It keeps the consumer in its
+  /// group, and it applies rebalances: partitions may be revoked and assigned, and the listener is called inside this
+  /// call. The records of the last poll do not count as processed yet. It is cheap enough to call for every record.
+  /// Call it on the polling thread. Does nothing without a group. Never throws.
   void keep_alive();
 
   /// Makes the waiting poll, or the next one, return at once. Any other call that is waiting (commit, committed,
@@ -249,8 +250,8 @@ class consumer {
   /// async-signal-safe: a signal handler may call it through a pointer that is set after the consumer is constructed
   /// and cleared before it is destroyed.
   void wakeup() noexcept;
-  /// Ends run(), run_batches() and run_parallel() as a requested stop does, and each that starts later. Thread-safe and
-  /// async-signal-safe, like wakeup().
+  /// Stops run(), run_batches() and run_parallel() as their stop token does. Later calls of them stop as well.
+  /// Thread-safe and async-signal-safe, like wakeup().
   void stop() noexcept;
 
   /// The end of the partition as last reported by its leader (the high watermark): the last record's offset plus one.
@@ -261,13 +262,13 @@ class consumer {
   /// Whether polls have returned everything up to that end. See also consumer_config::on_partition_end.
   [[nodiscard]] bool is_at_end(const topic_partition& partition) const { return lag_of(partition) == 0; }
 
-  /// The partitions that a topic has now. Asks a broker, and never creates the topic. Throws kafka::error
+  /// The partitions that a topic has now. Queries a broker, and never creates the topic. Throws kafka::error
   /// (unknown_topic_or_partition, topic_authorization_failed, timed_out, cancelled).
   [[nodiscard]] std::vector<topic_partition> partitions_of(const std::string& topic,
                                                            std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                                            std::stop_token stop = {});
 
-  // The next three calls ask the partition leaders. The partitions need not be assigned. They throw kafka::error:
+  // The next three calls query the partition leaders. The partitions need not be assigned. They throw kafka::error:
   // timed_out, cancelled (by wakeup() or `stop`), or a broker's error for a partition, which it names.
 
   /// The first record of each partition with this timestamp or a later one. Partitions without such a record are left
@@ -290,8 +291,8 @@ class consumer {
   /// With auto_commit, commits the positions after all records returned so far. Then leaves the group, so that other
   /// members get the partitions at once, and ends the consumer. Later calls fail with closed. Returns timed_out if the
   /// consumer could not leave the group in time; the consumer is closed anyway. A rebalance listener may call it, too.
-  /// If the group does not store the positions shortly before `timeout` ends, the consumer leaves without that: the
-  /// next owners of its partitions read some records again.
+  /// If the commit has not succeeded shortly before `timeout` expires, the consumer leaves without it, so the next
+  /// owners of its partitions read some records again.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

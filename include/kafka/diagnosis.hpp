@@ -21,7 +21,7 @@ enum class diagnosis_step : std::uint8_t {
   tls,           ///< The TLS version and cipher that both sides agree on.
   certificate,   ///< One finding per certificate of the server, its own first.
   api_versions,  ///< The kind of broker.
-  login,         ///< SASL: mechanism, user, and how long the login is valid.
+  login,         ///< SASL: mechanism, user, and how long the session is valid.
   metadata,      ///< The cluster, and the addresses that its brokers advertise.
   topic,         ///< What this client may do with the topic.
   group,         ///< What this client may do with the group.
@@ -46,7 +46,7 @@ struct finding {
   /// `host:port` of the server, or the name of the topic or group.
   std::string subject = {};
   kafka::verdict verdict = kafka::verdict::ok;
-  /// One line for people. Never contains a secret. Parts of it come from outside: from brokers and certificates.
+  /// One human-readable line. Never contains a secret. Parts of it come from outside: from brokers and certificates.
   std::string text = {};
   /// The most likely fix, in one sentence. Empty if there is nothing to fix.
   std::string mend = {};
@@ -66,8 +66,8 @@ struct diagnosis_options {
 
 /// Connects as a client with this configuration would: first to each bootstrap server, then to each address that the
 /// brokers advertise, one after the other. Reports each step as soon as its result is known, on the calling thread.
-/// Changes nothing in the cluster. A rejected login is not tried again on any other server, because that could lock the
-/// account.
+/// Changes nothing in the cluster. Rejected credentials are not retried on any other server, because that could lock
+/// the account.
 ///
 /// Each step at each server may take `connection.connect_timeout`, and everything together api_timeout. Returns whether
 /// such a client would work: at least one bootstrap server works, every advertised address works, and the topic and the

@@ -41,15 +41,15 @@ enum class client_errc {
   connect_failed,         ///< No address of the broker accepted a connection.
   connection_lost,        ///< The connection ended while requests were waiting for responses.
   not_kafka,              ///< The peer does not speak the Kafka protocol; the message says what it looks like.
-  no_brokers,             ///< Metadata names no broker.
-  authentication_failed,  ///< One side rejected a login or a certificate.
+  no_brokers,             ///< The metadata lists no broker.
+  authentication_failed,  ///< One side rejected the credentials or a certificate.
   // Bytes.
   malformed_response,   ///< A response violates its schema; the connection is closed.
   corrupt_batch,        ///< The CRC or structure of a record batch is wrong.
   limit_exceeded,       ///< A size, count or decompressed size exceeds its limit.
   value_not_encodable,  ///< The negotiated version cannot carry the value of a field.
   // Share groups.
-  lock_expired,    ///< The lock of a record ended before its decision could be sent.
+  lock_expired,    ///< A record's lock expired before its acknowledgement could be sent.
   handler_failed,  ///< A handler of the application threw; the message has the record and what was thrown.
 };
 
@@ -59,9 +59,9 @@ enum class client_errc {
 
 /// What the application can do about an error.
 enum class error_class : std::uint8_t {
-  retriable,  ///< Trying again may help; the client gave up only because of a deadline.
+  retriable,  ///< Retrying may help; the client gave up only because of a deadline.
   abortable,  ///< The transaction must be aborted; the producer stays usable.
-  fatal,      ///< Trying the same again does not help.
+  fatal,      ///< Retrying the same operation does not help.
 };
 
 /// For an error about a record: whether the record is in the log.
@@ -89,14 +89,15 @@ class error : public std::exception {
   [[nodiscard]] error_class severity() const noexcept { return severity_; }
   [[nodiscard]] bool retriable() const noexcept { return severity_ == error_class::retriable; }
   [[nodiscard]] write_outcome outcome() const noexcept { return outcome_; }
-  /// With invalid_config: whether the fault is in a file that a setting names, such as a trust store. The setting
+  /// With invalid_config: whether the problem is in a file that a setting names, such as a trust store. The setting
   /// itself may be right.
   [[nodiscard]] bool concerns_file() const noexcept { return concerns_file_; }
   /// The partition, if the error concerns exactly one: a fetch, a record that failed, an offset that was not committed.
   [[nodiscard]] const std::optional<topic_partition>& partition() const noexcept;
-  /// For an error of a poll: the offset to seek to in partition() in order to continue. That is the first offset after
-  /// a batch that cannot be read, or the offset at which a truncated log diverged. If the end of a damaged batch is not
-  /// known, it is a lower offset, so that no intact record is skipped; the next poll then reports the error again.
+  /// For an error from a poll: the offset to seek to in partition() in order to continue. That is the first offset
+  /// after a batch that cannot be read, or the offset at which a truncated log diverged. If the end of a damaged batch
+  /// is not known, it is a lower offset, so that no intact record is skipped; the next poll then reports the error
+  /// again.
   [[nodiscard]] std::optional<std::int64_t> next_offset() const noexcept;
   /// One line: the code's name and sentence, then the cause.
   [[nodiscard]] const char* what() const noexcept override { return message().c_str(); }
@@ -117,7 +118,7 @@ class error : public std::exception {
   friend bool operator==(const error& left, broker_errc right) noexcept { return left.code_ == make_error_code(right); }
 
  private:
-  friend struct error_parts;  // base/error_parts.hpp: what the library decides by, since texts are for people
+  friend struct error_parts;  // base/error_parts.hpp: lets the library inspect errors without parsing texts
   struct detail;
   [[nodiscard]] bool equals(const error& other) const noexcept;
 

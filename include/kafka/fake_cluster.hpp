@@ -47,7 +47,7 @@ struct fake_cluster_options {
   std::size_t recorded_requests_max = 100'000;
   /// The seed for topic ids and other random values. The same seed and the same requests give the same responses.
   std::uint64_t seed = 1;
-  /// Whether the listeners use TLS, and who may log in.
+  /// Whether the listeners use TLS, and which users can authenticate.
   fake_security security = {};
   /// The id that brokers report for the cluster. Empty: the seed decides.
   std::string cluster_id = {};
@@ -71,9 +71,9 @@ struct fake_record {
   friend bool operator==(const fake_record&, const fake_record&) = default;
 };
 
-/// What a share group knows of one partition.
+/// The state of a share group in one partition.
 struct fake_share_state {
-  /// `archived`: rejected, out of attempts, or no record for consumers.
+  /// `archived`: rejected, out of attempts, or not a record that consumers receive.
   enum class status : std::uint8_t { available, acquired, acknowledged, archived };
   struct record {
     status now = status::available;
@@ -82,9 +82,9 @@ struct fake_share_state {
     friend bool operator==(const record&, const record&) = default;
   };
 
-  /// All records before it are finished. -1: the group has not read there.
+  /// All records before it are finished. -1: the group has not read the partition.
   std::int64_t start_offset = -1;
-  /// From there up to the last record that was ever acquired.
+  /// From the start offset up to the last record that was ever acquired.
   std::vector<record> records = {};
 };
 
@@ -111,7 +111,7 @@ class fake_cluster {
   /// The node's port, even while the node is stopped.
   [[nodiscard]] std::uint16_t port(std::int32_t node) const;
 
-  // --- TLS and logins; see fake_security
+  // --- TLS and SASL; see fake_security
 
   /// The CA certificate that clients must trust, as PEM. This function and the next two throw std::invalid_argument if
   /// the listeners do not use TLS.
@@ -121,11 +121,11 @@ class fake_cluster {
                                                                 fake_certificate kind = fake_certificate::valid) const;
   /// Replaces the servers' certificate for new connections.
   void renew_certificate(fake_certificate kind = fake_certificate::valid);
-  /// Adds a user, or changes the password of an existing one. Clients that are logged in stay logged in.
+  /// Adds a user, or changes the password of an existing one. Authenticated clients stay authenticated.
   void set_password(std::string_view user, const secret& password);
-  /// Applies to new logins.
+  /// Applies to later authentications.
   void set_session_lifetime(std::chrono::milliseconds lifetime);
-  /// The number of successful logins so far, including reauthentications.
+  /// The number of successful authentications so far, including reauthentications.
   [[nodiscard]] std::size_t login_count() const;
 
   // --- topics and records
@@ -217,7 +217,7 @@ class fake_cluster {
   /// How long after EndTxn the transaction markers are written. Until then the producer gets CONCURRENT_TRANSACTIONS.
   void set_marker_delay(std::chrono::milliseconds delay);
   /// Makes `node` the coordinator of this group or transactional id. Requests waiting at the old coordinator get an
-  /// error. The new coordinator knows the group after `loading`; until then it answers with
+  /// error. The new coordinator knows the group after `loading`; until then it responds with
   /// COORDINATOR_LOAD_IN_PROGRESS.
   void set_coordinator(std::string_view key, std::int32_t node,
                        std::chrono::milliseconds loading = std::chrono::milliseconds(0));
@@ -225,8 +225,8 @@ class fake_cluster {
   /// From now on, advertises at most this version of the API and rejects higher ones (node 0: on all nodes). -1 makes
   /// the API unknown.
   void cap_version(api_key key, std::int16_t max, std::int32_t node = 0);
-  /// Answers requests of this API with this throttle time, then reads nothing from the connection until that time has
-  /// passed (KIP-219). Zero turns throttling off.
+  /// Responds to requests of this API with this throttle time, then reads nothing from the connection until that time
+  /// has passed (KIP-219). Zero turns throttling off.
   void throttle(api_key key, std::chrono::milliseconds duration);
 
  private:

@@ -15,7 +15,7 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// The fault of a certificate, if it has one.
+/// The defect of a certificate, if it has one.
 enum class fake_certificate : std::uint8_t {
   valid,
   /// Valid, but signed by an intermediate CA, whose certificate is sent along.
@@ -45,7 +45,8 @@ struct fake_security {
   // --- TLS
 
   fake_certificate certificate = fake_certificate::valid;
-  /// A client that has a certificate but no login is `User:` plus the certificate's subject, such as `CN=client`.
+  /// A client that has a certificate but does not use SASL is `User:` plus the certificate's subject, such as
+  /// `CN=client`.
   fake_client_auth client_auth = fake_client_auth::none;
 
   // --- SASL
@@ -57,7 +58,7 @@ struct fake_security {
   /// token. Runs on the cluster's thread. Unset: every well-formed token belongs to the user `bearer`.
   std::function<std::string(std::string_view token, const std::map<std::string, std::string>& extensions)> check_token =
       {};
-  /// Connections must log in again after this time, as with connections.max.reauth.ms. Zero: never.
+  /// Connections must reauthenticate after this time, as with connections.max.reauth.ms. Zero: never.
   std::chrono::milliseconds session_lifetime{0};
 };
 

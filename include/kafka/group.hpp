@@ -18,8 +18,8 @@ struct group_offset {
   /// The leader epoch of the last record read; -1: unknown (KIP-320).
   std::int32_t leader_epoch = -1;
   std::string metadata{};
-  /// The id of the topic that was read; zero: unknown. With it, offsets sent in a transaction are refused if the topic
-  /// was recreated under the same name (KIP-1319, brokers of 4.4).
+  /// The id of the topic that was read; zero: unknown. With it, offsets sent in a transaction are rejected if the topic
+  /// was recreated under the same name (KIP-1319, Kafka 4.4).
   uuid topic_id{};
 };
 

@@ -67,7 +67,7 @@ struct group_listing {
   friend bool operator==(const group_listing&, const group_listing&) = default;
 };
 
-/// A broker that could not be asked.
+/// A broker that could not be queried.
 struct broker_failure {
   node broker{};
   error failure{};
@@ -158,12 +158,13 @@ struct group_offsets {
   error failure{};
 };
 
-/// How far a share group is in one partition.
+/// The progress of a share group in one partition.
 struct share_offset {
   topic_partition partition{};
-  /// All records before it are finished. Brokers store it one decision late. -1: nothing was decided there yet.
+  /// All records before it are finished. The value that brokers persist lags by one acknowledgement. -1: nothing has
+  /// been acknowledged in the partition yet.
   std::int64_t start_offset = -1;
-  /// The offsets from there on that are not finished. -1: not known.
+  /// The number of unfinished offsets from the start offset on. -1: unknown.
   std::int64_t lag = -1;
   error failure{};
 };

@@ -13,8 +13,9 @@
 #define KAFKA_BORROWED
 #endif
 
-/// Marks what hands over containers without naming them in its signature. Their layout is another with _GLIBCXX_DEBUG:
-/// a program that has it cannot link a library without it, and the linker's message says so.
+/// Marks declarations that pass containers without naming them in their signature. _GLIBCXX_DEBUG changes the layout of
+/// containers, so an application built with it fails to link against a library built without it, and the linker error
+/// shows why.
 #ifdef _GLIBCXX_DEBUG
 #define KAFKA_SAME_CONTAINERS [[gnu::abi_tag("needs_asio_kafka_built_with_GLIBCXX_DEBUG")]]
 #else

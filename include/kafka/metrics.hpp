@@ -33,13 +33,13 @@ struct summary {
   }
 };
 
-/// Something that makes no progress for a second or more, although there may be records to read or to write, or a group
-/// to join. After ten seconds a consumer also reports it as an error.
+/// A partition or group that has made no progress for a second or more, although there may be records to read or to
+/// write, or a group to join. After ten seconds a consumer also reports it as an error.
 struct stall {
   /// Without a topic: the group of the consumer.
   topic_partition partition;
   std::chrono::milliseconds lasts{};
-  /// The last answer, with its broker and request, or which answer is missing.
+  /// The last response, with its broker and request, or the response that is missing.
   error last_error;
 };
 
@@ -71,11 +71,11 @@ struct producer_metrics {
     std::uint64_t bytes_sent = 0;
     /// Microseconds from submitting a request until its response.
     summary request_latency_us;
-    /// Milliseconds for which the broker asked this client to pause, because a quota is used up.
+    /// Milliseconds for which the broker has throttled this client because a quota was exceeded.
     std::uint64_t throttle_ms = 0;
     /// Whether there is a connection now.
     bool connected = false;
-    /// Whether the client pauses now, because the broker asked for it.
+    /// Whether the broker is throttling the client now.
     bool throttled = false;
     /// Why the last connection failed. No error once a new one has succeeded.
     error last_error = {};
@@ -117,11 +117,11 @@ struct consumer_metrics {
     /// Microseconds from submitting a request until its response. A broker without new records delays its response by
     /// up to fetch_wait_max.
     summary request_latency_us;
-    /// Milliseconds for which the broker asked this client to pause, because a quota is used up.
+    /// Milliseconds for which the broker has throttled this client because a quota was exceeded.
     std::uint64_t throttle_ms = 0;
     /// Whether there is a connection now.
     bool connected = false;
-    /// Whether the client pauses now, because the broker asked for it.
+    /// Whether the broker is throttling the client now.
     bool throttled = false;
     /// Why the last connection failed. No error once a new one has succeeded.
     error last_error = {};
@@ -148,11 +148,11 @@ struct consumer_metrics {
 
   /// The offset of the next record that polls return, by assigned partition, where known. See consumer::position_of.
   std::map<topic_partition, std::int64_t> positions = {};
-  /// The name under which the group knows this member; empty outside of a group.
+  /// The member id of this consumer; empty outside a group.
   std::string member_id = {};
   /// Records that were fetched and wait for polls.
   std::uint64_t records_waiting = 0;
-  /// What is stalled now. Paused partitions, and those that are read up to their ends, are not.
+  /// The current stalls. Partitions that are paused or read up to their end are not stalled.
   std::vector<stall> stalls = {};
 };
 

@@ -153,7 +153,7 @@ class producer {
   error flush(std::chrono::milliseconds timeout = std::chrono::minutes(3));
 
   /// Discards records now. Their callbacks are called soon, but not inside this call, with client_errc::cancelled.
-  /// Records that wait for their topic or for room count as queued; a send that is blocked for one fails.
+  /// Records that wait for topic metadata or buffer space count as queued; a send that is blocked for one fails.
   void purge(kafka::purge what);
 
   /// Flushes for at most `timeout`, then ends the producer. Records not acknowledged by then fail with
@@ -165,7 +165,7 @@ class producer {
   // --- transactions (KIP-98, KIP-447, KIP-890). They need transactional_id. Only one thread may use them at a time.
   // The severity() of an error says what to do next. abortable: call abort(). fatal: create a new producer; another
   // producer uses the same transactional id, or the coordinator aborted the transaction on timeout. retriable
-  // (timed_out): repeat the same call; its outcome is unknown, and no other call is accepted until it is known.
+  // (timed_out): retry the same call; its outcome is unknown, and no other call is accepted until it is known.
 
   /// Call this once, before the other transaction calls. Fences older producers with the same id and waits until their
   /// transactions have ended.

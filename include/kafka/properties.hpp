@@ -41,21 +41,22 @@ struct property {
   friend bool operator==(const property&, const property&) = default;
 };
 
-/// What a program may add to load_properties.
+/// Options for load_properties.
 struct load_options {
-  /// The texts of files that are already read, by path; each call adds those that it reads. With one map for all calls,
-  /// several configurations can come from a file that can be read only once: a pipe, such as /dev/stdin. Null: each
-  /// call reads its files.
+  /// The contents of files that were already read, by path; each call adds those that it reads. With one map for all
+  /// calls, several configurations can come from a file that can be read only once: a pipe, such as /dev/stdin. Null:
+  /// each call reads its files.
   std::map<std::string, std::string>* texts = nullptr;
-  /// The properties that the program sets after this call, because they win over the file, such as those of a command
-  /// line. What contradicts them in the file is skipped: the same setting, other forms of it (`ssl.keystore.location`
-  /// beside `ssl.key.location`, options in `sasl.jaas.config`), and `security.protocol`, which decides whether `ssl.*`
-  /// and `sasl.*` have an effect.
+  /// The properties that the application sets after this call to override the file, such as those from a command line.
+  /// Lines of the file that conflict with them are skipped: the same setting, other forms of it
+  /// (`ssl.keystore.location` versus `ssl.key.location`, options in `sasl.jaas.config`), and `security.protocol`, which
+  /// decides whether `ssl.*` and `sasl.*` have an effect.
   std::vector<property> winning = {};
-  /// Takes what is wrong with the file, one text for each place: "line 3: ...". The error has them all in one line.
+  /// Receives the problems in the file, one text per problem: "line 3: ...". The error contains all of them in one
+  /// line.
   std::vector<std::string>* mistakes = nullptr;
-  /// Takes the lines that were skipped because they cannot be applied, in the same form. Null: they are logged as one
-  /// warning, with the configuration's `log` or else to standard error.
+  /// Receives the lines that were skipped because they cannot be applied, in the same form. Null: they are logged as
+  /// one warning, with the configuration's `log` or else to standard error.
   std::vector<std::string>* skipped = nullptr;
 };
 
@@ -65,21 +66,22 @@ struct load_options {
 /// - keys of schema registries, serializers, Kafka Streams and Kafka Connect,
 /// - ssl.* and sasl.* with security.protocol=PLAINTEXT, where they have no effect.
 /// Files with a section `[default]`, and those of Kafka Streams, Kafka Connect, Spring Boot and Quarkus are read, too,
-/// with the names, prefixes and profiles that they have there; docs/configuration-files.md says more.
+/// with the names, prefixes and profiles that those frameworks use; see docs/configuration-files.md.
 ///
-/// A value may stand elsewhere, so that the file holds no passwords:
+/// A value can refer to an external source, so that the file need not contain passwords:
 /// - `${env:NAME}`: the value of an environment variable,
-/// - `${file:PATH}`: the text of a file, without the line end at its end,
-/// - `${file:PATH:KEY}`: what another properties file has for that key,
-/// - `${directory:PATH:NAME}`: the text of a file in a folder.
-/// Inside a longer value, they are replaced if the file declares them as Java demands: `config.providers=env,file`.
-/// Whoever writes the file decides what is read, so load no file from a source that you do not trust.
+/// - `${file:PATH}`: the contents of a file, without the trailing newline,
+/// - `${file:PATH:KEY}`: the value of that key in another properties file,
+/// - `${directory:PATH:NAME}`: the contents of a file in a directory.
+/// Inside a longer value, references are replaced only if the file declares their providers as Java requires:
+/// `config.providers=env,file`. The file controls which variables and files are read, so do not load files from
+/// untrusted sources.
 ///
 /// An unknown key is an error, because it would otherwise be ignored silently. Two names for the same setting with
-/// different values are an error too, and so is a security.protocol that is only for somebody else, if this client
+/// different values are an error too, and so is a security.protocol that is set only for another client, if this client
 /// would connect in plain text. But a line that is written for a framework (`consumer.NAME`, Spring's own names,
 /// channels and profiles of Quarkus) is skipped with a warning if it cannot be applied, unless it concerns this
-/// client's TLS or login.
+/// client's TLS or SASL settings.
 ///
 /// Errors: invalid_config, which names the file, and the line and key of every problem in it; invalid_argument if the
 /// file cannot be read. The configuration is then unchanged.
@@ -97,8 +99,8 @@ error parse_properties(std::string_view text, std::vector<property>& properties)
 /// load_properties does it. Errors: invalid_config, which names the key and the variable or file.
 error resolve_value(const std::vector<property>& properties, const property& one, std::string& value);
 
-/// Whether the value of a property must not be shown: that of passwords and keys, and of every key that this library
-/// does not know.
+/// Whether the value of a property must not be shown. True for passwords and private keys, and for every property that
+/// this library does not know.
 [[nodiscard]] bool is_secret_property(std::string_view key) noexcept;
 
 /// The text of docs/configuration.md: every property with its member, default and range, as Markdown.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka::admin reads and changes of client quotas (KIP-546).
+// The types that kafka::admin uses for client quotas (KIP-546).
 #pragma once
 
 #include <cstdint>
@@ -13,8 +13,8 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// Whom a quota limits, by type: `user`, `client-id`, or both, or `ip`. A type without a name stands for all that have
-/// no quota of their own. Java's ClientQuotaEntity.
+/// The entity that a quota applies to, by type: `user`, `client-id`, or both, or `ip`. A type without a name is the
+/// default for all entities that have no quota of their own. Java's ClientQuotaEntity.
 using quota_entity = std::map<std::string, std::optional<std::string>>;
 
 /// `user alice, client-id default`
@@ -23,9 +23,9 @@ using quota_entity = std::map<std::string, std::optional<std::string>>;
 /// Selects quotas. The defaults select all.
 struct quota_filter {
   enum class match : std::int8_t {
-    /// The entity of this name.
+    /// The entity with this name.
     exact = 0,
-    /// The one that stands for all others.
+    /// The default entity.
     standard = 1,
     /// Every entity that names this type.
     any = 2,

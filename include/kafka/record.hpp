@@ -35,7 +35,7 @@ struct message {
   bytes_view key = {};
   /// Null: a tombstone.
   bytes_view value = {};
-  /// To pass on those of a received record: `.headers = record.headers()`.
+  /// To forward the headers of a received record: `.headers = record.headers()`.
   std::span<const header> headers = {};
   /// Milliseconds since the epoch. -1: the time of sending.
   timestamp_ms timestamp = -1;

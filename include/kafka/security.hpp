@@ -13,7 +13,7 @@
 #pragma GCC visibility push(default)
 namespace kafka {
 
-/// The layers between TCP and the Kafka protocol: none, TLS, a SASL login, or both.
+/// The layers between TCP and the Kafka protocol: none, TLS, SASL authentication, or both.
 enum class security_protocol : std::uint8_t { plaintext, ssl, sasl_plaintext, sasl_ssl };
 
 /// A token for OAUTHBEARER. This client never parses it.
@@ -31,21 +31,21 @@ struct token_request {
   std::int32_t port = 0;
 };
 
-/// Receives a token, or the reason why there is none. After a retriable error the client asks again; any other error is
+/// Receives a token, or the reason why there is none. After a retriable error the client retries; any other error is
 /// reported to all waiting calls. Any thread may call this, once; later calls have no effect.
 using token_answer = std::function<void(const error& why, bearer_token token)>;
 
 /// Gets tokens from the application. Called where the client does its IO, whenever a token is needed now or soon. Must
-/// not block. It may answer at once or later.
+/// not block. It may deliver the token at once or later.
 using token_provider = std::function<void(const token_request& request, token_answer answer)>;
 
-/// How connections are secured and how the client logs in.
+/// How connections are secured and how the client authenticates.
 struct security_config {
   security_protocol protocol = security_protocol::plaintext;
 
   // --- which servers to trust
 
-  /// A file or folder of trusted certificates: PEM, PKCS#12, JKS or JCEKS. If ca_pem is empty too, the system's
+  /// A file or directory of trusted certificates: PEM, PKCS#12, JKS or JCEKS. If ca_pem is empty too, the system's
   /// certificates are used. The client checks the files for changes before each connection.
   std::string ca_location = {};
   secret ca_password = {};
@@ -86,7 +86,7 @@ struct security_config {
   kafka::token_provider token_provider = {};
 
   // --- an OpenID provider, which issues tokens for a client id and secret
-  /// Or `file:///PATH`: a file with a token, which the client reads for each login.
+  /// Or `file:///PATH`: a file with a token, which the client reads for each authentication.
   std::string token_endpoint_url = {};
   std::string client_id = {};
   secret client_secret = {};
@@ -100,7 +100,7 @@ struct security_config {
   std::string token_ca_pem = {};
   std::chrono::milliseconds login_connect_timeout = std::chrono::seconds(10);
   std::chrono::milliseconds login_read_timeout = std::chrono::seconds(10);
-  /// The wait before the client asks the provider again after a failure. Each failure doubles it, up to the maximum.
+  /// The backoff before the client retries a failed token request. Each failure doubles it, up to the maximum.
   std::chrono::milliseconds login_retry_backoff = std::chrono::milliseconds(100);
   std::chrono::milliseconds login_retry_backoff_max = std::chrono::seconds(10);
   /// The client replaces a token after this fraction of its lifetime, plus a random part of up to
@@ -112,8 +112,8 @@ struct security_config {
   std::chrono::milliseconds login_refresh_min = std::chrono::seconds(60);
   std::chrono::milliseconds login_refresh_buffer = std::chrono::seconds(300);
 
-  /// The groups for the key exchange of TLS, in order: OpenSSL's names, such as X25519 and P-256, separated by commas
-  /// or colons. Empty: OpenSSL's default.
+  /// The TLS key exchange groups, in order: OpenSSL's names, such as X25519 and P-256, separated by commas or colons.
+  /// Empty: OpenSSL's default.
   std::string curves = {};
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka::admin reads and changes of producers and their transactions (KIP-664).
+// The types that kafka::admin uses for producers and their transactions (KIP-664).
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ struct active_producer {
   std::int32_t epoch = -1;
   std::int32_t last_sequence = -1;
   timestamp_ms last_timestamp = -1;
-  /// Of the coordinator that last ended one of its transactions here.
+  /// The epoch of the coordinator that last ended one of the producer's transactions in this partition.
   std::int32_t coordinator_epoch = -1;
   /// Where its open transaction begins in this partition; -1: none is open.
   std::int64_t transaction_start = -1;
@@ -58,7 +58,7 @@ enum class transaction_state : std::uint8_t {
 struct transaction_filter {
   std::vector<transaction_state> states{};
   std::vector<std::int64_t> producer_ids{};
-  /// Only those that have been open for longer. Needs brokers since 3.8.
+  /// Only those that have been open for longer. Requires Kafka 3.8 or later.
   std::optional<std::chrono::milliseconds> open_for{};
 };
 
@@ -87,7 +87,7 @@ struct transaction_description {
   std::chrono::milliseconds timeout{0};
   /// When the open transaction began; -1: none is open.
   timestamp_ms started = -1;
-  /// Where it has written, sorted.
+  /// The partitions that the transaction has written to, sorted.
   std::vector<topic_partition> partitions{};
   std::int32_t coordinator = -1;
   /// transactional_id_not_found, ... The other members are then empty.
@@ -105,7 +105,7 @@ struct hanging_transaction {
 /// The outcome for one transactional id.
 struct fenced_producer {
   std::string transactional_id{};
-  /// The producer's new identity. Producers with an older epoch are refused from now on.
+  /// The producer's new identity. Producers with an older epoch are rejected from now on.
   std::int64_t producer_id = -1;
   std::int32_t epoch = -1;
   error failure{};

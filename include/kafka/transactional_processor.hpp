@@ -27,7 +27,7 @@ struct transactional_processor_config {
   /// may commit positions. commit_first_position has an effect only with `latest`: a transaction then commits the start
   /// position. The rebalance listener is called as usual; on_revoked after the transaction has ended.
   consumer_config consumer = {};
-  /// Needs a transactional_id that only this processor uses: a later producer with the same id ends this one.
+  /// Needs a transactional_id that only this processor uses: a later producer with the same id fences this one.
   producer_config producer = {};
   /// The topics to read.
   std::vector<std::string> topics = {};
@@ -79,17 +79,18 @@ class transactional_processor {
   transactional_processor& operator=(transactional_processor&&) noexcept;
   ~transactional_processor();
 
-  /// Reads, handles and commits until `stop` is requested, then commits what has been handled. May be called again.
+  /// Reads, processes and commits records until `stop` is requested, then commits the processed records. May be called
+  /// again.
   ///
-  /// If a transaction cannot be committed, it is aborted and its records are handled again. Records of partitions lost
-  /// in the meantime are handled again by the new owner. Partitions are revoked only after their handled records are
-  /// committed, if necessary between two records. So many slow records lose no partitions; only a single handler call
-  /// that takes longer than max_poll_interval does. `on_error`, if set, receives the errors that the processor recovers
-  /// from, and each error of a partition. Calls that keep failing are retried less and less often, down to once a
-  /// second.
+  /// If a transaction cannot be committed, it is aborted and its records are processed again. Records of partitions
+  /// lost in the meantime are processed again by the new owner. Partitions are revoked only after their processed
+  /// records are committed, if necessary between two records. Slow processing therefore loses partitions only if a
+  /// single handler call takes longer than max_poll_interval. `on_error`, if set, receives the errors that the
+  /// processor recovers from, and each error of a partition. Calls that keep failing are retried less and less often,
+  /// down to once a second.
   ///
-  /// Rethrows what the handler throws, after aborting the transaction; the next run() handles its records again. Throws
-  /// kafka::error:
+  /// Rethrows what the handler throws, after aborting the transaction; the next run() processes its records again.
+  /// Throws kafka::error:
   /// - producer_fenced or invalid_producer_epoch: another producer uses this transactional id now.
   /// - The group's error, if the group rejects this member.
   /// - An error that persists with a new producer.

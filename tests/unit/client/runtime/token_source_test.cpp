@@ -246,7 +246,7 @@ TEST_CASE("a token without an expiry goes to the waiting callers, and the next c
   CHECK(all.questions.size() == 2);
 }
 
-TEST_CASE("a rejected refresh is not retried while the old token is valid") {
+TEST_CASE("a rejected refresh is retried only after a delay, and the old token stays in use") {
   bench all;
   all.want(1);
   all.answer({}, all.token("old", 1h));
