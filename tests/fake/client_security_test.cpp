@@ -113,11 +113,11 @@ TEST_CASE("an unsupported SASL mechanism is reported with the enabled mechanisms
 }
 
 TEST_CASE("SASL authentication against a listener without SASL fails") {
-  check_refusal(fake_cluster(), login("PLAIN"), {"asks for no login"});
+  check_refusal(fake_cluster(), login("PLAIN"), {"this listener does not use SASL"});
 }
 
 TEST_CASE("a client without SASL settings gets an error stating that the listener requires authentication") {
-  check_refusal(start({.protocol = security_protocol::sasl_plaintext}), {}, {"expects a login"});
+  check_refusal(start({.protocol = security_protocol::sasl_plaintext}), {}, {"requires SASL authentication"});
 }
 
 TEST_CASE("a rejected token is reported with the broker's reason") {

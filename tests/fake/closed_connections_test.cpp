@@ -76,7 +76,8 @@ TEST_CASE("missing SASL settings are reported with the mechanisms that the liste
   error failure;
   (void)admin({.bootstrap_servers = cluster.bootstrap_servers()}).list_topics(false, failure);
   CHECK(failure == client_errc::authentication_failed);
-  CHECK_THAT(failure.message(), Contains("expects a login") && Contains("PLAIN") && Contains("security.protocol"));
+  CHECK_THAT(failure.message(),
+             Contains("requires SASL authentication") && Contains("PLAIN") && Contains("security.protocol"));
   const std::vector<finding> failed = failures_of(cluster);
   REQUIRE(failed.size() == 1);
   CHECK(failed[0].step == diagnosis_step::metadata);
@@ -100,7 +101,7 @@ TEST_CASE("diagnose does not recommend SASL for a port that closes every connect
   const std::vector<finding> failed = failures_of(cluster);
   REQUIRE(failed.size() == 1);
   CHECK(failed[0].step == diagnosis_step::metadata);
-  CHECK_THAT(failed[0].text + failed[0].mend, !Contains("login") && !Contains("SASL"));
+  CHECK_THAT(failed[0].text + failed[0].mend, !Contains("authentication") && !Contains("SASL"));
 }
 
 }  // namespace

@@ -186,7 +186,7 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
   CHECK_THAT(load(quarkus + "mp.messaging.incoming.b.bootstrap.servers=b:1\n" + login_after("mp.messaging.incoming.c."),
                   config)
                  .message(),
-             Contains("is for another channel"));
+             Contains("belongs to a different channel"));
 }
 
 TEST_CASE_METHOD(old_file,

@@ -47,7 +47,7 @@ TEST_CASE_METHOD(table_of_member, "a group takes back only the partitions that i
 
 TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the next poll begins") {
   REQUIRE(table.subscribe({"t"}));
-  partition_state& one = table.add(first, {7, -1, {}, {}}, 1);
+  assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
   one.end_offset = 20;
   table.begin_poll();
   table.move(one, 12, 0);
