@@ -103,7 +103,7 @@ struct with_logins : two_brokers {
                      .session_lifetime = std::chrono::milliseconds(500)}) {}
 };
 
-TEST_CASE_METHOD(with_logins, "an authentication failure while reading a group is not reported as an outage") {
+TEST_CASE_METHOD(with_logins, "a login that is refused while a group is read is not told as an outage") {
   cluster.set_coordinator("g", 1);
   cluster.control(api_key::fetch, [&](fake_request& one) {
     cluster.set_password("alice", secret("two"));
@@ -120,7 +120,7 @@ TEST_CASE_METHOD(with_logins, "an authentication failure while reading a group i
   CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("out of reach"));
 }
 
-TEST_CASE_METHOD(read_by_group, "the total lag is unknown while the lag of one partition is unknown") {
+TEST_CASE_METHOD(read_by_group, "a sum of lags is not known while one of them is not") {
   CHECK(run({"groups", "lag", "g", "-s"}) == "g\t3\n");
   CHECK(run({"groups", "lag", "g", "--by-topic"}) == "g\tt\t3\n");
   cluster.control(api_key::list_offsets, [](fake_request& asked) {
@@ -170,7 +170,7 @@ TEST_CASE_METHOD(two_brokers, "a partition without a leader does not hide the of
 }
 
 TEST_CASE_METHOD(two_brokers,
-                 "reading to the end prints the available records and then names the partition without a leader") {
+                 "reading to the ends prints what there is, and then names the partition without a leader") {
   cluster.stop_node(2);
   const bool as_member = GENERATE(false, true);
   std::vector<std::string> words = {"consume", "t", "-e", "--timeout", "2"};
@@ -195,7 +195,7 @@ TEST_CASE_METHOD(two_brokers, "a partition that gets a leader while the others a
   CHECK_FALSE(failure);
 }
 
-TEST_CASE_METHOD(two_brokers, "a command that makes no progress exits after --timeout and reports the cause") {
+TEST_CASE_METHOD(two_brokers, "a command that gets nowhere ends after --timeout and says why") {
   SECTION("reading") {
     cluster.control(api_key::fetch, [](fake_request& one) { return one.fail(broker_errc::fenced_leader_epoch); });
     CHECK(run({"consume", "t", "--timeout", "2"}).empty());
@@ -231,8 +231,7 @@ TEST_CASE_METHOD(read_by_group, "an internal topic that lacks a replica is found
   }
 }
 
-TEST_CASE_METHOD(two_brokers,
-                 "the quorum leader is shown as the controller, or as unknown to a user without permission") {
+TEST_CASE_METHOD(two_brokers, "the controller is the one that leads the quorum, and unknown to who may not ask it") {
   const captured_errors reported;
   CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains("\"controller\":1,\"brokers\""));
   cluster.control(api_key::describe_quorum,
@@ -247,7 +246,7 @@ TEST_CASE_METHOD(two_brokers,
   CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains("\"controller\":1,\"brokers\""));
 }
 
-TEST_CASE_METHOD(two_brokers, "the diagnosis reports a topic as unusable if it lacks a leader or in-sync replicas") {
+TEST_CASE_METHOD(two_brokers, "a topic that lacks a leader or replicas in sync is called no use by its diagnosis") {
   const auto examine = [&](const char* topic) {
     finding reported;
     const bool works = diagnose({.bootstrap_servers = cluster.bootstrap_servers()}, {.topic = topic}, [&](auto& found) {
@@ -260,13 +259,13 @@ TEST_CASE_METHOD(two_brokers, "the diagnosis reports a topic as unusable if it l
   cluster.create_topic("u", 1, {.replication_factor = 2, .configs = {{"min.insync.replicas", "2"}}});
   cluster.set_in_sync("u", 0, {});
   CHECK_THAT(examine("u").text,
-             Catch::Matchers::StartsWith("u-0 has fewer in-sync replicas than min.insync.replicas=2"));
+             Catch::Matchers::StartsWith("u-0 has fewer replicas in sync than min.insync.replicas=2"));
   cluster.set_listed(2, false);
   CHECK_THAT(examine("t").text, Catch::Matchers::StartsWith("t-1 has no leader"));
 }
 
 TEST_CASE_METHOD(two_brokers,
-                 "deleting records succeeds on partitions with a leader and names the partition without one") {
+                 "records of a topic are deleted where there is a leader, and the other partition is named") {
   cluster.stop_node(2);
   CHECK(run({"records", "delete", "t", "--all", "--dry-run"}) == "t\t0\t3\n");
   CHECK(failure == broker_errc::leader_not_available);
@@ -275,7 +274,7 @@ TEST_CASE_METHOD(two_brokers,
   CHECK(cluster.records("t", 0).empty());
 }
 
-TEST_CASE_METHOD(two_brokers, "an unclean election names the affected partitions and changes no others") {
+TEST_CASE_METHOD(two_brokers, "an unclean election names the partitions that it is for, and changes no others") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {2});
   cluster.stop_node(2);
@@ -286,7 +285,7 @@ TEST_CASE_METHOD(two_brokers, "an unclean election names the affected partitions
                     Catch::Matchers::Contains("of t:1; their missing"));
 }
 
-TEST_CASE_METHOD(two_brokers, "the record count of a topic is unknown while one of its partitions has no leader") {
+TEST_CASE_METHOD(two_brokers, "the records of a topic are not known while one of its partitions has no leader") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {1});
   cluster.append("u", 0, {{.value = "a"}});
@@ -295,7 +294,7 @@ TEST_CASE_METHOD(two_brokers, "the record count of a topic is unknown while one 
   CHECK(failure == broker_errc::leader_not_available);
 }
 
-TEST_CASE_METHOD(read_by_group, "a group's offsets are not partially reset while a partition has no leader") {
+TEST_CASE_METHOD(read_by_group, "a group is not moved in part while a partition has no leader") {
   cluster.stop_node(2);
   const std::vector<std::string> reset{"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"};
   const captured_errors reported;
@@ -308,7 +307,7 @@ TEST_CASE_METHOD(read_by_group, "a group's offsets are not partially reset while
   CHECK_FALSE(failure);
 }
 
-TEST_CASE_METHOD(two_brokers, "produce reports too few in-sync replicas and suggests a fix") {
+TEST_CASE_METHOD(two_brokers, "produce reports too few replicas in sync, and what to do") {
   cluster.create_topic("u", 1, {.replication_factor = 2, .configs = {{"min.insync.replicas", "2"}}});
   cluster.set_in_sync("u", 0, {});
   run({"produce", "u", "-v", "x", "--timeout", "1"});
@@ -317,7 +316,7 @@ TEST_CASE_METHOD(two_brokers, "produce reports too few in-sync replicas and sugg
   CHECK_THAT(failure.what(), Catch::Matchers::Contains("kafka-cli configs set u min.insync.replicas="));
 }
 
-TEST_CASE_METHOD(two_brokers, "topic rates keep being printed while a broker is stopped") {
+TEST_CASE_METHOD(two_brokers, "the rates of topics are shown again and again while a broker is stopped") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {1});
   int asked = 0;
