@@ -133,7 +133,7 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.name, reported.partition_index);
       if (!partition || partition->second.now != phase::looking_up) continue;
-      partition_state& state = partition->second;
+      fetch_state& state = partition->second;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       if (code != broker_errc::none) {
@@ -147,8 +147,10 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
       }
       const bool is_found = reported.offset >= 0;
       if (!is_found && state.end_before < 0) {
-        on_error(*partition, {client_errc::malformed_response, "ListOffsets to " + answer.broker + " names no offset"},
-                 cluster, now);
+        on_error(
+            *partition,
+            {client_errc::malformed_response, "ListOffsets to " + answer.broker + ": the response contains no offset"},
+            cluster, now);
         continue;
       }
       // There is no record that recent: continue with those that arrived since the look-up began.
@@ -199,7 +201,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   }
   if (!from.awaits_ends) return;
   for (entry& partition : states_) {
-    partition_state& state = partition.second;
+    fetch_state& state = partition.second;
     if (state.asked_by != sent.asker || state.reported_end || state.now != phase::fetching) continue;
     // A session does not repeat an unchanged end of a partition. It may have been reported for a position that was
     // replaced since.
@@ -229,7 +231,7 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.topic, reported.partition);
       if (!partition || partition->second.now != phase::checking) continue;
-      partition_state& state = partition->second;
+      fetch_state& state = partition->second;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       // Brokers before 2.3 require a permission for this request that consumers do not have.
@@ -246,17 +248,17 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
 }
 
 void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t end_offset, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (epoch >= 0 && end_offset >= state.offset) {
     state.offset_epoch = std::min(state.offset_epoch, epoch);  // everything that was read is still in the log
     state.fetched_epoch = std::min(state.fetched_epoch, epoch);
     return;
   }
   const bool is_known = epoch >= 0 && end_offset >= 0;
-  std::string what = "what was read up to offset " + std::to_string(state.offset) + ", of leader epoch " +
-                     std::to_string(state.offset_epoch) + ", is no longer in the log, which ";
+  std::string what = "the records read up to offset " + std::to_string(state.offset) + " (leader epoch " +
+                     std::to_string(state.offset_epoch) + ") are no longer in the log, which ";
   what += is_known ? "has leader epoch " + std::to_string(epoch) + " up to offset " + std::to_string(end_offset)
-                   : std::string("has nothing of that epoch");
+                   : std::string("has no records from that epoch");
   if (reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
@@ -271,15 +273,15 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
 }
 
 void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
-  partition_state& state = partition.second;
-  std::string what = "the topic has the id " + id.str() + " now, in place of " + state.topic_id.str();
+  fetch_state& state = partition.second;
+  std::string what = "the topic id is now " + id.str() + " instead of " + state.topic_id.str();
   if (static_cast<std::size_t>(partition.first.partition) >= partitions) {
-    what += ", and has only " + std::to_string(partitions) + " partitions";
+    what += ", and the topic has only " + std::to_string(partitions) + " partitions";
   }
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
   fetched_.back().topic_id = id;
-  partition_state fresh;
+  fetch_state fresh;
   fresh.version = state.version;
   fresh.paused = state.paused;
   fresh.seen_version = state.seen_version;
@@ -295,31 +297,31 @@ void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t part
 
 bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition_data& response,
                            const answer_origin& from, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (response.error_code != 0 || !response.records || response.records->empty()) return false;
   const topic_view* topic = cluster.view().find(partition.first.topic);
   const bool is_sure = topic && !topic->failure && topic->id == state.topic_id;
   if (state.topic_id.is_zero() || (is_sure && cluster.as_of() + name_trust >= now)) return false;
-  state.held = held_answer{std::move(response), from, cluster.asked() + 1};
+  state.deferred = deferred_response{std::move(response), from, cluster.asked() + 1};
   cluster.invalidate();
   return true;
 }
 
-bool fetch_machine::resume_held(entry& partition, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+bool fetch_machine::resume_deferred(entry& partition, metadata& cluster, steady_time now) {
+  fetch_state& state = partition.second;
   look(partition, cluster);
-  if (!state.held) return true;  // the topic was recreated, and the held response dropped
-  if (cluster.answered() < state.held->question || !state.topic || state.topic->failure) return false;
-  held_answer held = std::move(*state.held);
-  state.held.reset();
-  on_partition(partition, held.reported, held.from, cluster, now);
+  if (!state.deferred) return true;  // the topic was recreated, and the held response dropped
+  if (cluster.answered() < state.deferred->question || !state.topic || state.topic->failure) return false;
+  deferred_response deferred = std::move(*state.deferred);
+  state.deferred.reset();
+  on_partition(partition, deferred.reported, deferred.from, cluster, now);
   return true;
 }
 
 void fetch_machine::on_partition(entry& partition, protocol::fetch_response::partition_data& response,
                                  const answer_origin& from, metadata& cluster, steady_time now) {
   const auto code = static_cast<broker_errc>(response.error_code);
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (code == broker_errc::none) {
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
     if (response.diverging_epoch.epoch >= 0) {
@@ -329,8 +331,8 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
     on_records(partition, response, from, now);
     if (response.preferred_read_replica >= 0) {
       const std::string node = std::to_string(response.preferred_read_replica);
-      log_.push_back(
-          {log_level::debug, to_string(partition.first) + " is read from node " + node + ", which is nearer"});
+      log_.push_back({log_level::debug, to_string(partition.first) + " is now fetched from node " + node +
+                                            ", the preferred read replica"});
       state.preferred = response.preferred_read_replica;
       state.preferred_until = now + config_.connection.metadata_max_age;
     }
@@ -340,8 +342,8 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   if (code == broker_errc::offset_out_of_range) return out_of_range(partition, why, now);
   if (code == broker_errc::corrupt_message && state.preferred < 0) {
     // Kafka calls this error retriable, but a damaged log does not repair itself. Another replica may be intact.
-    why = {client_errc::corrupt_batch, "the broker finds its log damaged at offset " + std::to_string(state.offset) +
-                                           ", seek beyond it to go on: " + why.message()};
+    why = {client_errc::corrupt_batch, "the broker reports a corrupt log at offset " + std::to_string(state.offset) +
+                                           " (seek past it to continue): " + why.message()};
     why = why.with_partition(partition.first, state.offset + 1);
   }
   const std::uint64_t before = cluster.view().version;
@@ -357,7 +359,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
 
 void fetch_machine::on_records(entry& partition, protocol::fetch_response::partition_data& response,
                                const answer_origin& from, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   const std::int64_t begin = state.offset;
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
@@ -383,7 +385,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     if (step == protocol::batch_step::failed) {
       const protocol::batch_failure& bad = reader.failure();
       failure = bad.reason.with_context("offsets " + std::to_string(bad.base_offset) + " to " +
-                                        std::to_string(bad.next_offset - 1) + ", seek beyond them to go on");
+                                        std::to_string(bad.next_offset - 1) + " (seek past them to continue)");
       failure = failure.with_partition(partition.first, offset_after_failure(reader, state.offset));
       state.now = phase::stopped;
       break;
@@ -413,33 +415,33 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
 }
 
 void fetch_machine::on_standstill(entry& partition, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.standstills++, random_);
   state.last_error = {client_errc::corrupt_batch,
-                      "again and again only batches that end before offset " + std::to_string(state.offset)};
+                      "the broker keeps returning only batches that end before offset " + std::to_string(state.offset)};
   constexpr unsigned lasting = 3;
   if (state.standstills != lasting) return;
   state.reported_failure = state.last_error.code();
   report(partition, state.last_error.with_partition(partition.first, state.offset + 1));
 }
 
-void fetch_machine::leave_follower(partition_state& state, steady_time now) {
+void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
   state.preferred = -1;
   state.leader_only_until = now + follower_pause;
 }
 
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
   if (state.resets == 0 && reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
-                                            ": reading goes on as auto.offset.reset says"});
+                                            "; resetting the position according to auto.offset.reset"});
   }
   reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
 
 void fetch_machine::reset(entry& partition, const error& otherwise, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
   const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
@@ -455,7 +457,7 @@ void fetch_machine::reset(entry& partition, const error& otherwise, steady_time 
 }
 
 void fetch_machine::on_error(entry& partition, const error& why, metadata& cluster, steady_time now) {
-  partition_state& state = partition.second;
+  fetch_state& state = partition.second;
   state.retry_at = now + pause_.wait(state.failures++, random_);
   state.waits_for_metadata_after = cluster.view().version;
   if (state.preferred >= 0) leave_follower(state, now);
@@ -470,7 +472,7 @@ void fetch_machine::on_error(entry& partition, const error& why, metadata& clust
   }
   if (why.code().category() == broker_category() && !needs_help(why)) {
     // Such as UNKNOWN_SERVER_ERROR. The next response may be good; otherwise the partition is reported as stalled.
-    const std::string line = "fetch of " + to_string(partition.first) + " is tried again: " + why.message();
+    const std::string line = "fetch of " + to_string(partition.first) + " failed and will be retried: " + why.message();
     if (is_new) log_.push_back({log_level::warning, line});
     return;
   }

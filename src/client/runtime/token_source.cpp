@@ -21,7 +21,7 @@ constexpr unsigned quiet_failures = 3;
 }  // namespace
 
 token_source::token_source(const security_config& config, random_source random)
-    : patience_(config.login_connect_timeout + config.login_read_timeout), random_(random) {
+    : timeout_(config.login_connect_timeout + config.login_read_timeout), random_(random) {
   config_.login_retry_backoff = config.login_retry_backoff;
   config_.login_retry_backoff_max = config.login_retry_backoff_max;
   config_.login_refresh_factor = config.login_refresh_factor;
@@ -43,7 +43,7 @@ void token_source::want(waiter_id who, const token_request& broker, instant now,
     events_.emplace_back(answer{who, last_failure_, {}});
     return;
   }
-  waiters_.push_back({who, deadline_after(now.steady, patience_)});
+  waiters_.push_back({who, deadline_after(now.steady, timeout_)});
   ask(now);
 }
 
@@ -56,11 +56,12 @@ void token_source::answered(std::uint64_t number, const error& why, const bearer
   if (!is_asking_ || number != number_) return;
   is_asking_ = false;
   if (why) return fail(error_parts::lacking_token(why), now, pause);
-  if (token.value.empty()) return fail({client_errc::invalid_argument, "the token provider gave an empty token"}, now);
+  if (token.value.empty())
+    return fail({client_errc::invalid_argument, "the token provider returned an empty token"}, now);
   const bool has_expiry = token.expires != std::chrono::system_clock::time_point();
   if (has_expiry && token.expires <= now.wall) {
     const error old(client_errc::authentication_failed,
-                    "the token provider gave a token that has expired: is this machine's clock right?");
+                    "the token provider returned an expired token; check the system clock");
     return fail({old.code(), old.cause(), error_class::retriable}, now);
   }
   take(token, now);
@@ -96,14 +97,14 @@ void token_source::tick(instant now) {
   if (is_asking_ && now.steady >= answer_until_) {
     is_asking_ = false;
     fail({client_errc::timed_out,
-          "the token provider gave no answer within " + std::to_string(patience_.count()) + " ms"},
+          "the token provider did not respond within " + std::to_string(timeout_.count()) + " ms"},
          now);
   }
   const auto is_late = [&now](const waiter& one) { return one.until <= now.steady; };
   for (const waiter& one : waiters_) {
     if (!is_late(one)) continue;
     const error why =
-        last_failure_ ? last_failure_ : error(client_errc::timed_out, "the token provider has not answered");
+        last_failure_ ? last_failure_ : error(client_errc::timed_out, "the token provider has not responded");
     events_.emplace_back(answer{one.who, why, {}});
   }
   std::erase_if(waiters_, is_late);
@@ -113,7 +114,7 @@ void token_source::tick(instant now) {
 void token_source::ask(instant now) {
   if (is_asking_ || now.steady < next_question()) return;
   is_asking_ = true;
-  answer_until_ = deadline_after(now.steady, patience_);
+  answer_until_ = deadline_after(now.steady, timeout_);
   events_.emplace_back(question{++number_, broker_});
 }
 

@@ -18,8 +18,8 @@ const error nobody_listens(client_errc::connect_failed, "Connection refused");
 /// Connects to whichever bootstrap server comes next, and fails, until calls fail or `until` has passed.
 class unreachable_cluster {
  public:
-  explicit unreachable_cluster(std::chrono::milliseconds patience)
-      : directory_(with(patience), {{-1, "a", 1, {}}, {-2, "b", 2, {}}}, 1) {}
+  explicit unreachable_cluster(std::chrono::milliseconds timeout)
+      : directory_(with(timeout), {{-1, "a", 1, {}}, {-2, "b", 2, {}}}, 1) {}
 
   /// Returns how long it took until calls failed.
   std::chrono::milliseconds fail_until_given_up(const error& why, refusal kind,
@@ -57,9 +57,9 @@ class unreachable_cluster {
   [[nodiscard]] steady_time now() const { return now_; }
 
  private:
-  static connection_config with(std::chrono::milliseconds patience) {
+  static connection_config with(std::chrono::milliseconds timeout) {
     connection_config config;
-    config.bootstrap_connect_timeout = patience;
+    config.bootstrap_connect_timeout = timeout;
     return config;
   }
 
@@ -68,7 +68,8 @@ class unreachable_cluster {
   network_actions out_;
 };
 
-TEST_CASE("calls fail for good, with every cause, when all bootstrap servers have refused for long enough") {
+TEST_CASE(
+    "calls fail permanently with every cause when all bootstrap servers have refused connections for long enough") {
   unreachable_cluster cluster(500ms);
   const auto took = cluster.fail_until_given_up(nobody_listens, refusal::none);
   CHECK(took >= 500ms);
@@ -77,17 +78,17 @@ TEST_CASE("calls fail for good, with every cause, when all bootstrap servers hav
   CHECK_FALSE(cluster.reason().retriable());
   CHECK_THAT(cluster.reason().cause(), Contains("a:1: Connection refused"));
   CHECK_THAT(cluster.reason().cause(),
-             Contains("b:2: Connection refused") && Contains("; see whether the broker runs"));
+             Contains("b:2: Connection refused") && Contains("; check that the broker is running"));
 }
 
-TEST_CASE("of silent servers each gets one attempt") {
+TEST_CASE("each unresponsive bootstrap server gets one attempt") {
   unreachable_cluster cluster(500ms);
   const error silence(client_errc::request_timed_out, "no answer");
   CHECK(cluster.fail_until_given_up(silence, refusal::none, 2000ms) == 4000ms);
   CHECK_THAT(cluster.reason().cause(), Contains("(security.protocol)"));
 }
 
-TEST_CASE("calls wait while a name server is busy, and without a limit") {
+TEST_CASE("calls keep waiting while the name server is busy or no bootstrap timeout is set") {
   CHECK(unreachable_cluster(500ms).fail_until_given_up({client_errc::resolve_failed, "busy"}, refusal::passing) >= 10s);
   CHECK(unreachable_cluster(0ms).fail_until_given_up(nobody_listens, refusal::none) >= 10s);
 }
@@ -99,16 +100,16 @@ TEST_CASE("once a broker has accepted the client, outages are waited out") {
   CHECK(cluster.errors().empty());
 }
 
-TEST_CASE("while calls wait for a first broker, one line says why") {
+TEST_CASE("the cause is logged once while calls wait for the first broker") {
   unreachable_cluster cluster(0ms);
   (void)cluster.fail_until_given_up(nobody_listens, refusal::none);
   const std::vector<std::string> lines = cluster.errors();
   REQUIRE(lines.size() == 1);
   CHECK_THAT(lines[0], Contains("a:1: Connection refused") && Contains("b:2: Connection refused") &&
-                           Contains("; see whether the broker runs"));
+                           Contains("; check that the broker is running"));
 }
 
-TEST_CASE("a token that cannot be had ends the first contact, one that takes its time does not") {
+TEST_CASE("bootstrapping fails if a token cannot be obtained, but not if it is only slow") {
   unreachable_cluster cluster(500ms);
   network_actions out;
   (void)cluster.directory().acquire(-1, lane::control, cluster.now(), out);
@@ -120,7 +121,7 @@ TEST_CASE("a token that cannot be had ends the first contact, one that takes its
   CHECK_THAT(cluster.reason().cause(), Contains("idp:443: no answer"));
 }
 
-TEST_CASE("waiting producers hear of the end even if the last failure is the same as before") {
+TEST_CASE("waiting producers are notified of the bootstrap timeout even if the last failure is unchanged") {
   connection_config config;
   config.bootstrap_connect_timeout = 500ms;
   core client({.connection = config, .bootstrap = {{-1, "a", 1, {}}}});
@@ -144,7 +145,7 @@ TEST_CASE("waiting producers hear of the end even if the last failure is the sam
   CHECK(now < first_attempt + 2s);
 }
 
-TEST_CASE("an error that names the setting gets no second advice") {
+TEST_CASE("no advice is added to an error that already names the setting") {
   const error tls = error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, "a:1: the port uses TLS"},
                                            "; set security.protocol");
   CHECK(with_advice(tls) == tls);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/handled_beyond.hpp"
+#include "client/consume/processed_ranges.hpp"
 
 #include "base/backoff.hpp"
 #include "base/base64.hpp"
@@ -18,7 +18,7 @@ const progress_place somewhere{"orders", topic_id(1), 3, 1000};
 
 struct stored_text {
   const char* text;
-  handled_beyond means;
+  processed_ranges means;
   std::int64_t offset;
 };
 
@@ -48,8 +48,8 @@ TEST_CASE("stored progress of all versions is read") {
   }
 }
 
-TEST_CASE("stored progress holds only for the place that it was written for") {
-  const handled_beyond handled{{{1001, 1500}}, 2};
+TEST_CASE("stored progress is valid only for the group, partition and offset that it was written for") {
+  const processed_ranges handled{{{1001, 1500}}, 2};
   const std::string text = text_of(handled, somewhere);
   REQUIRE(read_handled(text, somewhere) == handled);
   REQUIRE_FALSE(read_handled(text, {"other", somewhere.topic, 3, 1000}));
@@ -65,15 +65,15 @@ TEST_CASE("stored progress holds only for the place that it was written for") {
 }
 
 TEST_CASE("records that replaced the handled ones are not covered") {
-  const handled_beyond handled{{{10, 20}, {30, 31}}, 5};
+  const processed_ranges handled{{{10, 20}, {30, 31}}, 5};
   REQUIRE(handled.covers(10, 5));
   REQUIRE(handled.covers(19, 4));
   REQUIRE_FALSE(handled.covers(10, 6));
   for (const std::int64_t offset : {9, 20, 29, 31}) REQUIRE_FALSE(handled.covers(offset, 5));
 }
 
-TEST_CASE("of too many ranges the first are committed, far below what brokers allow") {
-  handled_beyond handled{{}, 3};
+TEST_CASE("if there are too many ranges, the first ones are committed, well below the brokers' size limit") {
+  processed_ranges handled{{}, 3};
   std::int64_t at = 1001;
   for (int count = 0; count < 20'000; ++count) {
     const std::int64_t length = count % 100 == 0 ? 1000 : 1 + count % 3;
@@ -89,7 +89,7 @@ TEST_CASE("of too many ranges the first are committed, far below what brokers al
   REQUIRE(read->ranges == handled.ranges);
 }
 
-TEST_CASE("no other text is taken for stored progress, whatever it is") {
+TEST_CASE("unrelated commit metadata is never parsed as stored progress") {
   const std::string good = text_of({{{1001, 1500}, {1600, 1700}}, 2}, somewhere);
   for (const std::string text : {"", "asio-kafka:", "asio-kafka:1:", "asio-kafka:1:AAAA", "a user's own words"}) {
     REQUIRE_FALSE(read_handled(text, somewhere));
