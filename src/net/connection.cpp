@@ -67,7 +67,7 @@ void connection::open(connection_owner& owner, resolver& names) {
   owner_ = &owner;
   names_ = &names;
   if (host_.empty() || port_ <= 0 || port_ > UINT16_MAX) {
-    return close(error_parts::about(peer_, {client_errc::connect_failed, "is no address"}));
+    return close(error_parts::about(peer_, {client_errc::connect_failed, "not a valid address"}));
   }
   if (!options_->login) return look_up();
   // The login comes first: a slow source of tokens must not count as a slow broker.
@@ -88,8 +88,9 @@ void connection::look_up() {
   const asio::ip::address literal = asio::ip::make_address(host_, not_literal);
   const int family = literal.is_v4() ? AF_INET : AF_INET6;
   if (!not_literal && options_->family != AF_UNSPEC && options_->family != family) {
-    const char* const why = literal.is_v4() ? "an IPv4 address, and only IPv6 is allowed (broker.address.family)"
-                                            : "an IPv6 address, and only IPv4 is allowed (broker.address.family)";
+    const char* const why = literal.is_v4()
+                                ? "this is an IPv4 address, but only IPv6 is allowed (broker.address.family)"
+                                : "this is an IPv6 address, but only IPv4 is allowed (broker.address.family)";
     take(dialer_.resolved({{}, why}, time()));
   } else if (!not_literal && !options_->resolves_ports) {
     take(dialer_.resolved({{host_}, {}}, time()));
@@ -117,7 +118,7 @@ void connection::take(const dialer::step& step) {
 void connection::connect(const std::string& address) {
   boost::system::error_code failure;
   const asio::ip::address parsed = asio::ip::make_address(address, failure);
-  if (failure) return take(dialer_.connect_failed("is no address", time()));
+  if (failure) return take(dialer_.connect_failed("not a valid address", time()));
   if (options_->tls) {
     error warning;
     stream_.protect(options_->tls->current(time(), warning), host_,
@@ -138,7 +139,7 @@ void connection::on_connected(unsigned attempt, const boost::system::error_code&
     take(dialer_.connect_failed(failure.message(), time()));
   } else if (stream_.is_own_peer()) {
     stream_.close();
-    take(dialer_.connect_failed("nobody listens there (the connection met itself)", time()));
+    take(dialer_.connect_failed("nothing is listening on this port (the socket connected to itself)", time()));
   } else {
     dialer_.connected();
     session_.opened(time(), std::move(login_));

@@ -18,7 +18,7 @@ dialer::step dialer::resolved(const resolution& found, steady_time now) {
   is_passing_ = found.is_passing;
   if (found.addresses.empty()) {
     return error_parts::about(options_.peer, {client_errc::resolve_failed,
-                                              found.problem.empty() ? "the name has no address" : found.problem});
+                                              found.problem.empty() ? "the host name has no address" : found.problem});
   }
   addresses_ = found.addresses;
   const auto last = std::find(addresses_.begin(), addresses_.end(), memory_.address);
@@ -65,8 +65,8 @@ void dialer::connected() {
 
 std::optional<dialer::step> dialer::tick(steady_time now) {
   if (now < deadline_) return std::nullopt;
-  if (!resolving_) return connect_failed("no answer in time", now);
-  return resolved({{}, "the look-up of the name took too long", true}, now);
+  if (!resolving_) return connect_failed("the connection attempt timed out", now);
+  return resolved({{}, "the DNS lookup timed out", true}, now);
 }
 
 }  // namespace kafka::net

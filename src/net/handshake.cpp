@@ -114,8 +114,9 @@ handshake::step handshake::take_versions(const shared_bytes& body, steady_time) 
     return ask_api_versions(0);
   }
   if (code == static_cast<std::int16_t>(broker_errc::rebootstrap_required) && is_known(meant_)) {
-    return fail({broker_errc::rebootstrap_required,
-                 "another broker than node " + std::to_string(meant_.node_id) + " of cluster " + meant_.cluster_id});
+    return fail({broker_errc::rebootstrap_required, "the broker at this address is not node " +
+                                                        std::to_string(meant_.node_id) + " of cluster " +
+                                                        meant_.cluster_id});
   }
   if (code != 0) return fail(refused(code, version_));
   protocol::api_versions_response response;
@@ -152,10 +153,10 @@ handshake::step handshake::take_login_check(const shared_bytes& body) {
     memory_.unheard = 0;
     return versions_;
   }
-  return error_parts::mended_by(
-      remedy::none,
-      {client_errc::authentication_failed, "the port expects a login with SASL: it takes " + mechanisms_of(response)},
-      " (security.protocol, sasl.mechanism)");
+  return error_parts::mended_by(remedy::none,
+                                {client_errc::authentication_failed,
+                                 "the port requires SASL authentication and supports " + mechanisms_of(response)},
+                                " (security.protocol, sasl.mechanism)");
 }
 
 handshake::step handshake::take_mechanism(const shared_bytes& body) {
@@ -164,11 +165,10 @@ handshake::step handshake::take_mechanism(const shared_bytes& body) {
   const auto code = static_cast<broker_errc>(response.error_code);
   if (code == broker_errc::none) return send_login(login_.machine->start());
   if (code == broker_errc::unsupported_sasl_mechanism) {
-    return refused_login("the broker takes " + mechanisms_of(response) + " here", remedy::mechanism,
-                         " (sasl.mechanism)");
+    return refused_login("this listener supports " + mechanisms_of(response), remedy::mechanism, " (sasl.mechanism)");
   }
   if (code == broker_errc::illegal_sasl_state) {
-    return refused_login("this listener asks for no login", remedy::protocol, " (security.protocol)");
+    return refused_login("this listener does not use SASL", remedy::protocol, " (security.protocol)");
   }
   return refused_login(error(code).message());
 }
@@ -235,10 +235,10 @@ handshake::step handshake::fail(error why) {
 }
 
 std::string_view handshake::lost(std::error_code reason, steady_time now) {
-  if (is_logging_in()) return "the connection ended during the login";
+  if (is_logging_in()) return "the connection was closed during authentication";
   if (state_ == state::login_check) {
     memory_.unheard = 0;  // the peer may not know this request, so the next connection goes without it
-    return "the connection ended when the peer was asked whether its port expects SASL (security.protocol)";
+    return "the connection was closed while checking whether the port requires SASL (security.protocol)";
   }
   if (state_ != state::api_versions) return {};
   state_ = state::finished;
@@ -250,8 +250,8 @@ std::string_view handshake::lost(std::error_code reason, steady_time now) {
     ++memory_.resets;
     memory_.last_reset = now;
   }
-  if (!reason) return "the peer closed the connection when asked for its ApiVersions; probably its port expects TLS";
-  return "the connection broke when the peer was asked for its ApiVersions; perhaps its port expects TLS";
+  if (!reason) return "the peer closed the connection after the ApiVersions request; the port probably expects TLS";
+  return "the connection was lost during the ApiVersions request; the port possibly expects TLS";
 }
 
 }  // namespace kafka::net

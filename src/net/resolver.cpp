@@ -98,7 +98,7 @@ resolution resolve_without_throwing(const resolve_function& function, const std:
   } catch (const std::exception& failure) {
     return {{}, failure.what()};
   } catch (...) {
-    return {{}, "the resolve function threw"};
+    return {{}, "the resolve function threw an exception"};
   }
 }
 
@@ -169,7 +169,7 @@ resolver::ticket resolver::resolve(const std::string& host, handler done) {
     const signals_blocked during_the_start;
     std::thread([state = slot, function = function_] { state->run(function); }).detach();
   } catch (const std::system_error& failure) {
-    resolution none{{}, std::string("no thread for the look-up: ") + failure.what()};
+    resolution none{{}, std::string("cannot start a thread for the DNS lookup: ") + failure.what()};
     boost::asio::post(executor_, [state = slot, none = std::move(none)] { state->complete(none); });
   }
   return last_ticket_;

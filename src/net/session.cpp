@@ -65,7 +65,7 @@ void session::log_in(login_attempt login, steady_time now) {
 
 void session::renewal_failed(const error& why) {
   if (!is_ready()) return;
-  end({client_errc::connection_lost, "the login could not be renewed: " + why.message()});
+  end({client_errc::connection_lost, "re-authentication failed: " + why.message()});
 }
 
 void session::on_login(steady_time now) {
@@ -172,7 +172,7 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
   const std::int16_t header_version = protocol::find_api(expected->key)->response_header_version(expected->version);
   protocol::response_prefix prefix;
   if (error failure = protocol::read_response_prefix(frame, header_version, prefix)) {
-    return end(failure.with_context("answer to " + name_of(*expected)));
+    return end(failure.with_context("response to " + name_of(*expected)));
   }
   inflight_.answered();
   last_activity_ = now;
@@ -195,7 +195,7 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
 error session::wrong_correlation_id(std::int32_t got) const {
   std::string text = "a response has correlation id " + std::to_string(got);
   if (const auto expected = inflight_.expected()) {
-    text += ", expected was " + std::to_string(expected->correlation_id) + " (" + name_of(*expected) + ")";
+    text += ", expected " + std::to_string(expected->correlation_id) + " (" + name_of(*expected) + ")";
   } else {
     text += ", but none was expected";
   }
@@ -246,10 +246,11 @@ error session::why_refused(const request& what, steady_time now) const {
     return *why_closed_ ? *why_closed_ : refuse(client_errc::connection_lost, "the connection was closed");
   }
   if (state_ != state::ready) return refuse(client_errc::invalid_argument, "the connection is not ready");
-  if (!protocol::find_api(what.key)) return refuse(client_errc::invalid_argument, "not an API we speak");
+  if (!protocol::find_api(what.key))
+    return refuse(client_errc::invalid_argument, "this client does not support the API");
   if (what.deadline <= now) return refuse(client_errc::request_timed_out, "its deadline passed before it was sent");
   if (requests() >= options_.requests_max) {
-    return refuse(client_errc::limit_exceeded, "too many requests wait for their answers");
+    return refuse(client_errc::limit_exceeded, "too many requests are waiting for responses");
   }
   return {};
 }
@@ -276,16 +277,17 @@ void session::tick(steady_time now) {
   std::vector<inflight::entry> dropped;
   const auto overdue = inflight_.expire(now, dropped);
   for (const auto& entry : dropped) {
-    fail(entry.id, {client_errc::request_timed_out, name_of(entry) + " to " + options_.peer + ": was not sent in time"},
+    fail(entry.id,
+         {client_errc::request_timed_out, name_of(entry) + " to " + options_.peer + ": timed out before it was sent"},
          write_outcome::not_written);
   }
   if (overdue) {
     const bool is_written = overdue->state == request_state::written;
     // Only TLS can hold up the small requests of the handshake.
-    const std::string what = probing_     ? "the connection had rested, and the broker does not answer on it any more"
-                             : is_written ? name_of(*overdue) + " got no answer in time"
-                             : state_ == state::handshaking ? "the TLS handshake got no answer in time"
-                                                            : name_of(*overdue) + " was not sent in time";
+    const std::string what = probing_     ? "the broker no longer responds on this connection, which had been idle"
+                             : is_written ? name_of(*overdue) + " timed out waiting for a response"
+                             : state_ == state::handshaking ? "the TLS handshake timed out"
+                                                            : name_of(*overdue) + " timed out before it was sent";
     return end({client_errc::request_timed_out, what});
   }
   if (is_idle() && now >= after(last_activity_, options_.idle_timeout)) end({});
@@ -314,7 +316,7 @@ void session::lost_early(const error& why) {
 
 std::string session::how_lost(std::error_code reason, steady_time now) {
   std::string text(handshake_.lost(reason, now));
-  if (text.empty()) text = reason ? "the connection broke" : "the peer closed the connection";
+  if (text.empty()) text = reason ? "the connection was lost" : "the peer closed the connection";
   if (reason) text += " (" + reason.message() + ")";
   if (frames_.partial_bytes() != 0) {
     text += ", after " + std::to_string(frames_.partial_bytes());

@@ -59,7 +59,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   }
   if (brokers().add(mock_ ? mock_->bootstrap_servers : conf->texts.get("metadata.broker.list")) == 0) {
     log(LOG_NOTICE, "CONFWARN",
-        "No `bootstrap.servers` configured: this client reaches no cluster until brokers are added");
+        "No `bootstrap.servers` configured: this client cannot connect to a cluster until brokers are added");
   }
   (void)login().tick(made_at);
   if (type == RD_KAFKA_PRODUCER) {

@@ -45,7 +45,9 @@ void rd_kafka_destroy(rd_kafka_t* client) {
 void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
   if (!client || client->origin.is_inherited()) return;
   if (announced_thread::owner == client) {
-    client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() on a thread of this client: it ends after the callback");
+    client->log(LOG_ERR, "DESTROY",
+                "rd_kafka_destroy() was called on one of this client's threads: the client is destroyed after the "
+                "callback returns");
     return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
   }
   if (calling_back::of == client)

@@ -10,7 +10,7 @@ using namespace kafka::rdkafka;
 
 void rd_kafka_dump(FILE* to, rd_kafka_t* client) {
   std::string out = "rd_kafka_t " + client->name + "\n";
-  out += " messages and events that wait: " + std::to_string(rd_kafka_outq_len(client)) + "\n";
+  out += " queued messages and events: " + std::to_string(rd_kafka_outq_len(client)) + "\n";
   if (std::string why; client->fatal_error(&why) != RD_KAFKA_RESP_ERR_NO_ERROR) out += " fatal error: " + why + "\n";
   out += " brokers:\n";
   for (const broker_state& one : brokers_of(*client).all(false)) {

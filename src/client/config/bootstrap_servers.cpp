@@ -43,7 +43,7 @@ error parse_server(std::string_view part, node& out) {
   if (host.empty()) return bad_server(part, "has no host");
   const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), out.port);
   if (parsed.ec != std::errc{} || parsed.ptr != digits.data() + digits.size() || out.port < 1 || out.port > 65535) {
-    return bad_server(part, "has a port that is no number from 1 to 65535");
+    return bad_server(part, "has a port that is not a number from 1 to 65535");
   }
   out.host = host;
   return {};
@@ -56,7 +56,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
   // Checked before the commas, because a password may contain one. It is not repeated.
   if (text.find('@') != std::string_view::npos) {
     return {client_errc::invalid_config,
-            "bootstrap.servers: names a user before an @; it must be host:port, and the user and password belong into "
+            "bootstrap.servers: contains a user name before an @; it must be host:port, with the credentials in "
             "sasl.username and sasl.password"};
   }
   while (!text.empty()) {
@@ -72,7 +72,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
     out.push_back(std::move(server));
   }
   if (out.empty())
-    return {client_errc::invalid_config, "bootstrap.servers is empty; it must name at least one host:port"};
+    return {client_errc::invalid_config, "bootstrap.servers is empty; it must list at least one host:port"};
   return {};
 }
 

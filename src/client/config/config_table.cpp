@@ -101,7 +101,7 @@ constexpr std::array connection_rows{
                    &connection_config::connections_max_idle,
                    "The client closes a connection that has been idle for this long. Keep it below the brokers' limit, "
                    "which is ten minutes by default. With the default, connections to Azure Event Hubs are closed "
-                   "after three minutes, because Azure forgets them after four.",
+                   "after three minutes, because Azure drops them after four.",
                    1,
                    longest,
                    {},
@@ -121,28 +121,26 @@ constexpr std::array connection_rows{
                    "If no name in `bootstrap.servers` can be resolved for this long, calls fail at once (KIP-909). 0: "
                    "each call waits until its own timeout.",
                    0, longest},
-    connection_row{
-        "bootstrap.connect.timeout.ms",
-        "bootstrap_connect_timeout",
-        &connection_config::bootstrap_connect_timeout,
-        "If no broker was ever reached, calls fail at once when each of `bootstrap.servers` has failed, this "
-        "long after the first attempt or later. 0: each call waits until its own timeout.",
-        0,
-        longest,
-        {},
-        own},
-    connection_row{
-        "broker.address.family", "address_family", &connection_config::address_family,
-        "Whether the client connects to all addresses of a broker (`any`), or only to those of IPv4 or IPv6. Then name "
-        "servers are only asked for these.",
-        0, 0, family_words, librdkafka},
+    connection_row{"bootstrap.connect.timeout.ms",
+                   "bootstrap_connect_timeout",
+                   &connection_config::bootstrap_connect_timeout,
+                   "If no broker has been reached this long after the first attempt and all `bootstrap.servers` have "
+                   "failed, calls fail at once. 0: each call waits until its own timeout.",
+                   0,
+                   longest,
+                   {},
+                   own},
+    connection_row{"broker.address.family", "address_family", &connection_config::address_family,
+                   "Whether the client connects to all addresses of a broker (`any`), or only to those of IPv4 or "
+                   "IPv6. DNS lookups are restricted in the same way.",
+                   0, 0, family_words, librdkafka},
     connection_row{"", "on_thread_start", &connection_config::on_thread_start,
-                   "Called first by each thread that the client starts."},
+                   "Called at the start of each of the client's threads."},
     connection_row{"receive.message.max.bytes",
                    "response_bytes_max",
                    &connection_config::response_bytes_max,
-                   "The largest response that the client accepts, in bytes. It must have room for `fetch.max.bytes` "
-                   "and one large batch; the default grows with that.",
+                   "The largest response that the client accepts, in bytes. It must fit `fetch.max.bytes` plus one "
+                   "large batch; the default grows accordingly.",
                    1024,
                    int_max,
                    {},
@@ -177,7 +175,7 @@ constexpr std::array producer_rows{
                  "none (`0`) or the leader (`1`).",
                  0, 0, acks_words},
     producer_row{"linger.ms", "linger", &producer_config::linger,
-                 "How long a batch waits for more records. 0: the producer sends whatever is there at once.", 0,
+                 "How long a batch waits for more records. 0: the producer sends queued records immediately.", 0,
                  longest},
     producer_row{"batch.size",
                  "batch_bytes_max",
@@ -197,7 +195,7 @@ constexpr std::array producer_rows{
     producer_row{"delivery.timeout.ms",
                  "delivery_timeout",
                  &producer_config::delivery_timeout,
-                 "A record that is not acknowledged this long after it was sent fails. Must be at least `linger.ms`.",
+                 "A record fails if it is not acknowledged this long after it was sent. Must be at least `linger.ms`.",
                  1,
                  longest,
                  {},
@@ -377,8 +375,8 @@ constexpr std::array consumer_rows{
                  "Decompresses batches before they are polled, on threads of the application."},
     consumer_row{"auto.offset.reset", "offset_reset", &consumer_config::offset_reset,
                  "Where to start without a committed offset, and where to continue if the position is outside the log. "
-                 "`earliest`: at the first record. `latest`: after the last record. `none`: nowhere, no_such_offset is "
-                 "reported. `by_duration`: at the first record that is not older than the duration (KIP-1106).",
+                 "`earliest`: at the first record. `latest`: after the last record. `none`: report no_such_offset "
+                 "instead. `by_duration`: at the first record that is not older than the duration (KIP-1106).",
                  0, 0, reset_words, "", reset_words_of_librdkafka},
     consumer_row{"", "offset_reset_duration", &consumer_config::offset_reset_duration, "The duration of `by_duration`.",
                  0, century},
@@ -398,7 +396,7 @@ constexpr std::array consumer_rows{
     consumer_row{"share.retry.backoff.ms",
                  "share_retry_backoff",
                  &consumer_config::share_retry_backoff,
-                 "For share consumers: how long a failed record waits for its second attempt. Each attempt doubles it.",
+                 "For share consumers: the backoff before a failed record is retried. Each attempt doubles it.",
                  0,
                  longest,
                  {},
@@ -406,7 +404,7 @@ constexpr std::array consumer_rows{
     consumer_row{"share.retry.backoff.max.ms",
                  "share_retry_backoff_max",
                  &consumer_config::share_retry_backoff_max,
-                 "For share consumers: the longest wait of a failed record.",
+                 "For share consumers: the longest backoff for a failed record.",
                  0,
                  longest,
                  {},

@@ -30,8 +30,8 @@ error check_compression(const producer_config& config) {
   // librdkafka takes up to 12 for each codec, and this client took Java's levels of lz4, which end at 17.
   const std::int32_t most = config.compression == compression::lz4 ? 17 : std::max(levels.max, 12);
   if (takes_level && level != -1 && (level < levels.min || level > most)) {
-    return invalid("compression.level: " + std::to_string(level) + " is not in " + std::to_string(levels.min) +
-                   " ... " + std::to_string(levels.max) + ", the levels of " +
+    return invalid("compression.level: " + std::to_string(level) + " is outside " + std::to_string(levels.min) +
+                   " ... " + std::to_string(levels.max) + ", the range for " +
                    std::string(to_string(config.compression)));
   }
   return {};
@@ -40,13 +40,13 @@ error check_compression(const producer_config& config) {
 error check_idempotence(const producer_config& config) {
   if (!config.transactional_id.empty() && !is_idempotent(config))
     return invalid(
-        "transactional.id: transactions need idempotence, and that acks all and at most 5 requests in flight");
+        "transactional.id: transactions need idempotence, which requires acks=all and at most 5 requests in flight");
   if (config.idempotence != idempotence::on) return {};
   if (config.acks != acks::all)
-    return invalid("acks: idempotence needs all; set enable.idempotence to false to do without");
+    return invalid("acks: idempotence needs acks=all; set enable.idempotence=false to use another value");
   if (config.in_flight_max > 5)
-    return invalid("max.in.flight.requests.per.connection: brokers remember five batches, so that " +
-                   std::to_string(config.in_flight_max) + " are too many with idempotence");
+    return invalid("max.in.flight.requests.per.connection: " + std::to_string(config.in_flight_max) +
+                   " is too high; idempotence allows at most 5, because brokers remember only the last five batches");
   return {};
 }
 
@@ -54,10 +54,10 @@ error check_idempotence(const producer_config& config) {
 error check_group_protocol(const consumer_config& config) {
   const consumer_config standard;
   if (config.group_protocol == group_protocol::classic && !config.remote_assignor.empty())
-    return invalid("group.remote.assignor: needs group.protocol consumer");
+    return invalid("group.remote.assignor: needs group.protocol=consumer");
   if (config.group_protocol != group_protocol::consumer) return {};
   const auto refused = [](std::string_view key) {
-    return invalid(std::string(key) + ": is the broker's to decide with group.protocol consumer");
+    return invalid(std::string(key) + ": cannot be set with group.protocol=consumer, where the broker controls it");
   };
   if (config.session_timeout != standard.session_timeout) return refused("session.timeout.ms");
   if (config.heartbeat_interval != standard.heartbeat_interval) return refused("heartbeat.interval.ms");
@@ -73,12 +73,13 @@ error check_group(const consumer_config& config) {
   if (error failure = check_group_protocol(config)) return failure;
   if (config.heartbeat_interval >= config.session_timeout)
     return invalid("heartbeat.interval.ms: " + std::to_string(config.heartbeat_interval.count()) +
-                   " is not below session.timeout.ms, so that the group would take every member for dead");
+                   " must be less than session.timeout.ms, or the session would expire between heartbeats");
   const std::vector<std::string> names = assignor_names(config);
   for (const std::string& name : names) {
-    if (!make_assignor(name)) return invalid("partition.assignment.strategy: there is no assignor \"" + name + "\"");
+    if (!make_assignor(name)) return invalid("partition.assignment.strategy: unknown assignor \"" + name + "\"");
   }
-  if (names.empty() && !config.custom_assignor) return invalid("partition.assignment.strategy: names no assignor");
+  if (names.empty() && !config.custom_assignor)
+    return invalid("partition.assignment.strategy: must list at least one assignor");
   return {};
 }
 
@@ -148,7 +149,8 @@ error validate(const security_config& config) {
       config.protocol == security_protocol::sasl_plaintext || config.protocol == security_protocol::sasl_ssl;
   if (logs_in && config.mechanism.empty())
     return invalid(
-        "sasl.mechanism: security.protocol requires a login, so set a mechanism: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 "
+        "sasl.mechanism: security.protocol requires SASL authentication, so set a mechanism: PLAIN, SCRAM-SHA-256, "
+        "SCRAM-SHA-512 "
         "or "
         "OAUTHBEARER");
   return {};
@@ -166,7 +168,7 @@ error validate(const producer_config& config) {
   // Java also requires room for request.timeout.ms, because it cannot give up a request in flight. This client can.
   if (config.delivery_timeout < config.linger)
     return invalid("delivery.timeout.ms: " + std::to_string(config.delivery_timeout.count()) +
-                   " is less than linger.ms, so that no record could ever be sent in time");
+                   " must be at least linger.ms, or records would time out before they are sent");
   if (error failure = check_idempotence(config)) return failure;
   return check_compression(config);
 }
@@ -177,11 +179,11 @@ error validate(const consumer_config& config) {
   if (error failure = check_servers(config)) return failure;
   if (config.fetch_wait_max >= config.connection.request_timeout)
     return invalid("fetch.max.wait.ms: " + std::to_string(config.fetch_wait_max.count()) +
-                   " is not below request.timeout.ms, so that every idle fetch would time out");
+                   " must be less than request.timeout.ms, or every idle fetch would time out");
   if (error failure = check_group(config)) return failure;
   if (static_cast<std::size_t>(config.fetch_bytes_max) > response_limit(config))
     return invalid("fetch.max.bytes: " + std::to_string(config.fetch_bytes_max) +
-                   " is more than receive.message.max.bytes, so that full answers would be refused");
+                   " must not exceed receive.message.max.bytes, or full responses would be rejected");
   return {};
 }
 

@@ -179,7 +179,7 @@ error bad_number(const value_rule& rule, std::string_view text) {
   std::string cause(rule.key);
   cause += ": \"";
   cause += text;
-  cause += !takes_numbers(rule) ? "\" is none of "
+  cause += !takes_numbers(rule) ? "\" is not one of "
            : rule.is_fraction   ? "\" is not a number in "
                                 : "\" is not a whole number in ";
   cause += allowed_values(rule);
@@ -190,7 +190,7 @@ error bad_number(const value_rule& rule, std::string_view text) {
 error check_file_name(const value_rule& rule, std::string_view text) {
   if (rule.text_keys.empty() || !is_pem(text)) return {};
   return error(client_errc::invalid_config, std::string(rule.key) +
-                                                ": takes the name of a file, and has PEM text, which belongs into " +
+                                                ": expects a file name but contains PEM text, which belongs in " +
                                                 std::string(rule.text_keys));
 }
 

@@ -59,8 +59,8 @@ void append_table(std::string& page, std::string_view title, std::string_view ab
 
 void append_memberless(std::string& page) {
   page +=
-      "\n## Accepted without effect\n\nThese ask for what the client always does, concern only Java, or tune what it "
-      "adjusts by itself: ";
+      "\n## Accepted without effect\n\nThese request the client's normal behaviour, apply only to Java, or tune what "
+      "it adjusts itself: ";
   std::string_view before;
   for (const client::memberless_property& each : client::memberless_properties()) {
     if (!each.refusal.empty()) continue;
@@ -69,8 +69,8 @@ void append_memberless(std::string& page) {
     before = ", ";
   }
   page +=
-      ".\n\n## Refused\n\nAn empty value is always accepted.\n\n| Property | Accepted values | Why other values are "
-      "refused |\n|---|---|---|\n";
+      ".\n\n## Rejected\n\nAn empty value is always accepted.\n\n| Property | Accepted values | Why other values are "
+      "rejected |\n|---|---|---|\n";
   for (const client::memberless_property& each : client::memberless_properties()) {
     if (each.refusal.empty()) continue;
     page += "| " + code(each.name) + " | " + code(each.harmless) + " | " + std::string(each.refusal) + " |\n";
@@ -83,12 +83,12 @@ constexpr std::string_view head =
 
 Each setting is a member of a struct in [config.hpp](../include/kafka/config.hpp) and has the name that Kafka's Java
 client gives it. Use the name in [files](configuration-files.md), in `kafka::set_property` and after `kafka-cli -X`.
-librdkafka's names work, too; they follow "Also". Defaults are Java's (Kafka 4.x) unless the description says otherwise.
+librdkafka's names work, too; see "Also". Defaults are Java's (Kafka 4.x) unless the description says otherwise.
 
 Times (`.ms`) are whole milliseconds; a longer wait than 2147483647 ms (24 days) is shortened to that. Sizes are bytes.
-A value out of its range is refused when the client is created, if not before. So is a name that is not on this page.
+Out-of-range values and names that are not on this page are rejected, at the latest when the client is created.
 
-¹ Only asio-kafka has this name. ² librdkafka's name: Java has none, or has one for each codec.
+¹ Specific to asio-kafka. ² librdkafka's name; Java has no equivalent, or one per codec.
 )";
 
 }  // namespace
@@ -96,10 +96,10 @@ A value out of its range is refused when the client is created, if not before. S
 std::string configuration_markdown() {
   std::string page(head);
   append_table<producer_config>(page, "Producer",
-                                "`kafka::producer_config`, with the tables on connections, TLS and SASL.");
+                                "`kafka::producer_config`, plus the connection, TLS and SASL settings.");
   append_table<consumer_config>(page, "Consumer",
-                                "`kafka::consumer_config`, with the tables on connections, TLS and SASL.");
-  append_table<admin_config>(page, "Admin", "`kafka::admin_config`, with the tables on connections, TLS and SASL.");
+                                "`kafka::consumer_config`, plus the connection, TLS and SASL settings.");
+  append_table<admin_config>(page, "Admin", "`kafka::admin_config`, plus the connection, TLS and SASL settings.");
   append_table<connection_config>(page, "Connections", "`kafka::connection_config`, the same for every client.",
                                   "connection.");
   append_table<security_config>(page, "TLS and SASL", "`kafka::security_config`, the same for every client.",

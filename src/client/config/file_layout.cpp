@@ -64,9 +64,9 @@ error sort_sections(std::string_view client, std::vector<property> properties, l
   const bool has_default =
       std::any_of(first, properties.end(), [](const property& each) { return section_of(each) == "default"; });
   if (first != properties.end() && !has_default) {
-    return {client_errc::invalid_config, "line " + std::to_string(first->line) +
-                                             ": begins a section: in a file with sections, [default] must have the "
-                                             "settings for all clients"};
+    return {client_errc::invalid_config,
+            "line " + std::to_string(first->line) +
+                ": starts a section, but the file has no [default] section with the settings for all clients"};
   }
   std::string section = "default";
   for (property& each : properties) {

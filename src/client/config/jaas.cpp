@@ -157,11 +157,11 @@ std::string option_name(std::string_view name) {
 error fault(const jaas_scanner& scanner, jaas_token instead, std::string_view expected) {
   std::string why = "sasl.jaas.config: ";
   if (instead == jaas_token::open_quote) {
-    why += "no closing quote for the one";
+    why += "unterminated quote";
   } else if (instead == jaas_token::open_comment) {
-    why += "no end of the comment";
+    why += "unterminated comment";
   } else if (instead == jaas_token::typographic_quote) {
-    why += "a typographic quote, where \" or ' is needed,";
+    why += "expected \" or ' instead of the typographic quote";
   } else {
     why += expected;
   }
@@ -237,30 +237,30 @@ void yield_login(security_config& config, std::string_view key, std::string_view
 error parse_jaas(std::string_view text, jaas_entry& out) {
   jaas_scanner scanner(text);
   jaas_token now = scanner.next();
-  if (now != jaas_token::text || scanner.value().empty()) return fault(scanner, now, "no login module");
+  if (now != jaas_token::text || scanner.value().empty()) return fault(scanner, now, "expected a login module");
   jaas_entry found{.module = std::string(scanner.value().reveal()), .options = {}};
   now = scanner.next();
   if (now != jaas_token::text || !is_flag(scanner.value().reveal())) {
-    return fault(scanner, now, "no `required` behind the login module,");
+    return fault(scanner, now, "expected `required` after the login module");
   }
   for (now = scanner.next(); now == jaas_token::text; now = scanner.next()) {
     const std::string name = option_name(scanner.value().reveal());
     now = scanner.next();
     if (now != jaas_token::character || !scanner.is('='))
-      return fault(scanner, now, "no = behind the name of an option,");
+      return fault(scanner, now, "expected = after the option name");
     now = scanner.next();
-    if (now != jaas_token::text) return fault(scanner, now, "a value that is missing or needs quotes,");
+    if (now != jaas_token::text) return fault(scanner, now, "missing or incorrectly quoted value");
     found.options.insert_or_assign(name, scanner.value());
   }
-  if (now == jaas_token::end) return fault(scanner, now, "no semicolon at the end,");
+  if (now == jaas_token::end) return fault(scanner, now, "missing final semicolon");
   if (now != jaas_token::character || !scanner.is(';')) {
     return fault(scanner, now,
-                 "neither an option nor the semicolon at the end: a value with other characters than "
-                 "letters and digits needs quotes,");
+                 "expected an option or the final semicolon (a value with characters other than letters and digits "
+                 "needs quotes)");
   }
   now = scanner.next();
   if (now != jaas_token::end)
-    return fault(scanner, now, "more than one login module: there is something behind the semicolon,");
+    return fault(scanner, now, "only one login module is allowed, but there is more text after the semicolon");
   out = std::move(found);
   return {};
 }

@@ -46,8 +46,8 @@ error find_module(std::string_view name, login_module& out) {
   }
   if (name.ends_with("Krb5LoginModule")) return net::check_mechanism("GSSAPI").with_context("sasl.jaas.config");
   return wrong_setting(
-      "sasl.jaas.config: there is no login module " + std::string(name) +
-      " here, only Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, and Amazon's "
+      "sasl.jaas.config: unsupported login module " + std::string(name) +
+      "; this client supports Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, and Amazon's "
       "IAMLoginModule");
 }
 
@@ -100,10 +100,10 @@ class login_reader {
  private:
   error read_mechanism() const {
     if (config_.mechanism.empty()) {
-      return wrong_setting("sasl.mechanism is missing: " +
+      return wrong_setting("sasl.mechanism is missing: use " +
                            (module_ == login_module::none
                                 ? "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"
-                                : "for this sasl.jaas.config, " + std::string(mechanisms_of(module_))));
+                                : std::string(mechanisms_of(module_)) + " with this sasl.jaas.config"));
     }
     if (error why = net::check_mechanism(config_.mechanism)) return why.with_context("sasl.mechanism");
     if (module_ == login_module::none || fits(module_, config_.mechanism)) return {};
@@ -137,16 +137,16 @@ class login_reader {
   error require(std::string_view property, const Text& setting, std::string_view option, Text& out) const {
     if (error why = merge(property, setting, option, out)) return why;
     if (text_of(out).empty()) {
-      return wrong_setting(std::string(property) + " is missing, and " + std::string(option) +
-                           " in sasl.jaas.config too: " + config_.mechanism + " needs it");
+      return wrong_setting(std::string(property) + " is missing, and so is " + std::string(option) +
+                           " in sasl.jaas.config: " + config_.mechanism + " needs one of them");
     }
     if (text_of(out).find('\0') == std::string_view::npos) return {};
-    return wrong_setting(std::string(property) + " has a NUL character, which cannot be sent");
+    return wrong_setting(std::string(property) + " must not contain a NUL character");
   }
 
   error read_user(login_settings& out) const {
     if (const auto found = options_.find("tokenauth"); found != options_.end() && found->second == secret("true")) {
-      return wrong_setting("tokenauth in sasl.jaas.config: there are no delegation tokens in this client yet");
+      return wrong_setting("tokenauth in sasl.jaas.config: this client does not support delegation tokens");
     }
     if (error why = require("sasl.username", config_.username, "username", out.username)) return why;
     return require("sasl.password", config_.password, "password", out.password);
@@ -194,13 +194,13 @@ class login_reader {
     const auto url = parse_token_url(address);
     if (!url) {
       return wrong_setting(
-          "sasl.oauthbearer.token.endpoint.url is neither an https:// URL without a user nor a file, as in "
+          "sasl.oauthbearer.token.endpoint.url must be an https:// URL without a user name, or a file URL such as "
           "file:///run/secrets/token");
     }
     endpoint.client.url = *url;
     if (!url->is_secure && !url->is_loopback()) {
       out.warning =
-          "sasl.oauthbearer.token.endpoint.url begins with http://: anybody on the network path can read the client "
+          "sasl.oauthbearer.token.endpoint.url begins with http://: anyone on the network path can read the client "
           "secret and the tokens";
     }
     if (error why = require("sasl.oauthbearer.client.credentials.client.id", config_.client_id, "clientId",
@@ -215,7 +215,8 @@ class login_reader {
     endpoint.client.urlencode_header = config_.urlencode_header;
     if (!endpoint.client.urlencode_header && endpoint.client.client_id.find(':') != std::string::npos) {
       return wrong_setting(
-          "sasl.oauthbearer.client.credentials.client.id has a colon, which ends it in an Authorization header: set "
+          "sasl.oauthbearer.client.credentials.client.id contains a colon, which is the separator in the Authorization "
+          "header: set "
           "sasl.oauthbearer.header.urlencode=true");
     }
     if (error why = read_extensions(endpoint.extensions)) return why;

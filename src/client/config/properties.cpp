@@ -32,8 +32,7 @@ bool looks_like_a_key(std::string_view text) noexcept {
 }
 
 constexpr std::string_view no_name =
-    "begins with no property's name; a value of several lines needs a backslash as the last character of each line but "
-    "the last one";
+    "does not start with a property name; in a multi-line value, every line except the last must end with a backslash";
 
 /// The property that a variable such as KAFKA_SASL_MECHANISM is for; empty for any other name.
 std::string name_of_variable(std::string_view variable) {
@@ -67,9 +66,9 @@ error unknown_property(std::string_view key, std::string_view whose, const std::
 
 template <class Config>
 constexpr std::string_view of_client() noexcept {
-  if (std::is_same_v<Config, producer_config>) return " of a producer";
-  if (std::is_same_v<Config, consumer_config>) return " of a consumer";
-  return std::is_same_v<Config, admin_config> ? " of an admin client" : "";
+  if (std::is_same_v<Config, producer_config>) return " for a producer";
+  if (std::is_same_v<Config, consumer_config>) return " for a consumer";
+  return std::is_same_v<Config, admin_config> ? " for an admin client" : "";
 }
 
 template <class Config>
@@ -148,7 +147,7 @@ error set(Config& config, std::string_view name, std::string_view value) {
     return {client_errc::invalid_config, std::string(name) + ": " + std::string(known->refusal)};
   }
   if (client::is_foreign(name))
-    return {client_errc::invalid_config, std::string(name) + ": is not for Kafka's clients"};
+    return {client_errc::invalid_config, std::string(name) + ": is not a Kafka client property"};
   return unknown_property(name, of_client<Config>(), client::config_keys<Config>());
 }
 
@@ -259,7 +258,7 @@ class file_settings {
     }
     if (any_client_has(each.key)) return {};
     if (!client::find_memberless(each.key) && client::is_foreign(each.key)) {
-      if (config_.log) config_.log(log_level::debug, each.key + ": is not for Kafka's clients and is skipped");
+      if (config_.log) config_.log(log_level::debug, each.key + ": is not a Kafka client property and is ignored");
       return {};
     }
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
@@ -286,7 +285,7 @@ class file_settings {
     if (error failure = references_.resolve(each.value, value)) return failure.with_context(each.key);
     error failure = set(config, each.key, value);
     if (value == each.value || error_parts::remedy_of(failure) != remedy::value) return failure;
-    return {client_errc::invalid_config, each.key + ": the value that the file refers to is not valid"};
+    return {client_errc::invalid_config, each.key + ": the referenced value is not valid"};
   }
 
   error take_known(const property& each) {
@@ -302,8 +301,8 @@ class file_settings {
     with_row(changed, key, [&](const auto& row, const auto&) { agree = has_same(row, changed); });
     if (agree || yields(each.key)) return {};
     if (!yields(before->second->key)) {
-      return {client_errc::invalid_config, each.key + ": is another name for " + before->second->key + " in line " +
-                                               std::to_string(before->second->line) + ", which has another value"};
+      return {client_errc::invalid_config, each.key + ": is an alias of " + before->second->key + " on line " +
+                                               std::to_string(before->second->line) + ", which has a different value"};
     }
     before->second = &each;
     config_ = std::move(changed);
@@ -346,14 +345,14 @@ class file_settings {
 
 /// What probably spoils a value that is refused.
 std::string_view hint_about(std::string_view value) noexcept {
-  if (value.find(" #") != std::string_view::npos) return " (a comment needs a line of its own)";
+  if (value.find(" #") != std::string_view::npos) return " (a comment must be on its own line)";
   const bool is_quoted =
       value.size() > 1 && value.front() == value.back() && (value.front() == '"' || value.front() == '\'');
-  return is_quoted ? " (the quotes around the value count as part of it)" : "";
+  return is_quoted ? " (the quotes are part of the value)" : "";
 }
 
 error wrong_format(const char* what) {
-  return {client_errc::invalid_config, std::string(what) + "; a file of properties has lines such as acks=all"};
+  return {client_errc::invalid_config, std::string(what) + "; expected a properties file with lines such as acks=all"};
 }
 
 /// Recognizes files in which each line would be an error.
@@ -361,7 +360,7 @@ error check_format(const std::vector<property>& properties) {
   const auto is_for_shell = [](const property& each) { return each.key == "export"; };
   const bool is_json = !properties.empty() && properties.front().key.starts_with('{');
   if (!is_json && std::none_of(properties.begin(), properties.end(), is_for_shell)) return {};
-  return wrong_format(is_json ? "is JSON" : "is for a shell");
+  return wrong_format(is_json ? "looks like JSON" : "looks like a shell script");
 }
 
 /// Sets the properties one by one, and adds what is wrong with them to the mistakes of `content`.
@@ -381,8 +380,8 @@ void set_all(client::file_content& content, file_settings<Config>& settings) {
           {properties[at].line, failure.cause() + std::string(hint_about(properties[at].value))});
     if (torn_off > 0) {
       content.mistakes.push_back({properties[at + 1].line,
-                                  "goes on with the value of " + properties[at].key +
-                                      ", which needs a backslash as the last character of each line but the last one"});
+                                  "seems to continue the value of " + properties[at].key +
+                                      "; in a multi-line value, every line except the last must end with a backslash"});
       at += torn_off;
     }
   }
@@ -411,9 +410,8 @@ void check_protocols_elsewhere(client::file_content& content, const std::vector<
   for (const property& each : content.protocols_elsewhere) {
     if (!settings.asks_for_protection(each)) continue;
     content.optional_lines.erase(each.line);
-    content.mistakes.push_back(
-        {each.line,
-         each.key + ": is not for this client, which would connect in plain text: set its security.protocol, too"});
+    content.mistakes.push_back({each.line, each.key + ": does not apply to this client, which would connect in "
+                                                      "plaintext: set security.protocol for this client as well"});
   }
 }
 
@@ -463,7 +461,7 @@ error load(const std::string& path, Config& config, const load_options& options)
       again = again || skips;
     }
   }
-  if (!mistakes.empty() && client::looks_like_yaml(text)) return refused(wrong_format("is YAML"));
+  if (!mistakes.empty() && client::looks_like_yaml(text)) return refused(wrong_format("looks like YAML"));
   if (!mistakes.empty()) return {client_errc::invalid_config, path + ": " + joined_with_semicolons(mistakes)};
   for (const property& each : options.winning)
     client::yield_login(changed.connection.security, key_of(each.key), each.value);

@@ -133,7 +133,7 @@ constexpr std::string_view no_callback =
 constexpr std::array refused_properties{
     memberless_property{"bootstrap.controllers", "this client connects to brokers: set bootstrap.servers"},
     memberless_property{"config.providers",
-                        "has an effect in files of properties only, where it lets values refer to variables and files"},
+                        "only works in properties files, where it lets values refer to variables and files"},
     memberless_property{
         "enable.auto.offset.store",
         "enable.auto.commit commits what polls returned; without it, the application must commit what it processed",
@@ -146,13 +146,13 @@ constexpr std::array refused_properties{
     memberless_property{"oauthbearer_token_refresh_cb", "is a function: set security_config::token_provider"},
     memberless_property{"offset.store.method", "only the group coordinator stores offsets", "broker"},
     memberless_property{"plugin.library.paths", "this client does not load plugins"},
-    memberless_property{"queuing.strategy", "records are sent in the order in which they came", "fifo"},
+    memberless_property{"queuing.strategy", "records are always sent in order", "fifo"},
     memberless_property{"retries",
                         "only a producer limits the number of retries; other calls are retried until they time out",
                         "2147483647"},
     memberless_property{"sasl.client.callback.handler.class", no_callback,
                         "software.amazon.msk.auth.iam.IAMClientCallbackHandler"},
-    memberless_property{"sasl.kerberos.*", "is for GSSAPI (Kerberos), which this version does not speak"},
+    memberless_property{"sasl.kerberos.*", "is for GSSAPI (Kerberos), which this client does not support"},
     memberless_property{"sasl.login.callback.handler.class", no_callback,
                         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler "
                         "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler "

@@ -176,9 +176,9 @@ class channel_settings {
       if (other == channels.end() || is_decided) {
         sorter.take(std::move(first.what), 2 * place_rank);
       } else if (!names_one_client(key)) {
-        sorter.refuse(other->second.what, other->second.shown + ": has another value than " + first.shown +
-                                              " in line " + std::to_string(first.what.line) +
-                                              ", and a client has one " + key);
+        sorter.refuse(other->second.what, other->second.shown + ": differs from " + first.shown + " on line " +
+                                              std::to_string(first.what.line) + ", but a client can have only one " +
+                                              key);
       }
     }
   }
@@ -199,7 +199,7 @@ class channel_settings {
       const auto has_servers = [&](const auto& each) { return servers->second.contains(each.first); };
       const setting& login = channels.begin()->second;
       if (is_of_login(login.what) && std::none_of(channels.begin(), channels.end(), has_servers))
-        return sorter.refuse(first.what, first.shown + ": is for another channel than " + login.shown);
+        return sorter.refuse(first.what, first.shown + ": belongs to a different channel than " + login.shown);
     }
   }
 

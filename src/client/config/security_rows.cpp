@@ -50,10 +50,9 @@ constexpr security_row file_row(std::string_view key, std::string_view name, std
 
 constexpr std::array security_rows{
     security_row{"security.protocol", "protocol", &security_config::protocol,
-                 "The layers between TCP and the Kafka protocol: none, TLS, a SASL login, or both.", 0, 0,
-                 security_words},
+                 "The layers between TCP and the Kafka protocol: none, TLS, SASL, or both.", 0, 0, security_words},
     file_row("ssl.truststore.location", "ca_location", &security_config::ca_location,
-             "A file or folder of trusted certificates, as PEM, PKCS#12 or JKS. If this and "
+             "A file or directory of trusted certificates, as PEM, PKCS#12 or JKS. If this and "
              "`ssl.truststore.certificates` are empty, the client trusts the system's certificates.",
              "", "ssl.truststore.certificates"),
     security_row{"ssl.truststore.password", "ca_password", &security_config::ca_password,
@@ -95,10 +94,11 @@ constexpr std::array security_rows{
                  0,
                  {},
                  of_librdkafka},
-    security_row{"sasl.mechanism", "mechanism", &security_config::mechanism,
-                 "How the client logs in: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Java's "
-                 "default, GSSAPI, "
-                 "is not supported."},
+    security_row{
+        "sasl.mechanism", "mechanism", &security_config::mechanism,
+        "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Java's "
+        "default, GSSAPI, "
+        "is not supported."},
     security_row{"sasl.username",
                  "username",
                  &security_config::username,
@@ -117,15 +117,15 @@ constexpr std::array security_rows{
               of_librdkafka}),
     security_row{
         "sasl.jaas.config", "jaas_config", &security_config::jaas_config,
-        "The login settings in the form that Java clients use: `MODULE required username=\"...\" password=\"...\";`."},
+        "The SASL settings in the format of Java clients: `MODULE required username=\"...\" password=\"...\";`."},
     security_row{"", "token_provider", &security_config::token_provider, "The source of tokens for OAUTHBEARER."},
     security_row{"sasl.oauthbearer.token.endpoint.url", "token_endpoint_url", &security_config::token_endpoint_url,
                  "The URL at which an OpenID provider issues tokens for OAUTHBEARER, or a file with a token: "
                  "`file:///PATH`."},
     security_row{"sasl.oauthbearer.client.credentials.client.id", "client_id", &security_config::client_id,
-                 "The client id with which the client requests tokens from the OpenID provider."},
+                 "The client id for requesting tokens from the OpenID provider."},
     security_row{"sasl.oauthbearer.client.credentials.client.secret", "client_secret", &security_config::client_secret,
-                 "The secret that belongs to the client id."},
+                 "The secret for that client id."},
     security_row{"sasl.oauthbearer.scope", "scope", &security_config::scope,
                  "The scope of the tokens that the client requests."},
     security_row{"sasl.oauthbearer.extensions",
@@ -140,7 +140,7 @@ constexpr std::array security_rows{
                  "Whether the client id and secret are percent-encoded before they go into the Authorization header.",
                  0, 0, on_or_off},
     file_row("https.ca.location", "token_ca_location", &security_config::token_ca_location,
-             "Trusted certificates for the OpenID provider, as a file or folder. If this and `https.ca.pem` are "
+             "Trusted certificates for the OpenID provider, as a file or directory. If this and `https.ca.pem` are "
              "empty, the client trusts the system's certificates.",
              of_librdkafka, "https.ca.pem"),
     security_row{"https.ca.pem",

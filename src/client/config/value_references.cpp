@@ -113,7 +113,7 @@ bool value_references::is_declaration(std::string_view key) noexcept {
 }
 
 error value_references::check_declaration(const property& declared) const {
-  constexpr std::string_view available = "; this client has env, file and directory";
+  constexpr std::string_view available = "; this client supports the providers env, file and directory";
   if (declared.key == list_key) {
     for (const auto& [name, kind] : declared_) {
       if (kind == provider::unknown) return refused(std::string(list_key) + ": " + name + " is unknown" += available);

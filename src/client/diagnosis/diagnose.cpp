@@ -113,7 +113,7 @@ class diagnosis {
       report_({.step = step::tcp,
                .subject = address_of(server),
                .verdict = verdict::skipped,
-               .text = "not tried: no time was left"});
+               .text = "not checked: the timeout had expired"});
       return false;
     }
     contact made = reach(server);
@@ -162,7 +162,8 @@ class diagnosis {
     options->login = {};
     error no_login;
     if (connecting_.login && !login_failed_at_.empty()) {
-      visit.login_skipped = "not tried after what happened at " + login_failed_at_ + ": wrong logins lock accounts";
+      visit.login_skipped =
+          "not attempted after the failure at " + login_failed_at_ + ", because repeated failures can lock the account";
     } else if (connecting_.login) {
       no_login = prepare_login(visit.server, *options);
     }
@@ -184,7 +185,7 @@ class diagnosis {
     });
     if (made->tls()) add_certificates(*made->tls(), visit);
     if (!is_over) {
-      fail(visit, unfinished(*made, visit), {client_errc::timed_out, "no time was left"}, watch.lap());
+      fail(visit, unfinished(*made, visit), {client_errc::timed_out, "the timeout expired"}, watch.lap());
     } else if (made->end()) {
       fail(visit, unfinished(*made, visit), made->end(), watch.lap());
     } else if (no_login) {
@@ -214,9 +215,9 @@ class diagnosis {
     net::resolver names(loop_.executor(), connecting_.resolve);
     names.resolve(host, [&found](const net::resolution& reported) { found = reported; });
     if (!loop_.until([&] { return found.has_value(); }, after(used_.connect_timeout))) {
-      return {{}, "the look-up of the name took too long"};
+      return {{}, "the DNS lookup timed out"};
     }
-    if (found->addresses.empty() && found->problem.empty()) found->problem = "the name has no address";
+    if (found->addresses.empty() && found->problem.empty()) found->problem = "the host name has no address";
     return std::move(*found);
   }
 
@@ -298,7 +299,8 @@ class diagnosis {
     }
     finding found = explain(server, cluster, cluster_id_);
     if (made.number > 1)
-      found.text += "; on connection " + std::to_string(made.number) + ", the peer closed the others";
+      found.text +=
+          "; this took " + std::to_string(made.number) + " connections, because the peer closed the earlier ones";
     add_finding(found, made.time);
     if (found.verdict == verdict::failed) return false;
     if (first_) return true;
@@ -313,7 +315,7 @@ class diagnosis {
       return report_({.step = step::topic,
                       .subject = options_.topic,
                       .verdict = verdict::skipped,
-                      .text = "a broker as old as this one might create the topic when asked for it"});
+                      .text = "not checked: on a broker this old, a metadata request might create the topic"});
     }
     const auto& topic = cluster.topics.front();
     const finding found = explain(options_.topic, topic, lacks_replicas(topic) ? in_sync_min(reached) : 0);
@@ -375,7 +377,7 @@ class diagnosis {
     question.include_authorized_operations = visit.versions.at_least(api_key::describe_groups, group_rights_since);
     protocol::describe_groups_response answer;
     if (error failed = reached->ask(question, used_.connect_timeout, answer, describe_groups_last)) return failed;
-    if (answer.groups.empty()) return {client_errc::malformed_response, "the answer is about no group"};
+    if (answer.groups.empty()) return {client_errc::malformed_response, "the response contains no group"};
     group = std::move(answer.groups.front());
     return error(static_cast<broker_errc>(group.error_code));
   }

@@ -78,23 +78,23 @@ std::string mend_setting(remedy wanted, step failed, const node& server, const s
     // The connection got as far as the login, so only the login is too much.
     if (failed == step::login) {
       return std::string("set security.protocol to ") + (has_tls(used) ? "SSL" : "PLAINTEXT") +
-             ", or use a port that takes logins";
+             ", or use a port with SASL";
     }
     if (has_tls(used)) {
       return std::string("use the TLS port, or set security.protocol to ") +
              (has_login(used) ? "SASL_PLAINTEXT" : "PLAINTEXT");
     }
     return std::string("set security.protocol to ") +
-           (has_login(used) || has_credentials(used) ? "SASL_SSL" : "SSL (SASL_SSL with a login)");
+           (has_login(used) || has_credentials(used) ? "SASL_SSL" : "SSL (SASL_SSL if the cluster requires SASL)");
   }
   if (wanted == remedy::host_name) {
-    return (server.id < 0 ? std::string("use a name that the certificate has in bootstrap.servers")
+    return (server.id < 0 ? std::string("use a host name from the certificate in bootstrap.servers")
                           : "set advertised.listeners of broker " + std::to_string(server.id) +
-                                " to a name that the certificate has") +
+                                " to a host name from the certificate") +
            ", or set ssl.endpoint.identification.algorithm to an empty value";
   }
   constexpr std::array mends{
-      mend_row{remedy::truststore, "set ssl.truststore.location to the certificate of the cluster's own authority"},
+      mend_row{remedy::truststore, "set ssl.truststore.location to the cluster's CA certificate"},
       mend_row{remedy::cipher_suites,
                "leave ssl.cipher.suites and ssl.enabled.protocols unset, or set ssl.keystore.location if the cluster "
                "requires client certificates"},
@@ -102,20 +102,21 @@ std::string mend_setting(remedy wanted, step failed, const node& server, const s
       mend_row{remedy::keystore, "set ssl.keystore.location to this client's certificate and key"},
       mend_row{remedy::own_certificate,
                "set ssl.keystore.location to a certificate that the cluster trusts and that has not expired"},
-      mend_row{remedy::mechanism, "set sasl.mechanism to one that the broker takes"}};
+      mend_row{remedy::mechanism, "set sasl.mechanism to a mechanism that the broker supports"}};
   return mend_in(mends, wanted);
 }
 
 std::string mend_unreachable(step failed, const node& server) {
   if (server.id < 0) {
-    return failed == step::name ? "correct the name in bootstrap.servers, or make it known to this machine"
-                                : "see whether the broker runs, whether bootstrap.servers has the right port, and "
-                                  "whether a firewall is in between";
+    return failed == step::name ? "correct the name in bootstrap.servers, or add it to DNS or /etc/hosts"
+                                : "check that the broker is running, that bootstrap.servers has the right port, and "
+                                  "that no firewall blocks it";
   }
-  const std::string own = is_loopback(server.host) ? " (this one means each client's own machine)" : "";
+  const std::string own = is_loopback(server.host) ? " (a loopback address points to the client's own machine)" : "";
   return "set advertised.listeners of broker " + std::to_string(server.id) + " to an address that " +
-         (failed == step::name ? "resolves here, or make this name known to this machine"
-                               : "can be reached from here" + own + ", or let this machine through to it");
+         (failed == step::name
+              ? "resolves here, or add this name to DNS or /etc/hosts"
+              : "can be reached from here" + own + ", or allow this machine to connect to the current address");
 }
 
 /// The advice for errors that name no setting.
@@ -126,22 +127,23 @@ std::string mend_step(step failed, const node& server, const error& why, const s
       return mend_unreachable(failed, server);
     case step::tls:
       return why.retriable() ? "check whether this port uses TLS (security.protocol)"
-                             : "let the broker's certificate be renewed, or set this machine's clock";
+                             : "renew the broker's certificate, or correct the system clock";
     case step::login:
       if (why != client_errc::authentication_failed)
-        return "see whether this port takes logins (security.protocol), and whether user and password are right";
+        return "check that this port uses SASL (security.protocol) and that the user name and password are correct";
       if (used.mechanism == "OAUTHBEARER")
-        return "see whether the token is meant for this cluster, and whether its owner may use it";
+        return "check that the token was issued for this cluster and that its principal has access";
       return "correct the user name or the password (sasl.username and sasl.password, or sasl.jaas.config)";
     case step::metadata:
       if (why == client_errc::authentication_failed && !has_login(used)) {
         return std::string("set security.protocol to ") + (has_tls(used) ? "SASL_SSL" : "SASL_PLAINTEXT") +
-               ", and sasl.mechanism";
+               ", and set sasl.mechanism";
       }
-      return "look into the broker's log";
+      return "check the broker's log";
     default:
       if (why == broker_errc::rebootstrap_required) {
-        return "set advertised.listeners of broker " + std::to_string(server.id) + " to an address of its own";
+        return "set advertised.listeners of broker " + std::to_string(server.id) +
+               " to an address that no other broker uses";
       }
       return "check the port in bootstrap.servers, and whether it uses TLS (security.protocol)";
   }
@@ -149,18 +151,18 @@ std::string mend_step(step failed, const node& server, const error& why, const s
 
 /// The advice for a login without a token.
 std::string mend_token(const error& why, const security_config& used) {
-  if (used.token_provider) return "see why security_config::token_provider gives no token";
-  if (used.mechanism == "AWS_MSK_IAM") return "correct the access keys, profile or role of AWS that the error names";
-  constexpr std::string_view tls = "correct the options for the token endpoint's TLS in sasl.jaas.config";
+  if (used.token_provider) return "check why security_config::token_provider returns no token";
+  if (used.mechanism == "AWS_MSK_IAM") return "correct the AWS access keys, profile or role named in the error";
+  constexpr std::string_view tls = "correct the token endpoint's TLS options in sasl.jaas.config";
   constexpr std::array mends{
-      mend_row{remedy::proxy, "correct the variable that names the proxy, or list the token endpoint in no_proxy"},
+      mend_row{remedy::proxy, "correct the proxy environment variable, or list the token endpoint in no_proxy"},
       mend_row{remedy::token_file,
-               "let sasl.oauthbearer.token.endpoint.url name a file with a token that has not expired"},
-      mend_row{remedy::truststore, "set https.ca.location to the certificate of the token endpoint's own authority"},
-      mend_row{remedy::protocol, "let sasl.oauthbearer.token.endpoint.url name the port for https"},
-      mend_row{remedy::https, "see whether sasl.oauthbearer.token.endpoint.url has to begin with https://"},
-      mend_row{remedy::host_name, "use a name that the certificate has in sasl.oauthbearer.token.endpoint.url"},
-      mend_row{remedy::renewal, "let the token endpoint's certificate be renewed, or set this machine's clock"},
+               "set sasl.oauthbearer.token.endpoint.url to a file with a token that has not expired"},
+      mend_row{remedy::truststore, "set https.ca.location to the token endpoint's CA certificate"},
+      mend_row{remedy::protocol, "use the https port in sasl.oauthbearer.token.endpoint.url"},
+      mend_row{remedy::https, "check whether sasl.oauthbearer.token.endpoint.url must begin with https://"},
+      mend_row{remedy::host_name, "use a host name from the certificate in sasl.oauthbearer.token.endpoint.url"},
+      mend_row{remedy::renewal, "renew the token endpoint's certificate, or correct the system clock"},
       mend_row{remedy::keystore, tls},
       mend_row{remedy::own_certificate, tls},
       mend_row{remedy::cipher_suites, tls},
@@ -169,14 +171,14 @@ std::string mend_token(const error& why, const security_config& used) {
       mend_row{remedy::token_credentials,
                "correct sasl.oauthbearer.client.credentials.client.id or "
                "sasl.oauthbearer.client.credentials.client.secret"},
-      mend_row{remedy::token_rights, "let the OpenID provider's administrator allow this client to have tokens"},
-      mend_row{remedy::patience, "try again later, or see what the token endpoint's log says"}};
+      mend_row{remedy::token_rights, "ask the OpenID provider's administrator to allow this client to request tokens"},
+      mend_row{remedy::patience, "retry later, or check the token endpoint's log"}};
   if (std::string mend = mend_in(mends, error_parts::remedy_of(why)); !mend.empty()) return mend;
   if (!why.retriable()) {
     return "set sasl.oauthbearer.token.endpoint.url to the URL at which the OpenID provider issues tokens";
   }
-  return "see whether the token endpoint works and can be reached from here, and whether "
-         "sasl.oauthbearer.token.endpoint.url is right";
+  return "check that the token endpoint is running and reachable from here, and that "
+         "sasl.oauthbearer.token.endpoint.url is correct";
 }
 
 /// The authorized operations of KIP-430. The bits are numbered like Kafka's operations.
@@ -202,7 +204,7 @@ finding explain_certificate(const std::string& subject, const server_visit::cert
   if (!shown.valid_from.empty()) {
     out.verdict = verdict::warning;
     out.text += "not valid before " + shown.valid_from;
-    out.mend = "let it be renewed, or set this machine's clock";
+    out.mend = "renew the certificate, or correct the system clock";
     return out;
   }
   if (shown.days_left < 0) {
@@ -212,7 +214,7 @@ finding explain_certificate(const std::string& subject, const server_visit::cert
   }
   if (shown.days_left < days_left_min) {
     out.verdict = verdict::warning;
-    out.mend = "let it be renewed";
+    out.mend = "renew the certificate";
   }
   return out;
 }
@@ -235,45 +237,46 @@ finding explain_partitions(const std::string& name, const protocol::metadata_res
     std::vector<std::string> brokers;
     brokers.reserve(offline.size());
     for (const std::int32_t id : offline) brokers.push_back(std::to_string(id));
-    const std::string mend = "start the missing brokers" + (brokers.empty() ? "" : ": " + joined(brokers));
+    const std::string mend = "start the offline brokers" + (brokers.empty() ? "" : ": " + joined(brokers));
     return about(step::topic, name, outcome, joined(found) + (found.size() == 1 ? " has " : " have ") + lack,
                  mend + otherwise);
   };
   if (find([](const partition& each) { return each.leader_id < 0; }))
-    return finding_of(verdict::failed, "no leader, and can be neither read nor written");
+    return finding_of(verdict::failed, "no leader and cannot be read or written");
   // Since Kafka 3.7, a partition needs no more replicas than it has.
   if (find([&](const partition& each) {
         return each.isr_nodes.size() < std::min(in_sync_min, each.replica_nodes.size());
       })) {
     return finding_of(verdict::failed,
-                      "fewer replicas in sync than min.insync.replicas=" + std::to_string(in_sync_min) +
-                          ", and cannot be written with acks=all",
-                      ", or lower min.insync.replicas of the topic");
+                      "fewer in-sync replicas than min.insync.replicas=" + std::to_string(in_sync_min) +
+                          ", so writes with acks=all fail",
+                      ", or lower the topic's min.insync.replicas");
   }
   if (find([](const partition& each) { return each.isr_nodes.size() < each.replica_nodes.size(); }))
-    return finding_of(verdict::warning, "fewer replicas in sync than it should");
+    return finding_of(verdict::warning, "out-of-sync replicas");
   return about(step::topic, name, verdict::ok, "");
 }
 
 finding explain_rights(const std::string& name, const protocol::metadata_response::topic& topic) {
   const std::string size = count_of(static_cast<std::int64_t>(topic.partitions.size()), "partition");
   const rights may(topic.topic_authorized_operations);
-  if (!may.are_known()) return about(step::topic, name, verdict::ok, size + "; the broker does not tell rights");
-  if (may.read() && may.write()) return about(step::topic, name, verdict::ok, size + ", may be read and written");
+  if (!may.are_known()) return about(step::topic, name, verdict::ok, size + "; the broker does not report permissions");
+  if (may.read() && may.write()) return about(step::topic, name, verdict::ok, size + ", Read and Write allowed");
   if (!may.read() && !may.write()) {
-    return about(step::topic, name, verdict::failed, size + ", may be neither read nor written by this user",
-                 "let the cluster's administrator allow Read or Write on topic " + name);
+    return about(step::topic, name, verdict::failed, size + ", this user has neither Read nor Write permission",
+                 "ask the cluster's administrator to grant Read or Write on topic " + name);
   }
   const std::string missing = may.read() ? "Write" : "Read";
-  return about(step::topic, name, verdict::warning,
-               size + (may.read() ? ", may be read but not written" : ", may be written but not read"),
-               "if that is not enough, let the cluster's administrator allow " + missing + " on topic " + name);
+  return about(
+      step::topic, name, verdict::warning,
+      size + (may.read() ? ", Read allowed, Write denied" : ", Write allowed, Read denied"),
+      "if the application needs it, ask the cluster's administrator to grant " + missing + " on topic " + name);
 }
 
 std::string describe_login(const server_visit& visit) {
   if (visit.session_lifetime.count() == 0) return visit.login;
   const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(visit.session_lifetime);
-  return visit.login + ", renewed within " + std::to_string(seconds.count()) + " s";
+  return visit.login + ", re-authentication within " + std::to_string(seconds.count()) + " s";
 }
 
 }  // namespace
@@ -340,17 +343,17 @@ std::vector<finding> explain(const server_visit& visit, const security_config& u
   add(step::tls, visit.tls);
   if (!used.check_certificate && visit.done.contains(step::tls)) {
     all.back().verdict = verdict::warning;
-    all.back().text += ", with whoever it is";
+    all.back().text += ", certificate not verified";
     const bool has_own = !used.ca_location.empty() || !used.ca_pem.empty();
     all.back().mend = std::string("remove enable.ssl.certificate.verification=false") +
-                      (has_own ? "" : "; a cluster with an authority of its own needs ssl.truststore.location, too");
+                      (has_own ? "" : "; if the cluster has a private CA, also set ssl.truststore.location");
   }
   add_failure(step::tls);
   for (const auto& each : visit.certificates) all.push_back(explain_certificate(subject, each));
-  add(step::api_versions, "answers like Kafka " + std::string(release_like(visit.versions)));
+  add(step::api_versions, "API versions match Kafka " + std::string(release_like(visit.versions)));
   if (visit.done.contains(step::api_versions) && forgot_protocol(used)) {
     all.back().verdict = verdict::warning;
-    all.back().text += ", in plain text: settings of TLS and logins are not used";
+    all.back().text += ", over plaintext: the TLS and SASL settings are ignored";
     all.back().mend = std::string("set security.protocol to ") + (has_credentials(used) ? "SASL_SSL" : "SSL");
   }
   add_failure(step::api_versions);
@@ -370,15 +373,15 @@ finding explain(const node& server, const protocol::metadata_response& cluster, 
   finding out =
       about(step::metadata, address_of(server), verdict::ok, "cluster " + (id.empty() ? "without an id" : id));
   // Only once, because every broker reports the same.
-  if (known_cluster.empty()) out.text += ", its brokers are " + joined(brokers);
+  if (known_cluster.empty()) out.text += ", with brokers " + joined(brokers);
   if (brokers.empty()) {
     out.verdict = verdict::failed;
-    out.text = "the broker knows no broker, not even itself";
+    out.text = "the metadata lists no brokers";
     out.mend = "wait until the cluster has started";
   } else if (!known_cluster.empty() && !id.empty() && id != known_cluster) {
     out.verdict = verdict::failed;
-    out.text = "cluster " + id + ", while the servers before belong to " + std::string(known_cluster);
-    out.mend = "name servers of one cluster only in bootstrap.servers";
+    out.text = "cluster " + id + ", but the previous servers belong to " + std::string(known_cluster);
+    out.mend = "list only brokers of one cluster in bootstrap.servers";
   }
   return out;
 }
@@ -386,15 +389,15 @@ finding explain(const node& server, const protocol::metadata_response& cluster, 
 finding explain_refusal(diagnosis_step what, const std::string& name, const error& why) {
   const std::string kind(to_string(what));
   if (why == broker_errc::topic_authorization_failed || why == broker_errc::group_authorization_failed) {
-    return about(what, name, verdict::failed, "this user may not even describe the " + kind,
-                 "let the cluster's administrator allow " +
+    return about(what, name, verdict::failed, "this user has no permission to describe the " + kind,
+                 "ask the cluster's administrator to grant " +
                      std::string(what == step::group ? "Read" : "Read or Write") + " on " + kind + " " + name);
   }
   if (why == broker_errc::unknown_topic_or_partition) {
-    return about(what, name, verdict::failed, "there is no such topic", "create it, or correct its name");
+    return about(what, name, verdict::failed, "the topic does not exist", "create it, or correct its name");
   }
   return about(what, name, verdict::failed, why.message(),
-               why.retriable() ? "try again soon" : "see what the brokers' logs say");
+               why.retriable() ? "retry shortly" : "check the brokers' logs");
 }
 
 bool lacks_replicas(const protocol::metadata_response::topic& topic) noexcept {
@@ -416,11 +419,12 @@ finding explain(const std::string& name, const protocol::describe_groups_respons
     return explain_refusal(step::group, name, error(static_cast<broker_errc>(group.error_code)));
   const rights may(group.authorized_operations);
   if (!may.are_known()) {
-    return about(step::group, name, verdict::ok, "may be described; the broker does not tell rights");
+    return about(step::group, name, verdict::ok,
+                 "this user can describe the group; the broker does not report permissions");
   }
-  if (may.read()) return about(step::group, name, verdict::ok, "may be joined, and store offsets");
-  return about(step::group, name, verdict::failed, "may be described, but not joined by this user",
-               "let the cluster's administrator allow Read on group " + name);
+  if (may.read()) return about(step::group, name, verdict::ok, "this user can join the group and commit offsets");
+  return about(step::group, name, verdict::failed, "this user can describe the group but has no permission to join it",
+               "ask the cluster's administrator to grant Read on group " + name);
 }
 
 }  // namespace client

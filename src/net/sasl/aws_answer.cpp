@@ -60,16 +60,16 @@ std::string read_role_name(std::string_view text) {
 
 error refusal_of(const http_answer& answer, std::chrono::system_clock::time_point now) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 10> codes{
-      {{"AccessDenied", "the role does not trust these keys, or they may not take it on"},
+      {{"AccessDenied", "the role does not trust these keys, or they lack permission to assume it"},
        {"ExpiredToken", "the keys have expired"},
-       {"ExpiredTokenException", "the web identity has expired"},
-       {"InvalidClientTokenId", "there is no such access key"},
-       {"InvalidIdentityToken", "the role's account does not know the issuer of the web identity"},
-       {"IDPRejectedClaim", "the issuer of the web identity does not confirm it"},
-       {"RegionDisabledException", "the account does not use this region"},
-       {"SignatureDoesNotMatch", "the secret access key is wrong, or this machine's clock"},
+       {"ExpiredTokenException", "the web identity token has expired"},
+       {"InvalidClientTokenId", "the access key does not exist"},
+       {"InvalidIdentityToken", "the role's account does not recognize the issuer of the web identity token"},
+       {"IDPRejectedClaim", "the identity provider rejected the web identity token"},
+       {"RegionDisabledException", "this region is not enabled for the account"},
+       {"SignatureDoesNotMatch", "the secret access key or the system clock is wrong"},
        {"Throttling", "too many requests"},
-       {"ValidationError", "the role's name, session name or duration is impossible"}}};
+       {"ValidationError", "the role's name, session name or duration is invalid"}}};
   const std::string_view reported = element(answer.body(), "Code");
   for (const auto& [code, meaning] : codes) {
     if (reported != code) continue;

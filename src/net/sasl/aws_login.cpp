@@ -124,7 +124,7 @@ aws_login::step aws_login::search(time now) {
       !variables_("AWS_EC2_METADATA_SERVICE_ENDPOINT").empty() || profile_.contains("ec2_metadata_service_endpoint");
   if (has_instance && !is_disabled) return use_instance();
   return fail(
-      refused("there are no AWS access keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (`aws configure "
+      refused("no AWS access keys were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (`aws configure "
               "export-credentials --format env` prints them), or AWS_PROFILE; on an EC2 instance, set "
               "AWS_EC2_METADATA_SERVICE_ENDPOINT=http://169.254.169.254"));
 }
@@ -133,8 +133,9 @@ aws_login::step aws_login::use_variables(time now) {
   keys_ = {.id = variables_("AWS_ACCESS_KEY_ID"),
            .key = variables_("AWS_SECRET_ACCESS_KEY"),
            .session_token = variables_("AWS_SESSION_TOKEN")};
-  if (keys_.id.empty()) return fail(refused("AWS_ACCESS_KEY_ID is missing, where a profile wants keys from variables"));
-  if (keys_.key.empty()) return fail(refused("AWS_SECRET_ACCESS_KEY is missing beside AWS_ACCESS_KEY_ID"));
+  if (keys_.id.empty())
+    return fail(refused("AWS_ACCESS_KEY_ID is not set, but a profile takes its keys from the environment"));
+  if (keys_.key.empty()) return fail(refused("AWS_ACCESS_KEY_ID is set, but AWS_SECRET_ACCESS_KEY is not"));
   if (const auto end = read_iso_time(variables_("AWS_CREDENTIAL_EXPIRATION"))) keys_.expires = *end;
   return use_keys(now);
 }
@@ -183,7 +184,7 @@ aws_login::step aws_login::use_profile(const std::string& name, time now) {
   if (lacking.empty() && !profile.contains("aws_access_key_id")) lacking = first_in(profile, sessions);
   if (!lacking.empty()) {
     return fail(refused(what + " has " + std::string(lacking) +
-                        ", which this client does not support: put keys into variables with `aws configure "
+                        ", which this client does not support: export its keys to the environment with `aws configure "
                         "export-credentials --profile " +
                         name + " --format env`"));
   }
@@ -201,28 +202,30 @@ aws_login::step aws_login::use_role(const std::string& name, const aws_profile& 
   const role wanted{value_of(profile, "role_arn"), value_of(profile, "role_session_name"),
                     value_of(profile, "external_id"), value_of(profile, "duration_seconds")};
   if (profile.contains("mfa_serial"))
-    return fail(refused(what +
-                        " has mfa_serial, and this client cannot ask for a code: put keys into variables with "
-                        "`aws configure export-credentials --profile " +
-                        name + " --format env`"));
+    return fail(refused(
+        what +
+        " has mfa_serial, but this client cannot prompt for an MFA code: export its keys to the environment with "
+        "`aws configure export-credentials --profile " +
+        name + " --format env`"));
   if (source.empty() == origin.empty())
-    return fail(refused(what + " has role_arn with " + (source.empty() ? "neither" : "both") +
-                        " source_profile and credential_source: one of them says whose keys take on the role"));
+    return fail(refused(what + " has role_arn with " +
+                        (source.empty() ? "neither source_profile nor" : "both source_profile and") +
+                        " credential_source: set exactly one, to select the keys that assume the role"));
   if (wanted.seconds.find_first_not_of("0123456789") != std::string::npos)
-    return fail(refused(what + " has a duration_seconds that is no number"));
+    return fail(refused(what + " has a duration_seconds that is not a number"));
   roles_.push_back(wanted);
   if (!source.empty()) {
     // Only its own keys may stand in the same profile.
     const bool has_keys = source == name && profile.contains("aws_access_key_id");
     if (!has_keys && std::find(visited_.begin(), visited_.end(), source) != visited_.end())
-      return fail(refused(what + " has the source_profile " + source + ", which leads back to it"));
+      return fail(refused(what + " has the source_profile " + source + ", which creates a cycle"));
     return use_profile(source, now);
   }
   if (origin == "Environment") return use_variables(now);
   if (origin == "EcsContainer") return use_container();
   if (origin == "Ec2InstanceMetadata") return use_instance();
   return fail(refused(what + " has the credential_source " + origin +
-                      ", which is none of Environment, EcsContainer and Ec2InstanceMetadata"));
+                      ", which is not Environment, EcsContainer or Ec2InstanceMetadata"));
 }
 
 aws_login::service_address aws_login::sts() const {
@@ -265,11 +268,12 @@ aws_login::step aws_login::use_container() {
           ? service_address{variables_("AWS_CONTAINER_CREDENTIALS_FULL_URI"), "AWS_CONTAINER_CREDENTIALS_FULL_URI"}
           : service_address{"http://169.254.170.2" + path, "AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"};
   if (service.address.empty())
-    return fail(refused("AWS_CONTAINER_CREDENTIALS_FULL_URI is missing, where a profile wants the container's keys"));
+    return fail(
+        refused("AWS_CONTAINER_CREDENTIALS_FULL_URI is not set, but a profile takes its keys from the container"));
   secret pass = variables_("AWS_CONTAINER_AUTHORIZATION_TOKEN");
   if (const std::string file = variables_("AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"); !file.empty()) {
     const auto text = read_secret_file(file);
-    if (!text) return fail(refused("the file " + file + " of AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE cannot be read"));
+    if (!text) return fail(refused("the file " + file + " (AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE) cannot be read"));
     pass = *text;
   }
   return ask(awaited::keys_as_json, "GET", service, {},
@@ -278,7 +282,7 @@ aws_login::step aws_login::use_container() {
 
 aws_login::step aws_login::use_instance() {
   if (is_same_word(variables_("AWS_EC2_METADATA_DISABLED"), "true"))
-    return fail(refused("AWS_EC2_METADATA_DISABLED is true, but a profile wants the instance's keys"));
+    return fail(refused("AWS_EC2_METADATA_DISABLED is true, but a profile takes its keys from the EC2 instance"));
   instance_ = variables_("AWS_EC2_METADATA_SERVICE_ENDPOINT");
   if (instance_.empty()) instance_ = value_of(profile_, "ec2_metadata_service_endpoint");
   if (instance_.empty()) instance_ = "http://169.254.169.254";
@@ -294,7 +298,7 @@ aws_login::step aws_login::use_keys(time now) {
     const bool is_from_service = !question_.text.empty();
     return fail({client_errc::authentication_failed,
                  "the AWS access keys expired at " + iso_time(std::chrono::floor<seconds>(keys_.expires)) +
-                     (is_from_service ? ": is this machine's clock right?" : " (AWS_CREDENTIAL_EXPIRATION)"),
+                     (is_from_service ? ": check the system clock" : " (AWS_CREDENTIAL_EXPIRATION)"),
                  is_from_service ? error_class::retriable : error_class::fatal});
   }
   if (roles_.empty()) {
@@ -317,11 +321,14 @@ aws_login::step aws_login::ask(awaited what, std::string_view method, const serv
   const auto url = parse_http_url(service.address);
   // The address itself may contain a password.
   if (!url || !is_safe(*url))
-    return fail(refused(std::string(service.setting) +
-                        " names no place for AWS access keys: it needs https://, except on this machine"));
+    return fail(
+        refused(std::string(service.setting) +
+                " does not give a valid URL for AWS access keys: it must use https:// unless the host is local"));
   const std::string_view line = header.reveal();
   const bool has_control = std::any_of(line.begin(), line.end(), [](unsigned char one) { return one < ' '; });
-  if (has_control) return fail(refused("a pass for the AWS access keys has more than one line"));
+  if (has_control)
+    return fail(refused(
+        "the authorization token for requesting AWS access keys contains a line break or another control character"));
   awaited_ = what;
   // As in Amazon's own libraries, no proxy sees what a container or an instance is told.
   question_ = {.url = *url, .peer = "the AWS service " + url->authority(), .is_direct = what != awaited::keys_as_xml};
@@ -352,7 +359,7 @@ aws_login::step aws_login::answered(const http_answer& answer, time now) {
     case awaited::instance_role: {
       const std::string name = read_role_name(answer.body());
       if (name.empty())
-        return fail({client_errc::malformed_response, answer.peer() + ": its answer is not the name of a role"});
+        return fail({client_errc::malformed_response, answer.peer() + ": the response is not a role name"});
       return ask(awaited::keys_as_json, "GET", {list + name, instance_setting}, {}, instance_pass_);
     }
     case awaited::keys_as_json:
@@ -363,7 +370,7 @@ aws_login::step aws_login::answered(const http_answer& answer, time now) {
       break;
   }
   if (keys_.id.empty() || keys_.key.empty())
-    return fail({client_errc::malformed_response, answer.peer() + ": its answer has no access keys"});
+    return fail({client_errc::malformed_response, answer.peer() + ": the response contains no access keys"});
   return use_keys(now);
 }
 

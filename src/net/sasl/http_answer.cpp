@@ -41,7 +41,7 @@ http_answer::http_answer(std::string peer, bool is_secure) : peer_(std::move(pee
 bool http_answer::received(std::string_view bytes) {
   if (state_ == state::complete) return true;
   if (bytes.size() > answer_bytes_max - input_.size()) {
-    fail(client_errc::limit_exceeded, "its answer is longer than 1 MiB");
+    fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
     return true;
   }
   input_ += bytes;
@@ -57,8 +57,8 @@ void http_answer::ended() {
   } else if (state_ != state::complete) {
     const bool is_for_https = !is_secure_ && input_.size() == 0;
     fail(client_errc::connection_lost,
-         is_for_https ? "it closed the connection without an answer; the port may be for https"
-                      : "it closed the connection before its answer was complete",
+         is_for_https ? "the server closed the connection without a response; the port may require https"
+                      : "the server closed the connection before the response was complete",
          is_for_https ? remedy::https : remedy::none);
   }
 }
@@ -86,7 +86,7 @@ bool http_answer::take_line(std::string_view& line) {
   const std::size_t end = searched.find(line_end);
   if (end == std::string_view::npos) {
     if (searched.size() == line_bytes_max + line_end.size())
-      fail(client_errc::limit_exceeded, "a line of its answer is longer than 16 KiB");
+      fail(client_errc::limit_exceeded, "a line of the response is longer than 16 KiB");
     return false;
   }
   line = searched.substr(0, end);
@@ -102,7 +102,7 @@ bool http_answer::read_head() {
   if (status_ == 0 && !begin.starts_with(rest().substr(0, begin.size())) && rest() != tls_alert.substr(0, 1)) {
     const bool is_tls_alert = rest().starts_with(tls_alert);
     fail(client_errc::malformed_response,
-         is_tls_alert ? "it does not speak HTTP; the port may be for https" : "it does not speak HTTP",
+         is_tls_alert ? "the response is not HTTP; the port may require https" : "the response is not HTTP",
          is_tls_alert ? remedy::https : remedy::none);
     return false;
   }
@@ -128,7 +128,7 @@ void http_answer::read_status(std::string_view line) {
   std::size_t status = 0;
   if (!line.starts_with("HTTP/1.") || line.size() < 12 || line[8] != ' ' || !read_size(line.substr(9, 3), 10, status) ||
       status < 100 || status > 599) {
-    return fail(client_errc::malformed_response, "it does not speak HTTP");
+    return fail(client_errc::malformed_response, "the response is not HTTP");
   }
   status_ = static_cast<int>(status);
 }
@@ -139,11 +139,12 @@ void http_answer::read_field(std::string_view line) {
   const std::string_view value = without_padding(line.substr(std::min(colon + 1, line.size())));
   if (equals_ignoring_case(name, "transfer-encoding")) {
     is_chunked_ = equals_ignoring_case(value, "chunked");
-    if (!is_chunked_) fail(client_errc::malformed_response, "its answer is encoded in a way that was not asked for");
+    if (!is_chunked_) fail(client_errc::malformed_response, "the response uses an unsupported transfer encoding");
   } else if (equals_ignoring_case(name, "content-length")) {
     is_sized_ = true;
-    if (!read_size(value, 10, size_)) fail(client_errc::malformed_response, "its Content-Length is no number");
-    if (size_ > answer_bytes_max) fail(client_errc::limit_exceeded, "its answer is longer than 1 MiB");
+    if (!read_size(value, 10, size_))
+      fail(client_errc::malformed_response, "the Content-Length of the response is not a number");
+    if (size_ > answer_bytes_max) fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
   } else if (equals_ignoring_case(name, "retry-after")) {
     retry_after_ = value;
   }
@@ -160,9 +161,9 @@ bool http_answer::read_chunk_size() {
   std::string_view line;
   if (!take_line(line)) return false;
   if (!read_size(without_padding(line.substr(0, line.find(';'))), 16, size_)) {
-    fail(client_errc::malformed_response, "a chunk of its answer has no size");
+    fail(client_errc::malformed_response, "a chunk of the response has no valid size");
   } else if (size_ > answer_bytes_max) {
-    fail(client_errc::limit_exceeded, "its answer is longer than 1 MiB");
+    fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
   } else {
     state_ = size_ == 0 ? state::complete : state::chunk;
   }
@@ -173,7 +174,7 @@ bool http_answer::read_chunk() {
   if (rest().size() < size_ + 2) return false;
   body_ += rest().substr(0, size_);
   if (rest().substr(size_, 2) != "\r\n")
-    fail(client_errc::malformed_response, "a chunk of its answer has another size");
+    fail(client_errc::malformed_response, "a chunk of the response does not match its declared size");
   at_ += size_ + 2;
   if (state_ != state::complete) state_ = state::chunk_size;
   return true;
@@ -198,15 +199,15 @@ std::chrono::seconds http_answer::retry_after(std::chrono::system_clock::time_po
 }
 
 error http_answer::refusal(std::string_view words, std::chrono::system_clock::time_point now) const {
-  std::string why = peer_ + " answers " + std::to_string(status_) + std::string(words);
+  std::string why = peer_ + " returned HTTP " + std::to_string(status_) + std::string(words);
   if (const auto pause = retry_after(now); pause.count() != 0) {
-    why += "; it is asked again at " + iso_time(std::chrono::ceil<std::chrono::seconds>(now + pause));
+    why += "; retrying at " + iso_time(std::chrono::ceil<std::chrono::seconds>(now + pause));
   }
   const bool is_passing = status_ == 408 || status_ == 429 || status_ >= 500;
   if (is_passing)
     return error_parts::mended_by(status_ >= 500 ? remedy::patience : remedy::none, {client_errc::connect_failed, why});
-  if (status_ == 407) why += ": the proxy needs a user and a password, as in http://USER:PASSWORD@HOST:PORT";
-  if (status_ >= 300 && status_ < 400) why += ", which leads elsewhere: set the URL that it leads to";
+  if (status_ == 407) why += ": the proxy requires a user name and password, as in http://USER:PASSWORD@HOST:PORT";
+  if (status_ >= 300 && status_ < 400) why += ": redirects are not followed, so configure the target URL instead";
   const remedy mend = status_ == 401                     ? remedy::token_credentials
                       : status_ == 400 || status_ == 403 ? remedy::token_rights
                                                          : remedy::none;

@@ -50,7 +50,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
       answer_.expect_no_body();
     } else {
       request_.text = request_through(*proxy_, request_);
-      answer_ = http_answer(request_.peer + " behind " + proxy_->name, true);
+      answer_ = http_answer(request_.peer + " via " + proxy_->name, true);
     }
   }
 
@@ -100,7 +100,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     if (!address) return finish(std::get<error>(step));
     error_code failure;
     const asio::ip::address parsed = asio::ip::make_address(*address, failure);
-    if (failure) return take(dialer_.connect_failed("is no address", now()));
+    if (failure) return take(dialer_.connect_failed("not a valid address", now()));
     error unused;  // if changed files cannot be used, the previous ones stay in use
     if (request_.url.is_secure && !proxy_ && options_->tls)
       stream_.protect(options_->tls->current(now(), unused), request_.url.host);
@@ -186,7 +186,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     if (is_connected_) {
       const std::string_view who = begin_ ? "the proxy" : "the token endpoint";
       return finish({client_errc::request_timed_out, (begin_ ? proxy_->name : peer_of(request_.url)) + ": " +
-                                                         std::string(who) + " gave no answer within " +
+                                                         std::string(who) + " did not respond within " +
                                                          std::to_string(options_->read_timeout.count()) + " ms"});
     }
     ++attempts_;

@@ -92,8 +92,9 @@ error read_proxy(const named_value& variable, http_proxy& out) {
     if (!is_same_name(scheme, "http")) {
       // Behind a colon that ends no scheme there may be a password.
       const bool is_scheme = scheme.find_first_of(":@/") == std::string_view::npos;
-      return refused("names a proxy " + (is_scheme ? "for " + std::string(scheme) : std::string("of another kind")) +
-                     ", but this client only speaks to those that begin with http://");
+      return refused("specifies a proxy with " +
+                     (is_scheme ? "the scheme " + std::string(scheme) : std::string("an unknown scheme")) +
+                     ", but this client supports only http:// proxies");
     }
     text.remove_prefix(end + 3);
   }
@@ -112,7 +113,7 @@ error read_proxy(const named_value& variable, http_proxy& out) {
     text.remove_prefix(at + 1);
   }
   const auto url = parse_http_url("http://" + std::string(text));
-  if (!url) return refused("has no host and port, as in http://proxy.example:3128");
+  if (!url) return refused("must specify a host and port, as in http://proxy.example:3128");
   out.url = *url;
   const std::size_t bracket = text.find(']');
   if (text.find(':', bracket == std::string_view::npos ? 0 : bracket) == std::string_view::npos)

@@ -126,17 +126,18 @@ error read_oidc_token(const oidc_client& who, const http_answer& answer, std::ch
     const bool is_missing = answer.status() == 404 || answer.status() == 405;
     remedy mend = remedy::none;
     const std::string reason = reason_in(who, answer, mend);
-    const error why = answer.refusal(reason + (is_missing ? "; is the URL that of tokens?" : ""), now);
+    const error why = answer.refusal(reason + (is_missing ? "; check the token endpoint URL" : ""), now);
     return mend == remedy::none ? why : error_parts::mended_by(mend, why);
   }
   const std::string& provider = answer.peer();
   std::array<json_member, 2> found{{{"access_token"}, {"expires_in"}}};
   const auto& [token, lifetime] = found;
   if (!read_json_object(answer.body(), found)) {
-    return {client_errc::malformed_response, provider + ": its answer is no JSON object; is the URL that of tokens?"};
+    return {client_errc::malformed_response,
+            provider + ": the response is not a JSON object; check the token endpoint URL"};
   }
   if (token.is != json_member::kind::string || token.text.empty()) {
-    return {client_errc::malformed_response, provider + ": its answer has no access_token"};
+    return {client_errc::malformed_response, provider + ": the response has no access_token"};
   }
   oidc_token given{.value = token.text, .expires = {}};
   if (const auto own = expiry_of(token.text.reveal())) {
@@ -144,7 +145,7 @@ error read_oidc_token(const oidc_client& who, const http_answer& answer, std::ch
   } else if (std::chrono::seconds time_to_live{}; read_lifetime(lifetime, time_to_live)) {
     given.expires = now + time_to_live;
   } else {
-    return {client_errc::malformed_response, provider + ": its answer has an expires_in that is no time to live"};
+    return {client_errc::malformed_response, provider + ": the response has an invalid expires_in"};
   }
   out = std::move(given);
   return {};

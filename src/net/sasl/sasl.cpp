@@ -24,18 +24,18 @@ std::string_view oddity_of(const secret& password) {
   const std::string_view text = password.reveal();
   if (text.size() < 2) return {};
   if (text.front() == text.back() && (text.front() == '"' || text.front() == '\''))
-    return "; the quotes around sasl.password count as part of it";
+    return "; the quotes around sasl.password are part of the password";
   const bool has_space = space.find(text.front()) != text.npos || space.find(text.back()) != text.npos;
-  return has_space ? "; the white space around sasl.password counts as part of it" : "";
+  return has_space ? "; the white space around sasl.password is part of the password" : "";
 }
 
 }  // namespace
 
 std::string login_cause(const credentials& who, std::string_view why) {
-  std::string out = who.mechanism + " login";
-  if (!who.username.empty()) out += " of " + who.username;
+  std::string out = who.mechanism + " authentication";
+  if (!who.username.empty()) out += " as " + who.username;
   out += ": ";
-  if (why.empty()) why = "the broker gives no reason";
+  if (why.empty()) why = "the broker gave no reason";
   std::string reason(why);
   redact(reason, who.password);
   redact(reason, who.token.value);
@@ -47,10 +47,10 @@ error check_mechanism(std::string_view mechanism) {
   if (is_scram(mechanism)) return check_scram();
   if (mechanism == "GSSAPI") {
     return {client_errc::invalid_config,
-            "there is no Kerberos (GSSAPI) in this client yet: let the brokers offer SCRAM-SHA-512 besides"};
+            "this client does not support Kerberos (GSSAPI): enable SCRAM-SHA-512 on the brokers as well"};
   }
   if (mechanism == "AWS_MSK_IAM") return check_aws_login();
-  return {client_errc::invalid_config, "there is no such SASL mechanism as " + std::string(mechanism) +
+  return {client_errc::invalid_config, "unknown SASL mechanism " + std::string(mechanism) +
                                            ": choose PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"};
 }
 
@@ -59,7 +59,7 @@ error make_login(const credentials& who, std::string_view nonce, std::unique_ptr
   if (who.mechanism == "OAUTHBEARER") return make_oauthbearer_login(who, out);
   if (who.username.empty()) return {client_errc::invalid_config, who.mechanism + " needs a user name"};
   if (who.username.find('\0') != std::string::npos) {
-    return {client_errc::invalid_config, "a user name with a NUL character cannot be sent"};
+    return {client_errc::invalid_config, "the user name must not contain a NUL character"};
   }
   return is_scram(who.mechanism) ? make_scram_login(who, nonce, out) : make_plain_login(who, out);
 }

@@ -91,23 +91,23 @@ class oauthbearer_login final : public sasl_login {
 error check_token(std::string_view token) {
   const auto end = std::find_if_not(token.begin(), token.end(), is_token_character);
   const auto bad = std::find_if(end, token.end(), [](char one) { return one != '='; });
-  if (end == token.begin()) return {client_errc::invalid_config, "the token for OAUTHBEARER is empty or no token"};
+  if (end == token.begin()) return {client_errc::invalid_config, "the OAUTHBEARER token is empty or malformed"};
   if (bad == token.end()) return {};
-  return {client_errc::invalid_config, "the token for OAUTHBEARER has a character that no token has, at position " +
+  return {client_errc::invalid_config, "the OAUTHBEARER token has an invalid character at position " +
                                            std::to_string(bad - token.begin() + 1) + " of " +
                                            std::to_string(token.size())};
 }
 
 error check_extension(std::string_view name, std::string_view value) {
   if (name.empty() || !std::all_of(name.begin(), name.end(), is_letter)) {
-    return {client_errc::invalid_config, "the name of a SASL extension has letters only"};
+    return {client_errc::invalid_config, "the name of a SASL extension must contain only letters"};
   }
-  if (name == "auth") return {client_errc::invalid_config, "no SASL extension can be called auth: the token is"};
+  if (name == "auth") return {client_errc::invalid_config, "the SASL extension name auth is reserved for the token"};
   if (!value.empty() && std::all_of(value.begin(), value.end(), [](char one) { return one >= ' ' && one <= '~'; })) {
     return {};
   }
   return {client_errc::invalid_config,
-          "the value of the SASL extension " + std::string(name) + " is empty or has characters that are not ASCII"};
+          "the value of the SASL extension " + std::string(name) + " is empty or contains non-ASCII characters"};
 }
 
 std::optional<std::chrono::sys_seconds> expiry_of(std::string_view token) {

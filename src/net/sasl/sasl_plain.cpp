@@ -41,7 +41,7 @@ class plain_login final : public sasl_login {
 
 error make_plain_login(const credentials& who, std::unique_ptr<sasl_login>& out) {
   if (who.password.reveal().find('\0') != std::string_view::npos) {
-    return {client_errc::invalid_config, "a password with a NUL character cannot be sent with PLAIN"};
+    return {client_errc::invalid_config, "a password for PLAIN must not contain a NUL character"};
   }
   out = std::make_unique<plain_login>(who);
   return {};

@@ -52,7 +52,7 @@ class scram_login final : public sasl_login {
 
   step answered(std::string_view bytes) override {
     const state before = std::exchange(state_, state::over);
-    if (bytes.size() > message_bytes_max) return fail("the broker's message is longer than any of SCRAM's");
+    if (bytes.size() > message_bytes_max) return fail("the broker's SCRAM message is too long");
     std::string_view rest = bytes;
     if (const auto reason = take_scram_attribute(rest, 'e')) return fail(*reason);
     switch (before) {
@@ -63,14 +63,14 @@ class scram_login final : public sasl_login {
       case state::over:
         break;
     }
-    return fail("the broker sent more after the login had ended");
+    return fail("the broker sent another message after authentication had finished");
   }
 
   std::string explain(std::string_view text) const override {
     std::string out = login_cause(who_, text);
     const auto is_foreign = [](char one) { return (one & 0x80) != 0; };
     if (state_ == state::started && std::any_of(who_.username.begin(), who_.username.end(), is_foreign)) {
-      out += "; Kafka takes only ASCII characters in names of SCRAM users";
+      out += "; Kafka accepts only ASCII characters in SCRAM user names";
     }
     return out;
   }
@@ -84,20 +84,21 @@ class scram_login final : public sasl_login {
     const auto nonce = take_scram_attribute(rest, 'r');
     const auto salt_text = take_scram_attribute(rest, 's');
     const auto count_text = take_scram_attribute(rest, 'i');
-    if (!nonce || !salt_text || !count_text) return fail("the broker's first message is none of SCRAM's");
+    if (!nonce || !salt_text || !count_text) return fail("the broker's first message is not a valid SCRAM message");
     if (!nonce->starts_with(nonce_) || nonce->size() == nonce_.size()) {
-      return fail("the broker's nonce does not begin with ours: the answer is to another login");
+      return fail(
+          "the broker's nonce does not extend the client's nonce, so the response belongs to a different exchange");
     }
     const auto salt = decode_base64(*salt_text);
-    if (!salt || salt->empty() || salt->size() > salt_bytes_max) return fail("the broker's salt is not usable");
+    if (!salt || salt->empty() || salt->size() > salt_bytes_max) return fail("the broker's salt is invalid");
     std::int32_t iterations = 0;
     const char* end = count_text->data() + count_text->size();
     const auto [stop, problem] = std::from_chars(count_text->data(), end, iterations);
     if (problem != std::errc() || stop != end || iterations < iterations_min || iterations > iterations_max) {
-      return fail("the broker asks for a number of iterations that is not between 4096 and 1000000");
+      return fail("the broker requested an iteration count that is not between 4096 and 1000000");
     }
 
-    if (!salt_password(*salt, iterations)) return fail("OpenSSL refuses to compute what SCRAM needs");
+    if (!salt_password(*salt, iterations)) return fail("OpenSSL failed to compute the SCRAM keys");
     const secret& salted = who_.salted->key;
     const secret client_key = hash_.hmac(salted, "Client Key");
     std::string out = "c=biws,r=";  // base64 of "n,,": no channel binding
@@ -105,7 +106,7 @@ class scram_login final : public sasl_login {
     const std::string exchange = first_ + "," + std::string(message) + "," + out;
     const secret signature = hash_.hmac(hash_.digest(client_key.reveal()), exchange);
     server_signature_ = hash_.hmac(hash_.hmac(salted, "Server Key"), exchange);
-    if (signature.empty() || server_signature_.empty()) return fail("OpenSSL refuses to compute what SCRAM needs");
+    if (signature.empty() || server_signature_.empty()) return fail("OpenSSL failed to compute the SCRAM keys");
     out += ",p=";
     append_base64(out, exclusive_or(client_key, signature).reveal());
     state_ = state::proved;
@@ -117,7 +118,7 @@ class scram_login final : public sasl_login {
     const auto text = take_scram_attribute(message, 'v');
     const auto signature = text ? decode_base64(*text) : std::nullopt;
     if (!signature || secret(*signature) != server_signature_) {
-      return fail("the broker did not prove that it knows the password: it may be somebody else's");
+      return fail("the broker did not prove that it knows the password, so it may be an impostor");
     }
     return {.is_done = true};
   }
@@ -152,10 +153,10 @@ error salt_password(std::string_view mechanism, const secret& password, std::str
                     secret& out) {
   if (iterations < iterations_min || iterations > iterations_max) {
     return {client_errc::invalid_argument,
-            std::to_string(iterations) + " iterations: brokers take " + std::to_string(iterations_min) + " to 16384"};
+            std::to_string(iterations) + " iterations: brokers accept " + std::to_string(iterations_min) + " to 16384"};
   }
   out = scram_hash(mechanism).salted(password, salt, iterations);
-  return out.empty() ? error(client_errc::unsupported_feature, "OpenSSL does not compute " + std::string(mechanism))
+  return out.empty() ? error(client_errc::unsupported_feature, "OpenSSL does not support " + std::string(mechanism))
                      : error();
 }
 

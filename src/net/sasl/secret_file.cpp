@@ -34,7 +34,7 @@ error read_token_file(const std::string& path, std::chrono::system_clock::time_p
   if (error why = check_token(token->reveal())) return why.with_context(what);
   if (const auto end = expiry_of(token->reveal()); end && *end <= now) {
     return {client_errc::authentication_failed,
-            what + " has a token that expired at " + iso_time(*end) + ": is this machine's clock right?",
+            what + " contains a token that expired at " + iso_time(*end) + ": check the system clock",
             error_class::retriable};
   }
   out.value = *token;

@@ -42,7 +42,7 @@ std::string name_text(const X509_NAME* name) {
   const owned_bio bio = writing();
   X509_NAME_print_ex(bio.get(), name, 0, XN_FLAG_RFC2253 & ~static_cast<unsigned long>(ASN1_STRFLGS_ESC_MSB));
   const std::string_view text = written(*bio);
-  return text.empty() ? "somebody without a name" : tame(text);
+  return text.empty() ? "(no name)" : tame(text);
 }
 
 std::string time_text(const ASN1_TIME* time) {
@@ -106,7 +106,7 @@ error explain_trust(const certificate_finding& finding, const std::string& owner
   if (finding.host.empty()) return why;
   return error_parts::mended_by(
       remedy::truststore, why,
-      (is_self_signed ? ": if it is the right one, give it as " : ": give that authority's certificate as ") +
+      (is_self_signed ? ": if it is the expected certificate, add it to " : ": add the certificate of that CA to ") +
           setting_for(finding.peer, "ssl.truststore.location"));
 }
 
@@ -131,7 +131,7 @@ std::vector<shown_certificate> show_certificates(const std::string& pem, std::ch
     const ASN1_TIME* const from_when = X509_get0_notBefore(one.get());
     const bool has_begun = ASN1_TIME_compare(from_when, today.get()) != 1;
     all.push_back({'"' + subject + '"' + (hosts.empty() ? "" : " for " + hosts) +
-                       (issuer == subject ? ", issued by itself" : ", issued by \"" + issuer + '"'),
+                       (issuer == subject ? ", self-signed" : ", issued by \"" + issuer + '"'),
                    days, has_begun ? "" : time_text(from_when)});
   }
   ERR_clear_error();
@@ -144,7 +144,7 @@ std::string untimely(const x509_st& certificate, std::chrono::system_clock::time
   const ASN1_TIME* until = X509_get0_notAfter(&certificate);
   if (ASN1_TIME_compare(until, time.get()) == -1) return "expired on " + time_text(until);
   if (ASN1_TIME_compare(from, time.get()) == 1) {
-    return "is not valid before " + time_text(from) + ", and the local clock is at " + time_text(time.get());
+    return "is not valid before " + time_text(from) + ", and the system time is " + time_text(time.get());
   }
   return "";
 }
@@ -158,10 +158,10 @@ error explain(const certificate_finding& finding) {
       // The certificate may be that of an issuer, which somebody else has to renew.
       const std::string when = untimely(*finding.certificate, finding.now);
       const std::string operated_by =
-          is_of_client ? "" : "; " + std::string(name_of(finding.peer)) + "'s operator has to renew it";
+          is_of_client ? "" : "; " + std::string(name_of(finding.peer)) + "'s operator must renew it";
       return error_parts::mended_by(
           remedy::renewal, untrusted(owner + " cannot be trusted: \"" + subject_of(*finding.certificate) + "\" " +
-                                     (when.empty() ? "is not valid now" : when) + operated_by));
+                                     (when.empty() ? "is not currently valid" : when) + operated_by));
     }
     case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
     case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
@@ -174,11 +174,11 @@ error explain(const certificate_finding& finding) {
       return error_parts::mended_by(
           remedy::host_name,
           untrusted("the certificate is for " + hosts_text(*finding.certificate) + ", not for " + finding.host),
-          ": connect to a name that it has, or set " +
+          ": connect using a name in the certificate, or set " +
               setting_for(finding.peer, "ssl.endpoint.identification.algorithm") +
-              " to nothing if names do not matter");
+              " to an empty value to disable host name verification");
     default:
-      return untrusted(owner + " was refused: " + X509_verify_cert_error_string(finding.code) + " (\"" +
+      return untrusted(owner + " was rejected: " + X509_verify_cert_error_string(finding.code) + " (\"" +
                        subject_of(*finding.certificate) + "\")");
   }
 }

@@ -51,18 +51,18 @@ std::string allow_cipher_suites(ssl_ctx_st& context, const std::string& names) {
       append(for_13, name);
     } else {
       const std::string_view known = OPENSSL_cipher_name(name.c_str());
-      if (known == "(NONE)") return "OpenSSL has no cipher suite " + name;
+      if (known == "(NONE)") return "OpenSSL does not support the cipher suite " + name;
       append(for_12, known);
     }
   }
   ERR_clear_error();
   if (!for_13.empty() && SSL_CTX_set_ciphersuites(&context, for_13.c_str()) != 1) {
     ERR_clear_error();
-    return "OpenSSL does not know all of the cipher suites " + for_13;
+    return "OpenSSL does not support one or more of the cipher suites " + for_13;
   }
   if (!for_12.empty() && SSL_CTX_set_cipher_list(&context, for_12.c_str()) != 1) {
     ERR_clear_error();
-    return "OpenSSL knows none of the cipher suites " + for_12;
+    return "OpenSSL supports none of the cipher suites " + for_12;
   }
   if (is_javas && for_13.empty() && !for_12.empty()) SSL_CTX_set_max_proto_version(&context, TLS1_2_VERSION);
   if (is_javas && for_12.empty() && !for_13.empty()) SSL_CTX_set_min_proto_version(&context, TLS1_3_VERSION);

@@ -67,7 +67,7 @@ error read_pem_certificates(const key_text& text, std::vector<owned_certificate>
   if (!is_end) {
     return unusable(text, "certificate " + std::to_string(out.size() - before + 1) + " cannot be read: " + reason);
   }
-  if (out.size() == before) return unusable(text, "there is no certificate in it (-----BEGIN CERTIFICATE-----)");
+  if (out.size() == before) return unusable(text, "no certificate was found (-----BEGIN CERTIFICATE-----)");
   return {};
 }
 
@@ -80,10 +80,11 @@ error read_pem_key(const key_text& text, owned_key& out) {
   const std::string reason = take_openssl_reason();
   if (out) return {};
   if (password.was_asked) {
-    return unusable(text, password.text.empty() ? "the key is encrypted: set " + text.password_property
-                                                : text.password_property + " does not open the key (" + reason + ")");
+    return unusable(text, password.text.empty()
+                              ? "the private key is encrypted: set " + text.password_property
+                              : text.password_property + " does not decrypt the private key (" + reason + ")");
   }
-  if (is_missing) return unusable(text, "there is no private key in it (-----BEGIN PRIVATE KEY-----)");
+  if (is_missing) return unusable(text, "no private key was found (-----BEGIN PRIVATE KEY-----)");
   return unusable(text, "the private key cannot be read: " + reason);
 }
 
@@ -101,8 +102,8 @@ error assemble(const key_text& text, owned_key key, std::vector<owned_certificat
       certificates, [&](const owned_certificate& each) { return X509_check_private_key(each.get(), key.get()) == 1; });
   ERR_clear_error();
   if (own == certificates.end()) {
-    return unusable(text, certificates.empty() ? "there is a key but no certificate in it"
-                                               : "the private key does not belong to the certificate \"" +
+    return unusable(text, certificates.empty() ? "a private key was found, but no certificate"
+                                               : "the private key does not match the certificate \"" +
                                                      subject_of(*certificates.front()) + "\"");
   }
   out.chain.clear();
@@ -127,7 +128,7 @@ format format_of(std::string_view bytes) {
 }
 
 const char* why_unknown(const key_text& text) {
-  return text.bytes.empty() ? "there is nothing in it" : "this is neither PEM nor PKCS#12 nor JKS";
+  return text.bytes.empty() ? "it is empty" : "the format is not PEM, PKCS#12 or JKS";
 }
 
 }  // namespace
@@ -157,17 +158,16 @@ error read_file(const std::string& property, const std::string& path, key_text& 
   out.bytes = std::string_view(bytes).substr(0, filled);
   OPENSSL_cleanse(bytes.data(), bytes.size());
   if (failure != 0) return unusable(out, std::generic_category().message(failure));
-  if (count != 0) return unusable(out, "it has more than 16 MiB: this cannot be the right file");
+  if (count != 0) return unusable(out, "the file is larger than 16 MiB, which is too large for keys or certificates");
   return {};
 }
 
 std::string why_key_is_locked(const key_text& text) {
-  if (!text.key_password.empty()) return text.key_password_property + " does not open the key in it";
-  if (text.password.empty()) return "the key in it is encrypted: set " + text.password_property;
-  return text.password_property + " does not open the key in it" +
-         (text.key_password_property.empty()
-              ? ""
-              : "; if that has a password of its own, set " + text.key_password_property);
+  if (!text.key_password.empty()) return text.key_password_property + " does not decrypt the private key";
+  if (text.password.empty()) return "the private key is encrypted: set " + text.password_property;
+  return text.password_property + " does not decrypt the private key" +
+         (text.key_password_property.empty() ? ""
+                                             : "; if the key has its own password, set " + text.key_password_property);
 }
 
 error read_certificates(const key_text& text, std::vector<owned_certificate>& out) {
@@ -184,7 +184,7 @@ error read_certificates(const key_text& text, std::vector<owned_certificate>& ou
   }
   store_content content;
   if (error failure = read_store(text, false, content)) return failure;
-  if (content.certificates.empty()) return unusable(text, "there is no certificate in this key store");
+  if (content.certificates.empty()) return unusable(text, "the key store contains no certificate");
   std::ranges::move(content.certificates, std::back_inserter(out));
   return {};
 }
@@ -195,7 +195,7 @@ error read_identity(const key_text& text, identity& out) {
   if (kind == format::unknown) return unusable(text, why_unknown(text));
   store_content content;
   if (error failure = read_store(text, true, content)) return failure;
-  if (!content.key) return unusable(text, "there is no private key in this key store");
+  if (!content.key) return unusable(text, "the key store contains no private key");
   return assemble(text, std::move(content.key), std::move(content.certificates), out);
 }
 

@@ -60,7 +60,7 @@ bool add_hosts(X509& certificate, const std::vector<std::string>& hosts, error& 
         host.find(':') != std::string::npos || host.find_first_not_of("0123456789.") == std::string::npos;
     GENERAL_NAME* name = a2i_GENERAL_NAME(nullptr, nullptr, nullptr, is_address ? GEN_IPADD : GEN_DNS, host.c_str(), 0);
     if (!name) {
-      failure = {client_errc::invalid_argument, "no certificate can be made for \"" + host + "\": not an address"};
+      failure = {client_errc::invalid_argument, "cannot create a certificate for \"" + host + "\": not an address"};
       return false;
     }
     if (sk_GENERAL_NAME_push(names.get(), name) == 0) {
@@ -124,7 +124,8 @@ made_certificate make_certificate(const certificate_request& request, const made
   if (made) out.key_pem = private_key_pem(*key);
   if (out.key_pem.empty()) {
     const std::string why = take_openssl_reason();
-    if (!failure) failure = {client_errc::invalid_argument, "no certificate made for " + request.name + ": " + why};
+    if (!failure)
+      failure = {client_errc::invalid_argument, "cannot create a certificate for " + request.name + ": " + why};
     return {};
   }
   append_pem(out.chain_pem, *certificate);

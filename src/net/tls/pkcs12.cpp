@@ -183,17 +183,18 @@ std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out
     case outcome::read:
       return {};
     case outcome::wrong_password:
-      return password.empty() ? "it is encrypted: set " + text.password_property
-                              : text.password_property + " does not open it";
+      return password.empty() ? "the file is encrypted: set " + text.password_property
+                              : text.password_property + " does not decrypt the file";
     case outcome::wrong_key_password:
       return why_key_is_locked(text);
     case outcome::outdated:
-      return "it is encrypted in a way that this OpenSSL does not read; write it anew: openssl pkcs12 -legacy -in "
+      return "the file uses a legacy encryption algorithm that this OpenSSL does not support; convert it: openssl "
+             "pkcs12 -legacy -in "
              "OLD.p12 -nodes -out KEYS.pem, then openssl pkcs12 -export -in KEYS.pem -out NEW.p12";
     case outcome::damaged:
       break;
   }
-  return "this is no PKCS#12 file, or a damaged one";
+  return "the file is damaged or not in PKCS#12 format";
 }
 
 }  // namespace kafka::net

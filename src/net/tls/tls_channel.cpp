@@ -135,7 +135,8 @@ void tls_channel::state::check_host() {
       is_usable = X509_VERIFY_PARAM_set1_host(rules, host.c_str(), host.size()) == 1;
     }
   }
-  if (!is_usable) failure = {client_errc::invalid_argument, "no certificate can be for the host \"" + host + "\""};
+  if (!is_usable)
+    failure = {client_errc::invalid_argument, "cannot verify a certificate for the invalid host name \"" + host + "\""};
 }
 
 const BIO_METHOD* tls_channel::state::transport() {
@@ -340,11 +341,11 @@ error tls_channel::ended_early() const {
   if (state_->failure) return state_->failure;
   const std::string who(name_of(state_->peer()));
   if (!state_->greeting.empty())
-    return {client_errc::connection_lost, who + " ended the connection during the TLS handshake"};
+    return {client_errc::connection_lost, who + " closed the connection during the TLS handshake"};
   return error_parts::mended_by(
       remedy::protocol,
       {client_errc::connection_lost,
-       who + " ended the connection instead of answering with TLS: the port probably is a plain one"},
+       who + " closed the connection without responding to the TLS handshake: this is probably a plaintext port"},
       " (" + setting_for(state_->peer(), "security.protocol") + ")");
 }
 

@@ -56,8 +56,7 @@ error present(SSL_CTX& context, const identity& own) {
     is_taken = SSL_CTX_add1_chain_cert(&context, own.chain[at].get()) == 1;
   }
   if (is_taken) return {};
-  return {client_errc::invalid_config,
-          "OpenSSL does not take the certificate that this side presents: " + take_openssl_reason()};
+  return {client_errc::invalid_config, "OpenSSL rejected the configured certificate or key: " + take_openssl_reason()};
 }
 
 /// Reads a PEM text, or the file that another property names. `out` stays empty if neither is set.
@@ -66,7 +65,7 @@ error read_either(const char* text_property, const secret& text, const char* fil
   if (!text.empty() && !file.empty()) {
     return error_parts::about(
         text_property,
-        {client_errc::invalid_config, std::string("and ") + file_property + " are both set; keep one of them"}, " ");
+        {client_errc::invalid_config, std::string("and ") + file_property + " are both set; remove one of them"}, " ");
   }
   if (!file.empty()) return read_file(file_property, file, out);
   out.property = text_property;
@@ -88,7 +87,7 @@ error present_client(SSL_CTX& context, const security_config& config) {
   if (!config.keystore_location.empty()) {
     if (!key.bytes.empty() || !chain.bytes.empty()) {
       return {client_errc::invalid_config, "ssl.keystore.location and " + (key.bytes.empty() ? chain : key).origin() +
-                                               " are both set; keep one of them"};
+                                               " are both set; remove one of them"};
     }
     key_text store{{}, {}, config.keystore_password, "ssl.keystore.password"};
     if (error failure = read_file("ssl.keystore.location", config.keystore_location, store)) return failure;
@@ -120,7 +119,7 @@ error allow_curves(SSL_CTX& context, std::string names) {
   ERR_clear_error();
   if (SSL_CTX_set1_groups_list(&context, names.c_str()) == 1) return {};
   ERR_clear_error();
-  return {client_errc::invalid_config, "ssl.curves.list: OpenSSL does not know all of the groups " + names};
+  return {client_errc::invalid_config, "ssl.curves.list: OpenSSL does not support one or more of the groups " + names};
 }
 
 }  // namespace
@@ -151,7 +150,7 @@ std::shared_ptr<const tls_context> tls_context::make_server(const std::string& c
   if (!failure) failure = present(*context, own);
   if (!failure && !client_ca_pem.empty()) {
     std::vector<owned_certificate> authorities;
-    failure = read_certificates({"the authorities of clients", client_ca_pem}, authorities);
+    failure = read_certificates({"the CA certificates for clients", client_ca_pem}, authorities);
     for (const owned_certificate& each : authorities) {
       if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context.get()), each.get()) != 1 ||
           SSL_CTX_add_client_CA(context.get(), each.get()) != 1) {

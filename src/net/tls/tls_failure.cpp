@@ -59,14 +59,13 @@ error explain_alert(const tls_progress& at, int alert) {
   const X509* const own = SSL_get_certificate(at.connection);
   if (own && is_about_certificate(alert) && !at.was_accepted) {
     const std::string when = untimely(*own, std::chrono::system_clock::now());
-    const std::string advice =
-        at.peer == tls_peer::client ? "" : ": it has to come from an authority that " + who + " trusts";
+    const std::string advice = at.peer == tls_peer::client ? "" : ": it must be issued by a CA that " + who + " trusts";
     return error_parts::mended_by(
         remedy::own_certificate,
-        {client_errc::authentication_failed, who + " refuses our certificate \"" + subject_of(*own) + "\"" +
+        {client_errc::authentication_failed, who + " rejected our certificate \"" + subject_of(*own) + "\"" +
                                                  (when.empty() ? advice : ", which " + when) + reported});
   }
-  if (at.is_ready) return {client_errc::connection_lost, who + " ended the TLS connection" + reported};
+  if (at.is_ready) return {client_errc::connection_lost, who + " closed the TLS connection" + reported};
   switch (alert) {
     case SSL_AD_PROTOCOL_VERSION:
       return error_parts::mended_by(
@@ -83,9 +82,9 @@ error explain_alert(const tls_progress& at, int alert) {
     case SSL_AD_INTERNAL_ERROR:
     case SSL_AD_USER_CANCELLED:
     case SSL_AD_BAD_RECORD_MAC:
-      return {client_errc::connection_lost, who + " gave the TLS handshake up" + reported};
+      return {client_errc::connection_lost, who + " aborted the TLS handshake" + reported};
     default:
-      return {client_errc::authentication_failed, who + " refuses the TLS handshake" + reported};
+      return {client_errc::authentication_failed, who + " rejected the TLS handshake" + reported};
   }
 }
 
@@ -100,15 +99,15 @@ error explain_tls_failure(const tls_progress& at, unsigned long code) {
     }
   }
   const char* const known = ERR_reason_error_string(code);
-  const std::string text = known ? known : "no memory";
+  const std::string text = known ? known : "out of memory";
   const bool is_broken = at.is_ready || !known || reason == SSL_R_DECRYPTION_FAILED_OR_BAD_RECORD_MAC;
-  if (is_broken) return {client_errc::connection_lost, "the TLS connection broke: " + text};
+  if (is_broken) return {client_errc::connection_lost, "the TLS connection failed: " + text};
   const bool is_old = reason == SSL_R_UNSUPPORTED_PROTOCOL || reason == SSL_R_WRONG_SSL_VERSION;
-  const std::string impossible = "no TLS connection with " + at.who() + " is possible";
+  const std::string impossible = "cannot establish a TLS connection with " + at.who();
   if (!is_old) return {client_errc::authentication_failed, impossible + ": " + text};
   return error_parts::mended_by(remedy::tls_versions, {client_errc::authentication_failed, impossible},
                                 ": " + text + " (see " + setting_for(at.peer, "ssl.enabled.protocols") +
-                                    "; older ones than TLSv1.2 are not safe)");
+                                    "; versions older than TLSv1.2 are insecure)");
 }
 
 bool is_tls_greeting(std::string_view greeting) noexcept {
@@ -117,9 +116,9 @@ bool is_tls_greeting(std::string_view greeting) noexcept {
 }
 
 error explain_greeting(const tls_progress& at, std::string_view greeting) {
-  const std::string why = at.who() + " does not use TLS: it began with " + greeting_text(greeting);
+  const std::string why = at.who() + " does not use TLS: its first bytes were " + greeting_text(greeting);
   if (at.peer == tls_peer::client) return {client_errc::not_kafka, why};
-  return error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, why + "; the port may be a plain one"},
+  return error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, why + "; this may be a plaintext port"},
                                 " (" + setting_for(at.peer, "security.protocol") + ")");
 }
 

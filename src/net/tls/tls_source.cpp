@@ -67,7 +67,8 @@ std::shared_ptr<const tls_context> tls_source::current(steady_time now, error& w
   if (auto renewed = tls_context::make(config_, failure, peer_)) {
     context_ = std::move(renewed);
   } else {
-    warning = failure.with_context("certificates or keys have changed and cannot be used; the former ones stay in use");
+    warning =
+        failure.with_context("the changed certificates or keys cannot be used, so the previous ones remain in use");
   }
   return context_;
 }

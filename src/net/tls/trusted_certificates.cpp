@@ -47,9 +47,9 @@ error trust_folder(X509_STORE& store, const security_config& config, bool may_be
     if (!read_file("ssl.truststore.location", path, file)) static_cast<void>(read_certificates(file, certificates));
   }
   if (certificates.empty() && !may_be_empty) {
-    return error_parts::about(
-               "ssl.truststore.location",
-               {client_errc::invalid_config, "no file in the folder " + config.ca_location + " holds a certificate"})
+    return error_parts::about("ssl.truststore.location",
+                              {client_errc::invalid_config,
+                               "no file in the directory " + config.ca_location + " contains a certificate"})
         .about_file();
   }
   add(store, certificates);
@@ -85,8 +85,8 @@ error trust_system(SSL_CTX& context) {
   bool found = SSL_CTX_load_verify_locations(&context, file.c_str(), nullptr) == 1;
   if (!found && named_file) {
     ERR_clear_error();
-    return error(client_errc::invalid_config, std::string(X509_get_default_cert_file_env()) + " names " + file +
-                                                  ", where no certificates can be read")
+    return error(client_errc::invalid_config, std::string(X509_get_default_cert_file_env()) + " points to " + file +
+                                                  ", from which no certificates can be read")
         .about_file();
   }
   // OpenSSL reads the files in this folder when it needs them.
@@ -105,13 +105,12 @@ error trust_system(SSL_CTX& context) {
   }
   ERR_clear_error();
   if (found) return {};
-  return error_parts::about(
-             "ssl.truststore.location",
-             {client_errc::invalid_config,
-              "is not set, and this system has no list of trusted authorities: install ca-certificates, or name a file "
-              "(looked at " +
-                  looked_at + ")"},
-             " ")
+  return error_parts::about("ssl.truststore.location",
+                            {client_errc::invalid_config,
+                             "is not set, and this system has no trusted CA certificates: install ca-certificates, or "
+                             "specify a file (searched " +
+                                 looked_at + ")"},
+                            " ")
       .about_file();
 }
 

@@ -189,7 +189,7 @@ void rd_kafka_AclBinding_destroy_array(rd_kafka_AclBinding_t** rules, size_t cou
 void rd_kafka_CreateAcls(rd_kafka_t* client, rd_kafka_AclBinding_t** rules, size_t count,
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEACLS_RESULT, options, queue);
-  if (count == 0) return order.refuse("there must be rules");
+  if (count == 0) return order.refuse("at least one ACL binding is required");
   std::vector<kafka::acl_binding> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(rule_of(*rules[index]));
@@ -226,7 +226,7 @@ const rd_kafka_AclBinding_t** rd_kafka_DescribeAcls_result_acls(const rd_kafka_D
 void rd_kafka_DeleteAcls(rd_kafka_t* client, rd_kafka_AclBindingFilter_t** filters, size_t count,
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETEACLS_RESULT, options, queue);
-  if (count == 0) return order.refuse("there must be filters");
+  if (count == 0) return order.refuse("at least one ACL filter is required");
   std::vector<kafka::acl_filter> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(filter_of(*filters[index]));
@@ -284,7 +284,7 @@ void rd_kafka_DescribeUserScramCredentials(rd_kafka_t* client, const char** user
   const admin_order order(client, RD_KAFKA_EVENT_DESCRIBEUSERSCRAMCREDENTIALS_RESULT, options, queue);
   const std::vector<std::string> names(users, users + count);
   if (has_duplicates(names) || std::ranges::count(names, "") > 0)
-    return order.refuse("a user is named twice, or has no name");
+    return order.refuse("user names must be unique and not empty");
   order.start(admin_calls::describe_scram_users(names), [](const std::vector<kafka::scram_user>& from) {
     std::vector<rd_kafka_UserScramCredentialsDescription_t> out;
     out.reserve(from.size());
@@ -336,7 +336,7 @@ void rd_kafka_AlterUserScramCredentials(rd_kafka_t* client, rd_kafka_UserScramCr
     if (static_cast<int>(one.mechanism) == RD_KAFKA_SCRAM_MECHANISM_UNKNOWN)
       return order.refuse("the SCRAM mechanism must be specified");
     if (one.user.empty() || (one.password && (one.password->empty() || one.iterations <= 0)))
-      return order.refuse("user, password and iterations must not be empty");
+      return order.refuse("user and password must not be empty, and iterations must be positive");
   }
   order.start(admin_calls::alter_scram_users(changes), [](const std::vector<kafka::user_result>& from) {
     std::vector<rd_kafka_AlterUserScramCredentials_result_response_t> out;

@@ -81,7 +81,8 @@ bool accepts(const admin_order& order, rd_kafka_ConfigResource_t** resources, si
       count > 0 && std::all_of(resources, resources + count, [](const rd_kafka_ConfigResource_t* one) {
         return !is_broker(one) || std::isdigit(static_cast<unsigned char>(one->name.front())) != 0;
       });
-  if (!is_right) order.refuse("there must be resources, and the name of a broker must be its id");
+  if (!is_right)
+    order.refuse("at least one resource is required, and the name of a broker resource must be a broker id");
   return is_right;
 }
 
@@ -273,11 +274,11 @@ void rd_kafka_IncrementalAlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResourc
                                       const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   admin_order order(client, RD_KAFKA_EVENT_INCREMENTALALTERCONFIGS_RESULT, options, queue);
   if (!accepts(order, resources, count)) return;
-  if (has_duplicates(named_in(resources, count))) return order.refuse("a resource is named twice");
+  if (has_duplicates(named_in(resources, count))) return order.refuse("duplicate resources are not allowed");
   for (size_t index = 0; index < count; ++index) {
     std::set<std::string> keys;
     for (const kafka::config_change& one : resources[index]->changes) {
-      if (!keys.insert(one.name).second) return order.refuse(one.name + " is named twice");
+      if (!keys.insert(one.name).second) return order.refuse(one.name + " is listed more than once");
     }
   }
   if (std::any_of(resources, resources + count, is_broker)) order.ignore_broker();

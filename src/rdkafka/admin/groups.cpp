@@ -209,7 +209,8 @@ void rd_kafka_DescribeConsumerGroups(rd_kafka_t* client, const char** groups, si
                                      const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DESCRIBECONSUMERGROUPS_RESULT, options, queue);
   const std::vector<std::string> names(groups, groups + count);
-  if (names.empty() || has_duplicates(names)) return order.refuse("there must be groups, each named once");
+  if (names.empty() || has_duplicates(names))
+    return order.refuse("at least one group is required, and duplicates are not allowed");
   auto call = admin_calls::describe_groups(names);
   const auto allowed = std::make_shared<std::map<std::string, authorized_operations>>();
   if (order.options().wants_operations) ask_for_operations(*call.operation, allowed);
@@ -314,7 +315,8 @@ void rd_kafka_DeleteGroups(rd_kafka_t* client, rd_kafka_DeleteGroup_t** groups, 
   std::vector<std::string> names;
   names.reserve(count);
   for (size_t index = 0; index < count; ++index) names.push_back(groups[index]->group);
-  if (names.empty() || has_duplicates(names)) return order.refuse("there must be groups, each named once");
+  if (names.empty() || has_duplicates(names))
+    return order.refuse("at least one group is required, and duplicates are not allowed");
   order.start(admin_calls::delete_groups(std::move(names)), [](const std::vector<kafka::group_result>& from) {
     std::vector<rd_kafka_group_result_t> out;
     out.reserve(from.size());
@@ -354,7 +356,7 @@ void rd_kafka_ListConsumerGroupOffsets(rd_kafka_t* client, rd_kafka_ListConsumer
   if (count != 1) return order.refuse("Exactly one ListConsumerGroupOffsets must be passed");
   if (const auto named = partitions_of(what[0]->partitions.get());
       what[0]->partitions && (named.empty() || has_duplicates(named)))
-    return order.refuse("a list must have partitions, each named once");
+    return order.refuse("the partition list must not be empty or contain duplicates");
   order.run(admin_calls::list_group_offsets(std::move(queries), options && options->require_stable),
             [order](const std::vector<kafka::group_offsets>& from) {
               const kafka::group_offsets& group = from.front();
@@ -386,9 +388,9 @@ void rd_kafka_AlterConsumerGroupOffsets(rd_kafka_t* client, rd_kafka_AlterConsum
   offsets.reserve(static_cast<std::size_t>(wanted.cnt));
   for (int index = 0; index < wanted.cnt; ++index) offsets.push_back(offset_of(wanted.elems[index]));
   if (offsets.empty() || has_duplicates(partitions_of(&wanted)))
-    return order.refuse("there must be partitions, each named once");
+    return order.refuse("at least one partition is required, and duplicates are not allowed");
   if (std::ranges::any_of(offsets, [](const auto& one) { return one.offset < 0; }))
-    return order.refuse("an offset is negative");
+    return order.refuse("offsets must not be negative");
   order.start(admin_calls::alter_group_offsets(what[0]->group, std::move(offsets)),
               [group = what[0]->group](const std::vector<kafka::group_offset_result>& from) {
                 return result_of(group, from, add_offset);

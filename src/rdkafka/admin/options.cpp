@@ -68,7 +68,8 @@ using namespace kafka::rdkafka;
 
 namespace {
 
-constexpr const char* not_for_this_call = "this option is not for the call that the options were made for";
+constexpr const char* not_for_this_call =
+    "this option does not apply to the operation that the options were created for";
 
 bool is_for(const rd_kafka_AdminOptions_t* options, std::initializer_list<rd_kafka_admin_op_t> calls) {
   return options->call == RD_KAFKA_ADMIN_OP_ANY || std::ranges::find(calls, options->call) != calls.end();
@@ -124,7 +125,7 @@ rd_kafka_resp_err_t rd_kafka_AdminOptions_set_validate_only(rd_kafka_AdminOption
 }
 rd_kafka_resp_err_t rd_kafka_AdminOptions_set_broker(rd_kafka_AdminOptions_t* options, int32_t broker, char* text,
                                                      size_t text_size) {
-  if (broker < 0) return refuse_option("no broker has a negative id", text, text_size);
+  if (broker < 0) return refuse_option("the broker id must not be negative", text, text_size);
   options->broker = broker;
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
@@ -149,7 +150,7 @@ rd_kafka_error_t* rd_kafka_AdminOptions_set_isolation_level(rd_kafka_AdminOption
     return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, not_for_this_call);
   }
   if (value != RD_KAFKA_ISOLATION_LEVEL_READ_COMMITTED && value != RD_KAFKA_ISOLATION_LEVEL_READ_UNCOMMITTED)
-    return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "there is no such isolation level");
+    return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "invalid isolation level");
   options->read_committed = value == RD_KAFKA_ISOLATION_LEVEL_READ_COMMITTED;
   return nullptr;
 }
@@ -165,7 +166,7 @@ rd_kafka_error_t* rd_kafka_AdminOptions_set_match_consumer_group_states(rd_kafka
     if (!name) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a valid state is allowed");
     wanted.push_back(kafka::parse_group_state(name).value_or(kafka::group_state::unknown));
   }
-  if (has_duplicates(wanted)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "a state is named twice");
+  if (has_duplicates(wanted)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "duplicate states are not allowed");
   options->states = std::move(wanted);
   return nullptr;
 }
@@ -182,7 +183,7 @@ rd_kafka_error_t* rd_kafka_AdminOptions_set_match_consumer_group_types(rd_kafka_
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a valid type is allowed");
     wanted.push_back(kafka::parse_group_type(name).value_or(kafka::group_type::unknown));
   }
-  if (has_duplicates(wanted)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "a type is named twice");
+  if (has_duplicates(wanted)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "duplicate types are not allowed");
   options->types = std::move(wanted);
   return nullptr;
 }

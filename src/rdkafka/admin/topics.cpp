@@ -135,8 +135,8 @@ rd_kafka_resp_err_t rd_kafka_NewTopic_set_replica_assignment(rd_kafka_NewTopic_t
   if (topic->replication_factor != -1 || topic->partitions == -1 ||
       partition != static_cast<int32_t>(topic->replicas.size())) {
     write_text(
-        "replicas are set partition by partition from 0 on, for a topic with a number of partitions and no replication "
-        "factor",
+        "replicas must be assigned in partition order, starting at 0, and the topic must have a partition count and no "
+        "replication factor",
         text, text_size);
     return RD_KAFKA_RESP_ERR__INVALID_ARG;
   }
@@ -146,7 +146,7 @@ rd_kafka_resp_err_t rd_kafka_NewTopic_set_replica_assignment(rd_kafka_NewTopic_t
 void rd_kafka_CreateTopics(rd_kafka_t* client, rd_kafka_NewTopic_t** topics, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATETOPICS_RESULT, options, queue);
-  if (count == 0) return order.refuse("there must be topics");
+  if (count == 0) return order.refuse("at least one topic is required");
   std::vector<kafka::new_topic> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(*topics[index]);
@@ -172,7 +172,7 @@ void rd_kafka_DeleteTopic_destroy_array(rd_kafka_DeleteTopic_t** topics, size_t 
 void rd_kafka_DeleteTopics(rd_kafka_t* client, rd_kafka_DeleteTopic_t** topics, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETETOPICS_RESULT, options, queue);
-  if (count == 0) return order.refuse("there must be topics");
+  if (count == 0) return order.refuse("at least one topic is required");
   std::vector<std::string> names;
   names.reserve(count);
   for (size_t index = 0; index < count; ++index) names.push_back(topics[index]->name);
@@ -215,7 +215,7 @@ rd_kafka_resp_err_t rd_kafka_NewPartitions_set_replica_assignment(rd_kafka_NewPa
 void rd_kafka_CreatePartitions(rd_kafka_t* client, rd_kafka_NewPartitions_t** partitions, size_t count,
                                const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEPARTITIONS_RESULT, options, queue);
-  if (count == 0) return order.refuse("there must be topics");
+  if (count == 0) return order.refuse("at least one topic is required");
   std::vector<kafka::new_partitions> wanted;
   wanted.reserve(count);
   for (size_t index = 0; index < count; ++index) wanted.push_back(*partitions[index]);
@@ -253,7 +253,7 @@ void rd_kafka_DeleteRecords(rd_kafka_t* client, rd_kafka_DeleteRecords_t** what,
   using one_list = std::shared_ptr<rd_kafka_topic_partition_list_t>;
   if (count != 1) return order.refuse("Exactly one DeleteRecords must be passed");
   if (before.empty() || has_duplicates(kafka::client::partitions_in(before)))
-    return order.refuse("there must be partitions, each named once");
+    return order.refuse("at least one partition is required, and duplicates are not allowed");
   const auto convert = [before](const std::vector<kafka::deleted_records>& from, const leader_lookup& leaders) {
     list_ptr out(rd_kafka_topic_partition_list_new(static_cast<int>(from.size())));
     for (std::size_t index = 0; index < from.size(); ++index) {
@@ -302,7 +302,7 @@ void rd_kafka_ListOffsets(rd_kafka_t* client, rd_kafka_topic_partition_list_t* p
       return order.refuse("entry " + std::to_string(index) + " has an invalid topic, partition or offset");
     queries.push_back({one.topic, one.partition, from});
   }
-  if (has_duplicates(partitions_of(partitions))) return order.refuse("a partition is named twice");
+  if (has_duplicates(partitions_of(partitions))) return order.refuse("duplicate partitions are not allowed");
   ask_leaders(
       order, admin_calls::list_offsets(std::move(queries), options && options->read_committed),
       partitions_of(partitions), [](const std::vector<kafka::offset_result>& from, const leader_lookup& leaders) {
@@ -337,7 +337,7 @@ void rd_kafka_ElectLeaders_destroy(rd_kafka_ElectLeaders_t* what) {
 void rd_kafka_ElectLeaders(rd_kafka_t* client, rd_kafka_ElectLeaders_t* what, const rd_kafka_AdminOptions_t* options,
                            rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_ELECTLEADERS_RESULT, options, queue);
-  if (has_duplicates(what->partitions)) return order.refuse("a partition is named twice");
+  if (has_duplicates(what->partitions)) return order.refuse("duplicate partitions are not allowed");
   if (what->is_selection && what->partitions.empty())
     return order.finish(std::vector<rd_kafka_topic_partition_result_t>());
   order.start(admin_calls::elect_leaders(what->kind, what->partitions),

@@ -244,7 +244,7 @@ int broker_table::add(std::string_view addresses) {
     if (const std::size_t end = word.find("://"); end != std::string::npos) {
       const std::string protocol = client_.conf->texts.get("security.protocol");
       if (strcasecmp(word.substr(0, end).c_str(), protocol.c_str()) != 0) {
-        client_.log(LOG_WARNING, "BROKER", word.append(" is left out: security.protocol is ").append(protocol));
+        client_.log(LOG_WARNING, "BROKER", word.append(" is ignored: security.protocol is ").append(protocol));
         continue;
       }
       word.erase(0, end + 3);
@@ -367,7 +367,7 @@ void broker_table::learn(const cluster_facts& cluster) {
   }
   if (before.empty() || before == cluster.id) return;
   client_.log(LOG_WARNING, "CLUSTERID",
-              "a broker reports different ClusterId " + cluster.id + " than " + before + " before");
+              "a broker reports different ClusterId " + cluster.id + " (previously " + before + ")");
 }
 
 broker_table::cluster_facts broker_table::cluster() {

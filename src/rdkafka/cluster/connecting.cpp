@@ -28,7 +28,7 @@ net::resolution resolve_with(const rd_kafka_conf_t& conf, const std::string& pee
   addrinfo* found = nullptr;
   if (const int failure = conf.resolve(host.c_str(), peer.c_str() + colon + 1, &hints, &found, conf.opaque))
     return {{}, gai_strerror(failure)};
-  net::resolution out{{}, "resolve_cb has no address"};
+  net::resolution out{{}, "resolve_cb returned no address"};
   for (const addrinfo* one = found; one; one = one->ai_next) {
     char address[NI_MAXHOST];
     char port[NI_MAXSERV];
@@ -55,7 +55,7 @@ net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
                                 conf.opaque) != 0)
       return {};
     return {client_errc::authentication_failed,
-            std::string("the application refuses the broker's certificate: ") + why};
+            std::string("the application rejected the broker's certificate: ") + why};
   };
 }
 

@@ -172,7 +172,8 @@ rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token(rd_kafka_t* client, const cha
     return code;
   };
   if (!logins_of(*client).has_own_tokens())
-    return refuse("this client does not log in with OAUTHBEARER tokens of the application", RD_KAFKA_RESP_ERR__STATE);
+    return refuse("this client is not configured for OAUTHBEARER with tokens supplied by the application",
+                  RD_KAFKA_RESP_ERR__STATE);
   constexpr std::int64_t latest_ms = 7'000'000'000'000;  // the clock holds no time far beyond the year 2191
   const std::chrono::system_clock::time_point expires{
       std::chrono::milliseconds(std::clamp<std::int64_t>(expires_ms, 0, latest_ms))};
@@ -182,7 +183,7 @@ rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token(rd_kafka_t* client, const cha
   kafka::bearer_token made{.value = std::string_view(token), .expires = expires};
   for (size_t index = 0; index < extension_count; index += 2) {
     if (!is_extension_name(extensions[index]))
-      return refuse("the name of an extension must be letters, and not `auth`");
+      return refuse("an extension name must contain only letters and must not be `auth`");
     if (!is_extension_value(extensions[index + 1])) return refuse("the value of an extension must be printable text");
     made.extensions.insert_or_assign(extensions[index], extensions[index + 1]);
   }
@@ -203,7 +204,7 @@ rd_kafka_error_t* rd_kafka_sasl_background_callbacks_enable(rd_kafka_t* client) 
   const std::unique_ptr<rd_kafka_queue_t> from(rd_kafka_queue_get_sasl(client));
   if (!from)
     return new_error(RD_KAFKA_RESP_ERR__NOT_CONFIGURED,
-                     "there is no SASL queue: it needs OAUTHBEARER and rd_kafka_conf_enable_sasl_queue()");
+                     "the SASL queue is not enabled: it requires OAUTHBEARER and rd_kafka_conf_enable_sasl_queue()");
   const std::unique_ptr<rd_kafka_queue_t> to(rd_kafka_queue_get_background(client));
   if (!to) return new_error(RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE, "the background thread cannot be started");
   from->to->forward(to->to);

@@ -106,7 +106,8 @@ void check_consumer(const property_texts& texts) {
   } else {
     for (const std::string name :
          {"session.timeout.ms", "partition.assignment.strategy", "group.protocol.type", "heartbeat.interval.ms"}) {
-      demand(!texts.is_set(name), "`" + name + "` is not supported for `group.protocol=consumer`: the broker decides");
+      demand(!texts.is_set(name),
+             "`" + name + "` is not supported for `group.protocol=consumer`: the broker controls it");
     }
   }
   demand(!texts.is_set("fetch.max.bytes") || texts.number("fetch.max.bytes") >= texts.number("message.max.bytes"),
@@ -134,7 +135,7 @@ void check_client(rd_kafka_t& client, bool shares) {
          "`ssl.keystore.password` is mandatory with `ssl.keystore.location`");
   demand(texts.get("sasl.mechanisms") != "OAUTHBEARER" || !texts.flag("enable.sasl.oauthbearer.unsecure.jwt") ||
              !client.conf->on_token_needed,
-         "`enable.sasl.oauthbearer.unsecure.jwt` excludes a callback for tokens");
+         "`enable.sasl.oauthbearer.unsecure.jwt` cannot be combined with a token refresh callback");
   if (shares) return;
   check_assignors(texts);
   if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);
@@ -224,7 +225,7 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   config.fetch_bytes_min = count_of(texts, "fetch.min.bytes");
   config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), config.connection.request_timeout / 2);
   if (config.fetch_wait_max < time_of(texts, "fetch.wait.max.ms"))
-    client.log(LOG_WARNING, "CONFWARN", "`fetch.wait.max.ms` is lowered to half of `socket.timeout.ms`");
+    client.log(LOG_WARNING, "CONFWARN", "`fetch.wait.max.ms` was reduced to half of `socket.timeout.ms`");
   config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
   const std::int64_t queued =
       std::max(texts.number("queued.max.messages.kbytes") * 1024, texts.number("message.max.bytes"));

@@ -37,7 +37,8 @@ error key_as_pem(const net::key_text& from, rd_kafka_cert_enc_t encoding, secret
   }
   const net::owned_bio pem = net::writing();
   if (!read.key || PEM_write_bio_PrivateKey(pem.get(), read.key.get(), nullptr, nullptr, 0, nullptr, nullptr) != 1) {
-    return {client_errc::invalid_config, from.property + ": no private key can be read: " + net::take_openssl_reason()};
+    return {client_errc::invalid_config,
+            from.property + ": cannot read the private key: " + net::take_openssl_reason()};
   }
   out = net::written(*pem);
   return {};
@@ -125,7 +126,7 @@ std::shared_ptr<const net::tls_context> load_certificates(rd_kafka_conf_t& conf,
   auto out = net::tls_context::make(settings, why, net::tls_peer::broker, true);
   if (why) throw client::with_both_names(why);
   if (!settings.check_certificate)
-    warn("enable.ssl.certificate.verification is false: anybody may pretend to be a broker");
+    warn("enable.ssl.certificate.verification is false: anyone can impersonate a broker");
   if (const std::string* const key = conf.texts.find_set("ssl.key.pem"); key && *key != redacted) {
     conf.certificates[RD_KAFKA_CERT_PRIVATE_KEY] = *key;  // for copies of this configuration
     (void)conf.texts.set("ssl.key.pem", redacted, nullptr, 0);

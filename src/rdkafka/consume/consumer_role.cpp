@@ -187,7 +187,7 @@ rd_kafka_resp_err_t consumer_role::start_simple(rd_kafka_topic_t& topic, std::in
   if (!problem.empty()) partitions_.report(of, RD_KAFKA_RESP_ERR__FS, problem);
   if (lacks_position)
     partitions_.report(of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET,
-                       "no offset of " + to_string(where) + " is stored in a file");
+                       "no offset for " + to_string(where) + " was found in an offset file");
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 

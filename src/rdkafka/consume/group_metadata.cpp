@@ -74,7 +74,7 @@ rd_kafka_error_t* rd_kafka_consumer_group_metadata_write(const rd_kafka_consumer
   text += group->group_instance_id ? '\0' : '\1';
   if (group->group_instance_id) append(text, *group->group_instance_id);
   char* const copy = static_cast<char*>(std::malloc(text.size()));
-  if (!copy) return new_error(RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE, "no memory for group metadata");
+  if (!copy) return new_error(RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE, "cannot allocate memory for group metadata");
   std::memcpy(copy, text.data(), text.size());
   *buffer = copy;
   *size = text.size();
@@ -82,7 +82,9 @@ rd_kafka_error_t* rd_kafka_consumer_group_metadata_write(const rd_kafka_consumer
 }
 rd_kafka_error_t* rd_kafka_consumer_group_metadata_read(rd_kafka_consumer_group_metadata_t** group, const void* buffer,
                                                         size_t size) {
-  const auto refuse = [] { return new_error(RD_KAFKA_RESP_ERR__BAD_MSG, "This is no serialized group metadata"); };
+  const auto refuse = [] {
+    return new_error(RD_KAFKA_RESP_ERR__BAD_MSG, "The buffer does not contain serialized group metadata");
+  };
   std::string_view rest(static_cast<const char*>(buffer), size);
   auto out = std::make_unique<rd_kafka_consumer_group_metadata_t>();
   if (rest.substr(0, written_mark.size()) != written_mark) return refuse();

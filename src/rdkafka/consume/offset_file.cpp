@@ -65,7 +65,7 @@ std::int64_t offset_file::read() const {
   if (size == 0) return RD_KAFKA_OFFSET_INVALID;
   char* end = nullptr;
   const std::int64_t out = std::strtoll(text.data(), &end, 10);
-  if (end == text.data() || out < 0) fail(EINVAL, "there is no offset in");
+  if (end == text.data() || out < 0) fail(EINVAL, "no valid offset in");
   return out;
 }
 

@@ -245,14 +245,14 @@ rd_kafka_error_t* rebalancer::check(const rd_kafka_topic_partition_list_t* which
     const bool is_start = one.offset >= RD_KAFKA_OFFSET_BEGINNING || one.offset == RD_KAFKA_OFFSET_STORED ||
                           one.offset == RD_KAFKA_OFFSET_INVALID || one.offset <= RD_KAFKA_OFFSET_TAIL_BASE;
     if (!named.insert(where).second)
-      return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, to_string(where) + " is named twice");
+      return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, to_string(where) + " is listed more than once");
     if (how == change::remove && !partitions_.find_read(where))
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, to_string(where) + " is not assigned");
     if (how == change::add && partitions_.find_read(where))
-      return new_error(RD_KAFKA_RESP_ERR__CONFLICT, to_string(where) + " is assigned already");
+      return new_error(RD_KAFKA_RESP_ERR__CONFLICT, to_string(where) + " is already assigned");
     if (how != change::remove && !is_start)
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG,
-                       to_string(where) + " cannot begin at " + std::to_string(one.offset));
+                       to_string(where) + " cannot start at offset " + std::to_string(one.offset));
   }
   return nullptr;
 }
@@ -289,7 +289,7 @@ steady_time rebalancer::tick(steady_time now) {
   }
   if (now >= stage_ends_at_ && stage_ == stage::revoking) {
     context_.log(LOG_WARNING, "CLOSE",
-                 "the last rebalance was not answered within max.poll.interval.ms: leaving the group");
+                 "the application did not handle the final rebalance within max.poll.interval.ms: leaving the group");
     leave();
   } else if (now >= stage_ends_at_) {
     finish_close();

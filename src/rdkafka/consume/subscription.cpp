@@ -64,7 +64,7 @@ error subscription::set_patterns(const std::set<std::string>& names) {
   for (const std::string& one : words_of(context_.client.conf->texts.get("topic.blacklist"), ","))
     unwanted.push_back(searcher_of(one, problem));
   if (context_.engine().config().group_protocol == group_protocol::consumer && is_beyond_coordinator(for_coordinator))
-    problem = "with group.protocol=consumer, a pattern can have no look-ahead and no back reference";
+    problem = "with group.protocol=consumer, a pattern cannot contain lookaheads or backreferences";
   if (!problem.empty()) return {client_errc::invalid_argument, problem};
   matchers_ = wanted;
   return context_.engine().subscribe_matching(for_coordinator, [wanted, unwanted](std::string_view topic) {

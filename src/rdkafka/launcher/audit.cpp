@@ -103,13 +103,13 @@ bool is_ours(const char* path, const elf_file& file) {
 void record_copy_in(const char* path, const elf_file& file) {
   if (!file.exports(entry_point) && !file.contains(thread_name)) return;
   if (!*path) {
-    record("kept", "the executable", " contains librdkafka and keeps it: link it with the shared library");
+    record("kept", "the executable", " still uses its built-in librdkafka: link it with the shared library");
   } else if (!file.lets_override(entry_point)) {
-    record("kept", path, " contains librdkafka and keeps it: link it with the shared library");
+    record("kept", path, " still uses its built-in librdkafka: link it with the shared library");
   } else if (overrides_modules) {
-    record("replaced", path, " contains librdkafka, but calls asio-kafka");
+    record("replaced", path, " has a built-in librdkafka, but calls asio-kafka");
   } else {
-    record("kept", path, " contains librdkafka and keeps it: try --preload");
+    record("kept", path, " still uses its built-in librdkafka: try --preload");
   }
 }
 

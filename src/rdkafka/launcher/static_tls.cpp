@@ -63,8 +63,8 @@ void reserve_static_tls(std::size_t bytes, char** arguments) {
     if (setenv("GLIBC_TUNABLES", larger, 1) != 0) return;
   } else {
     dprintf(STDERR_FILENO,
-            "asio-kafka-run: %s needs more thread-local storage than glibc %s has with LD_AUDIT. It gets asio-kafka "
-            "only where it would load the system's librdkafka.\n",
+            "asio-kafka-run: %s needs more thread-local storage than glibc %s provides with LD_AUDIT, so asio-kafka "
+            "replaces only the system's librdkafka, not bundled copies.\n",
             program, gnu_get_libc_version());
     if (!std::getenv("LD_AUDIT") || unsetenv("LD_AUDIT") != 0) return;
   }

@@ -110,9 +110,9 @@ void producer::start() {
 void producer::end() {
   if (!engine_) return;
   if (const std::size_t left = waiting()) {
-    client_.log(
-        LOG_WARNING, "TERMINATE",
-        "Producer terminating with " + std::to_string(left) + " messages that were not reported: call flush() before");
+    client_.log(LOG_WARNING, "TERMINATE",
+                "Producer terminating with " + std::to_string(left) +
+                    " messages still awaiting a delivery report: call flush() first");
   }
   client::shut_down_and_wait(*engine_, {client_errc::closed, "the client was destroyed"});
   wait_for_engine();  // for the results of records that failed meanwhile

@@ -120,7 +120,8 @@ error transactions::run(calls::any what, steady_time end) {
     if (!ending->commit) sender.purge(RD_KAFKA_PURGE_F_QUEUE);
     if (sender.flush(end) != RD_KAFKA_RESP_ERR_NO_ERROR) {
       return {client_errc::timed_out,
-              std::to_string(sender.waiting()) + " messages are not delivered, or their reports are not served"};
+              std::to_string(sender.waiting()) +
+                  " messages have not been delivered, or their delivery reports have not been polled"};
     }
     is_flushing_ = false;
     if (state_ == state::must_abort) return {client_errc::invalid_state};
@@ -142,7 +143,7 @@ rd_kafka_error_t* transactions::call(const char* name, calls::any what, int time
   const error why = run(std::move(what), timeout_ms < 0 ? latest : until(timeout_ms));
   // The engine refuses a commit after a send_offsets that has not succeeded.
   if (why == client_errc::invalid_state && state_ == state::committing)
-    on_failure(RD_KAFKA_RESP_ERR__STATE, "the offsets of the transaction are not known to be written", false);
+    on_failure(RD_KAFKA_RESP_ERR__STATE, "it is unknown whether the transaction's offsets were written", false);
   if (why && why.severity() == error_class::abortable) on_failure(why);
   lock.lock();
   is_calling_ = false;
@@ -162,7 +163,7 @@ using namespace kafka::rdkafka;
 namespace {
 
 rd_kafka_error_t* transact(rd_kafka_t* client, const char* name, calls::any what, int timeout_ms) {
-  if (!producer_of(*client)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer has transactions");
+  if (!producer_of(*client)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer supports transactions");
   if (client->origin.is_inherited())
     return new_error(RD_KAFKA_RESP_ERR__STATE, "The producer belongs to the parent process");
   return producer_of(*client)->transaction().call(name, std::move(what), timeout_ms);
@@ -180,7 +181,7 @@ rd_kafka_error_t* rd_kafka_send_offsets_to_transaction(rd_kafka_t* client,
                                                        const rd_kafka_topic_partition_list_t* offsets,
                                                        const rd_kafka_consumer_group_metadata_t* group,
                                                        int timeout_ms) {
-  if (!group || !offsets) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "group metadata and offsets are needed");
+  if (!group || !offsets) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "group metadata and offsets are required");
   calls::send_offsets what;
   what.group = *group;
   for (const rd_kafka_topic_partition_t& one : entries_of(offsets)) {

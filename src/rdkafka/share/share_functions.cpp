@@ -9,13 +9,13 @@ namespace {
 
 /// Null: the calling thread is the consumer's user now.
 rd_kafka_error_t* enter(rd_kafka_share_t* consumer) {
-  if (!consumer) return new_error(RD_KAFKA_RESP_ERR__STATE, "no share consumer");
+  if (!consumer) return new_error(RD_KAFKA_RESP_ERR__STATE, "the share consumer must not be NULL");
   std::thread::id other;
   if (consumer->user.compare_exchange_strong(other, std::this_thread::get_id())) return nullptr;
   if (other == std::this_thread::get_id())
-    return new_error(RD_KAFKA_RESP_ERR__STATE, "called from a callback of the share consumer");
+    return new_error(RD_KAFKA_RESP_ERR__STATE, "the share consumer cannot be called from one of its own callbacks");
   return new_error(RD_KAFKA_RESP_ERR__CONFLICT,
-                   "a share consumer is not safe for multi-threaded access, and another thread uses it");
+                   "a share consumer is not safe for multi-threaded access, and another thread is using it");
 }
 
 template <class Call>
@@ -95,7 +95,7 @@ rd_kafka_resp_err_t rd_kafka_share_subscription(rd_kafka_share_t* consumer, rd_k
   }));
 }
 rd_kafka_error_t* rd_kafka_share_poll(rd_kafka_share_t* consumer, int timeout_ms, rd_kafka_messages_t** out) {
-  if (!out) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "no place for the messages");
+  if (!out) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "the output pointer for the messages must not be NULL");
   *out = nullptr;
   return while_open(consumer, [&] { return consumer->poll(timeout_ms, *out); });
 }
@@ -198,5 +198,5 @@ rd_kafka_error_t* rd_kafka_share_set_log_queue(rd_kafka_share_t* consumer, rd_ka
   const rd_kafka_resp_err_t code =
       consumer ? rd_kafka_set_log_queue(consumer->client.get(), to) : RD_KAFKA_RESP_ERR__INVALID_ARG;
   return code == RD_KAFKA_RESP_ERR_NO_ERROR ? nullptr
-                                            : new_error(code, "a share consumer with log.queue=true is needed");
+                                            : new_error(code, "a share consumer with log.queue=true is required");
 }

@@ -36,7 +36,7 @@ bool acknowledges_explicitly(const rd_kafka_conf_t& settings) {
   check_sharing(settings);
   const std::string& mode = settings.texts.get("share.acknowledgement.mode");
   if (mode != "implicit" && mode != "explicit")
-    throw std::invalid_argument("share.acknowledgement.mode is implicit or explicit");
+    throw std::invalid_argument("share.acknowledgement.mode must be implicit or explicit");
   return mode == "explicit";
 }
 
@@ -65,9 +65,9 @@ rd_kafka_share_s::~rd_kafka_share_s() {
 rd_kafka_error_t* rd_kafka_share_s::subscribe(std::vector<std::string> names) {
   std::ranges::sort(names);
   if (std::ranges::adjacent_find(names) != names.end())
-    return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "a topic is named twice");
+    return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "duplicate topics are not allowed");
   if (client->has_failed && !names.empty())
-    return new_error(RD_KAFKA_RESP_ERR__FATAL, "the group has refused this member");
+    return new_error(RD_KAFKA_RESP_ERR__FATAL, "the group has rejected this member");
   engine_->subscribe(names);
   if (topics.empty()) polled_at_ = std::chrono::steady_clock::now();
   topics = std::move(names);
@@ -101,10 +101,10 @@ rd_kafka_messages_t* rd_kafka_share_s::hand_over(kafka::acquired_records records
 rd_kafka_error_t* rd_kafka_share_s::poll(int timeout_ms, rd_kafka_messages_t*& out) {
   const bool is_late =
       !topics.empty() && std::chrono::steady_clock::now() - polled_at_ > engine_->config().max_poll_interval;
-  rd_kafka_error_t* const why = is_late
-                                    ? new_error(RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED,
-                                                "no poll for longer than max.poll.interval.ms; the next one continues")
-                                    : wait_for_records(timeout_ms, out);
+  rd_kafka_error_t* const why =
+      is_late ? new_error(RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED,
+                          "the time between polls exceeded max.poll.interval.ms; poll again to continue")
+              : wait_for_records(timeout_ms, out);
   engine_->end_poll();
   polled_at_ = std::chrono::steady_clock::now();
   return why;
@@ -113,7 +113,7 @@ rd_kafka_error_t* rd_kafka_share_s::poll(int timeout_ms, rd_kafka_messages_t*& o
 rd_kafka_error_t* rd_kafka_share_s::wait_for_records(int timeout_ms, rd_kafka_messages_t*& out) {
   serve(*client, *client->main, 0);
   if (!std::ranges::all_of(open_, [](const open_record& one) { return one.what.has_value(); }))
-    return new_error(RD_KAFKA_RESP_ERR__STATE, "not all records of the last poll are acknowledged");
+    return new_error(RD_KAFKA_RESP_ERR__STATE, "not all records from the previous poll have been acknowledged");
   send_decisions();
   yields = false;
   for (const kafka::steady_time end = until(timeout_ms);;) {
@@ -150,7 +150,7 @@ rd_kafka_error_t* rd_kafka_share_s::acknowledge(std::string_view topic, std::int
     one.what = what;
     return nullptr;
   }
-  return new_error(RD_KAFKA_RESP_ERR__STATE, "the record does not wait for an explicit acknowledgement");
+  return new_error(RD_KAFKA_RESP_ERR__STATE, "the record is not awaiting an explicit acknowledgement");
 }
 
 rd_kafka_share_s::outcomes rd_kafka_share_s::send_decisions() {

@@ -270,7 +270,7 @@ class Checking(Case):
     def test_check_fails_for_a_stripped_static_copy_even_if_another_process_loads_the_library(self):
         static = self.program("static", COPY + CALLER + MAIN + 'const char name[] = "rdk:broker%d";', "-s")
         both = f"{static}; {self.opener()} librdkafka.so.1"
-        self.assert_verdict(["sh", "-c", both], 1, f"{static}: the executable contains librdkafka", "did not take over")
+        self.assert_verdict(["sh", "-c", both], 1, f"{static}: the executable still uses its built-in librdkafka", "did not take over")
 
     def test_check_advises_preloading_only_for_a_module_where_it_works(self):
         opener, module = self.opener(), self.library("module.so", COPY + CALLER)

@@ -242,8 +242,8 @@ TEST_CASE("when no address accepts, each is named with its reason") {
   with.open(1, "broker.test");
   with.run_until_reported(1);
   CHECK(with.ends[1] == client_errc::connect_failed);
-  CHECK(with.ends[1].cause() ==
-        "broker.test:" + std::to_string(with.port()) + ": 127.0.0.2: no answer in time; 127.0.0.3: Connection refused");
+  CHECK(with.ends[1].cause() == "broker.test:" + std::to_string(with.port()) +
+                                    ": 127.0.0.2: the connection attempt timed out; 127.0.0.3: Connection refused");
   CHECK(with.pool->size() == 0);
 }
 

@@ -251,13 +251,13 @@ TEST_CASE("a port that ends connections instead of answering with TLS is retried
   for (int attempt = 0; attempt != 10; ++attempt) {
     net::session one({.peer = "b1:9092"}, memory);
     one.opened(start);
-    one.lost_early({client_errc::connection_lost, "probably is a plain one"});
+    one.lost_early({client_errc::connection_lost, "probably a plaintext port"});
     net::connection_event event;
     REQUIRE(one.next(event));
     const auto& end = std::get<net::event::closed>(event);
     CHECK(end.why.retriable());
     CHECK(end.refused == refusal::none);
-    CHECK(end.why.cause() == "b1:9092: probably is a plain one");
+    CHECK(end.why.cause() == "b1:9092: probably a plaintext port");
   }
 }
 

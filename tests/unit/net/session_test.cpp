@@ -134,7 +134,7 @@ TEST_CASE("an answer with a wrong correlation id ends the connection") {
     CHECK(failed(reported[1]).id == 8);
     const error why = std::get<net::event::closed>(reported[2]).why;
     CHECK(why == client_errc::malformed_response);
-    CHECK(says(why, "expected was 2"));
+    CHECK(says(why, ", expected 2"));
   }
 }
 
@@ -204,7 +204,7 @@ TEST_CASE("half-open: without an answer the connection ends at the request's dea
   CHECK(failed(reported[1]).id == 8);
   const error why = std::get<net::event::closed>(reported[2]).why;
   CHECK(why == client_errc::request_timed_out);
-  CHECK(says(why, "b1:9092: Fetch version 4 got no answer in time"));
+  CHECK(says(why, "b1:9092: Fetch version 4 timed out waiting for a response"));
   CHECK(with.session.deadline() == never);
 }
 
@@ -254,7 +254,7 @@ TEST_CASE("a broker that accepts but never answers ApiVersions costs the handsha
   full.session.tick(start + 10s);
   const error unsent = full.closed();
   CHECK(unsent == client_errc::request_timed_out);
-  CHECK(says(unsent, "the TLS handshake got no answer"));
+  CHECK(says(unsent, "the TLS handshake timed out"));
 }
 
 TEST_CASE("a fallback within the handshake does not buy more time") {
@@ -468,7 +468,7 @@ TEST_CASE("a connection that died while it rested costs seconds, and nothing of 
   REQUIRE(reported.size() == 2);
   CHECK(failed(reported[0]).id == 7);
   CHECK(failed(reported[0]).outcome == write_outcome::not_written);
-  CHECK(says(std::get<net::event::closed>(reported[1]).why, "the connection had rested"));
+  CHECK(says(std::get<net::event::closed>(reported[1]).why, "this connection, which had been idle"));
 }
 
 TEST_CASE("bytes that a transport is writing stay where they are when the connection ends") {

@@ -199,16 +199,16 @@ TEST_CASE("a value out of range is refused, names the key and changes nothing") 
   }
   const error failure = set_property(config, "acks", "2");
   CHECK(failure == client_errc::invalid_config);
-  CHECK(failure.cause() == "acks: \"2\" is none of all, -1, 0, 1");
+  CHECK(failure.cause() == "acks: \"2\" is not one of all, -1, 0, 1");
 }
 
 TEST_CASE("an unknown property is refused, with the one that was meant") {
   producer_config config;
   CHECK(set_property(config, "linger.sm", "1").cause() ==
-        "linger.sm: no such property of a producer; did you mean linger.ms?");
-  CHECK(set_property(config, "no.such.thing", "1").cause() == "no.such.thing: no such property of a producer");
+        "linger.sm: no such property for a producer; did you mean linger.ms?");
+  CHECK(set_property(config, "no.such.thing", "1").cause() == "no.such.thing: no such property for a producer");
   CHECK(set_property(config, "sasl.machanism", "PLAIN").cause() ==
-        "sasl.machanism: no such property of a producer; did you mean sasl.mechanism?");
+        "sasl.machanism: no such property for a producer; did you mean sasl.mechanism?");
   CHECK(set_property(config, "", "1") == client_errc::invalid_config);
   CHECK(set_property(config, "fetch.min.bytes", "1") == client_errc::invalid_config);
   CHECK(has_property(consumer_config{}, "fetch.min.bytes"));
@@ -267,7 +267,7 @@ TEST_CASE("a compression level must be one of the codec's") {
   config.compression = compression::zstd;
   CHECK_FALSE(client::validate(config));
   config.compression = compression::gzip;
-  CHECK(client::validate(config).cause() == "compression.level: 20 is not in 0 ... 9, the levels of gzip");
+  CHECK(client::validate(config).cause() == "compression.level: 20 is outside 0 ... 9, the range for gzip");
 }
 
 TEST_CASE("bootstrap servers are host:port") {
@@ -290,7 +290,7 @@ TEST_CASE("bootstrap servers are host:port") {
 TEST_CASE("docs/configuration.md is what the table says now") {
   std::ifstream file(source_folder() + "/docs/configuration.md", std::ios::binary);
   const std::string page{std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-  INFO("write it anew: kafka-cli config-doc > docs/configuration.md");
+  INFO("regenerate it: kafka-cli config-doc > docs/configuration.md");
   CHECK(page == configuration_markdown());
 }
 

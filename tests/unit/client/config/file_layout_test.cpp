@@ -34,7 +34,7 @@ url=https://psrc-1.confluent.cloud
   admin_config admin;
   const scratch_file several("# two clusters\n[source]\nbootstrap.servers=a:1\n[target]\nbootstrap.servers=b:1\n");
   CHECK_THAT(load_properties(several.path(), admin).cause(),
-             Catch::Matchers::StartsWith(several.path() + ": line 2: begins a section") &&
+             Catch::Matchers::StartsWith(several.path() + ": line 2: starts a section") &&
                  Catch::Matchers::Contains("[default]"));
 }
 
@@ -203,8 +203,8 @@ TEST_CASE("channels of Quarkus are for consumers or producers, and must agree on
   consumer = {};
   REQUIRE_FALSE(load_properties(two.path(), consumer, {.skipped = &skipped}));
   CHECK(consumer.offset_reset == consumer_config().offset_reset);
-  CHECK_THAT(skipped.at(0), Catch::Matchers::Contains(
-                                "line 5: mp.messaging.incoming.orders.auto.offset.reset: has another value than"));
+  CHECK_THAT(skipped.at(0),
+             Catch::Matchers::Contains("line 5: mp.messaging.incoming.orders.auto.offset.reset: differs from"));
   CHECK_FALSE(load_properties(two.path(), producer));
   REQUIRE_FALSE(load_properties(two.path(), consumer, {.winning = {{"auto.offset.reset", "none"}}}));
   CHECK(consumer.group_id.empty());

@@ -56,7 +56,7 @@ TEST_CASE("text from a document may have no-break spaces, and its quotes are ref
   CHECK(options_of("x.Module required a='\u201Cb\u201D' c=d\u201D;") ==
         options{{"a", "\u201Cb\u201D"}, {"c", "d\u201D"}});
   CHECK(refusal_of("x.Module required a=\u201Chunter2\u201D;") ==
-        "sasl.jaas.config: a typographic quote, where \" or ' is needed, at character 21");
+        "sasl.jaas.config: expected \" or ' instead of the typographic quote at character 21");
 }
 
 TEST_CASE("the last of two equal names wins, and values without quotes may begin with a digit") {
@@ -79,8 +79,8 @@ TEST_CASE("an error says what is wrong and where, and repeats nothing of the tex
 }
 
 TEST_CASE("what is missing in a text is named") {
-  CHECK(refusal_of("x.Module required password='a'") == "sasl.jaas.config: no semicolon at the end, at character 31");
+  CHECK(refusal_of("x.Module required password='a'") == "sasl.jaas.config: missing final semicolon at character 31");
   CHECK(refusal_of("x.Module username='a';") ==
-        "sasl.jaas.config: no `required` behind the login module, at character 10");
-  CHECK(refusal_of("x.Module required a='b;") == "sasl.jaas.config: no closing quote for the one at character 21");
+        "sasl.jaas.config: expected `required` after the login module at character 10");
+  CHECK(refusal_of("x.Module required a='b;") == "sasl.jaas.config: unterminated quote at character 21");
 }

@@ -110,7 +110,8 @@ TEST_CASE("a login setting that is set next wins over sasl.jaas.config, and the 
 
 TEST_CASE("what is missing, or cannot be sent, is refused by the name of its property") {
   refusal_of(sasl(""), "sasl.mechanism is missing");
-  CHECK(refusal_of(sasl("", with(plain_module, "username=a password=hunter2")), "sasl.mechanism").ends_with("PLAIN"));
+  CHECK(refusal_of(sasl("", with(plain_module, "username=a password=hunter2")), "sasl.mechanism")
+            .ends_with("use PLAIN with this sasl.jaas.config"));
   security_config config = sasl("PLAIN");
   config.password = "hunter2";
   refusal_of(config, "sasl.username");
@@ -127,7 +128,7 @@ TEST_CASE("mechanism and login module must fit, and unknown ones are told what t
   refusal_of(sasl("GSSAPI", "com.sun.security.auth.module.Krb5LoginModule required;"), "SCRAM-SHA-512");
   refusal_of(sasl("SCRAM-SHA-512", "software.amazon.msk.auth.iam.IAMLoginModule required;"), "is for AWS_MSK_IAM");
   refusal_of(sasl("GSSAPI"), "sasl.mechanism");
-  refusal_of(sasl("SCRAM-SHA-1"), "sasl.mechanism: there is no such SASL mechanism as SCRAM-SHA-1");
+  refusal_of(sasl("SCRAM-SHA-1"), "sasl.mechanism: unknown SASL mechanism SCRAM-SHA-1");
 }
 
 TEST_CASE("the login to Amazon MSK is one with OAUTHBEARER, and its options choose the keys") {

@@ -62,7 +62,7 @@ TEST_CASE("a broken unicode escape is an error that names its line") {
     CAPTURE(bad);
     const error failure = parse_properties(std::string("x=1\n\ny=") + bad, properties);
     CHECK(failure == client_errc::invalid_config);
-    CHECK(failure.cause() == "line 3: a broken \\u escape");
+    CHECK(failure.cause() == "line 3: invalid \\u escape");
     CHECK(properties == std::vector<property>{{"x", "1", 1}});
   }
 }
@@ -140,7 +140,7 @@ TEST_CASE("TLS and SASL without a protocol are taken, and the protocol is known 
 TEST_CASE("what is refused says why") {
   producer_config config;
   CHECK(set_property(config, "sasl.kerberos.service.name", "kafka").cause() ==
-        "sasl.kerberos.service.name: is for GSSAPI (Kerberos), which this version does not speak");
+        "sasl.kerberos.service.name: is for GSSAPI (Kerberos), which this client does not support");
   CHECK_THAT(set_property(config, "sasl.login.callback.handler.class", "com.example.Login").cause(),
              Catch::Matchers::Contains("token_provider"));
   CHECK_FALSE(set_property(config, "sasl.login.callback.handler.class", ""));
@@ -149,7 +149,7 @@ TEST_CASE("what is refused says why") {
   CHECK_FALSE(set_property(config, "transaction.two.phase.commit.enable", "false"));
   for (const char* protocol : {"", "PLAINTEX", "TLS"}) {
     CHECK_THAT(set_property(config, "security.protocol", protocol).cause(),
-               Catch::Matchers::Contains("is none of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"));
+               Catch::Matchers::Contains("is not one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL"));
   }
 }
 
@@ -209,9 +209,8 @@ TEST_CASE("two names for one thing may agree, and are refused by name where they
   REQUIRE_FALSE(load_properties(same.path(), admin));
   const scratch_file file("ssl.key.pem=hunter2\n\nssl.keystore.key=hunter3\n");
   const error failure = load_properties(file.path(), admin);
-  CHECK(failure.cause() == file.path() +
-                               ": line 3: ssl.keystore.key: is another name for ssl.key.pem in line 1, which has "
-                               "another value");
+  CHECK(failure.cause() ==
+        file.path() + ": line 3: ssl.keystore.key: is an alias of ssl.key.pem on line 1, which has a different value");
   const scratch_file twice("client.id=a\nclient.id=b\n");
   REQUIRE_FALSE(load_properties(twice.path(), admin));
   CHECK(admin.client_id == "b");
@@ -271,8 +270,8 @@ TEST_CASE("a mechanism and a login that cannot be used are told with their lines
   const std::string wrong = "sasl.mechanism=PLIAN\nsasl.jaas.config=x required password=hunter2\nlingr.ms=1\n";
   const scratch_file file("security.protocol=SASL_SSL\n" + wrong);
   CHECK_THAT(load_properties(file.path(), admin).cause(),
-             Catch::Matchers::Contains("line 2: sasl.mechanism: there is no such SASL mechanism") &&
-                 Catch::Matchers::Contains("line 3: sasl.jaas.config: no semicolon") &&
+             Catch::Matchers::Contains("line 2: sasl.mechanism: unknown SASL mechanism") &&
+                 Catch::Matchers::Contains("line 3: sasl.jaas.config: missing final semicolon") &&
                  Catch::Matchers::Contains("line 4: lingr.ms") && !Catch::Matchers::Contains("hunter2"));
   const scratch_file idle("security.protocol=SSL\nsasl.mechanism=GSSAPI\n");
   CHECK_FALSE(load_properties(idle.path(), admin));
@@ -291,9 +290,10 @@ TEST_CASE("the file that Amazon shows for IAM loads unchanged") {
 TEST_CASE("a file for Kerberos is refused once, for its mechanism if it names that") {
   admin_config admin;
   const scratch_file file("security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.mechanism=GSSAPI\n");
-  CHECK_THAT(load_properties(file.path(), admin).cause(),
-             Catch::Matchers::StartsWith(file.path() + ": line 3: sasl.mechanism: there is no Kerberos") &&
-                 !Catch::Matchers::Contains("; line"));
+  CHECK_THAT(
+      load_properties(file.path(), admin).cause(),
+      Catch::Matchers::StartsWith(file.path() + ": line 3: sasl.mechanism: this client does not support Kerberos") &&
+          !Catch::Matchers::Contains("; line"));
   const scratch_file implied("security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\n");
   CHECK_THAT(load_properties(implied.path(), admin).cause(),
              Catch::Matchers::StartsWith(implied.path() + ": line 2: sasl.kerberos.service.name: is for GSSAPI"));
@@ -329,8 +329,8 @@ TEST_CASE("a value over several lines without backslashes is one mistake, and it
       "  username=\"alice\"\n  password=\"hunter2\";\nlingr.ms=1\n");
   CHECK(load_properties(login.path(), admin).cause() ==
         login.path() +
-            ": line 4: goes on with the value of sasl.jaas.config, which needs a backslash as the last character of "
-            "each line but the last one; line 6: lingr.ms: no such property; did you mean linger.ms?");
+            ": line 4: seems to continue the value of sasl.jaas.config; in a multi-line value, every line except the "
+            "last must end with a backslash; line 6: lingr.ms: no such property; did you mean linger.ms?");
   const scratch_file complete("sasl.jaas.config=x.Module required password=a; \nmine=1\n");
   CHECK(load_properties(complete.path(), admin).cause() == complete.path() + ": line 2: mine: no such property");
   std::string key = "-----BEGIN PRIVATE KEY-----\n";
@@ -351,7 +351,7 @@ TEST_CASE("a comment behind a value is told as one where it spoils the value") {
     const scratch_file file(text);
     const std::string cause = load_properties(file.path(), admin).cause();
     CHECK_THAT(cause, !Catch::Matchers::Contains("hunter2"));
-    return cause.ends_with(" (a comment needs a line of its own)");
+    return cause.ends_with(" (a comment must be on its own line)");
   };
   CHECK(reported("security.protocol=SASL_SSL # or PLAINTEXT\n"));
   CHECK(
@@ -364,7 +364,7 @@ TEST_CASE("quotes around a value are told where they spoil it") {
   admin_config admin;
   const scratch_file file("security.protocol=\"SASL_SSL\"\nclient.id=\"a\"\n");
   CHECK_THAT(load_properties(file.path(), admin).cause(),
-             Catch::Matchers::EndsWith("SASL_SSL (the quotes around the value count as part of it)"));
+             Catch::Matchers::EndsWith("SASL_SSL (the quotes are part of the value)"));
 }
 
 TEST_CASE("files in other formats are told with what they should have") {
@@ -375,19 +375,19 @@ TEST_CASE("files in other formats are told with what they should have") {
                  Catch::Matchers::Contains("did you mean sasl.jaas.config?") && !Catch::Matchers::Contains("HUNTER2"));
   const scratch_file json("\n{\"bootstrap.servers\": \"a:1\", \"sasl.password\": \"hunter2\"}\n");
   CHECK_THAT(load_properties(json.path(), admin).cause(),
-             Catch::Matchers::Contains("is JSON") && !Catch::Matchers::Contains("hunter2"));
+             Catch::Matchers::Contains("looks like JSON") && !Catch::Matchers::Contains("hunter2"));
   for (const char* const yaml :
        {"spring:\n  kafka:\n    bootstrap-servers: a:1\n    password: hunter2\n", "---\nkafka.password: hunter2\n",
         "bootstrap.servers:\r\n- a:1\r\n- b:1\r\n", "data:\n  # of a secret\n  ca.crt: hunter2\n"}) {
     const scratch_file file(yaml);
     CHECK(load_properties(file.path(), admin).cause() ==
-          file.path() + ": is YAML; a file of properties has lines such as acks=all");
+          file.path() + ": looks like YAML; expected a properties file with lines such as acks=all");
   }
   const scratch_file flat("bootstrap.servers: a:1\nclient.id:\nsecurity.protocol: PLAINTEXT\n");
   CHECK_FALSE(load_properties(flat.path(), admin));
   const scratch_file shell("# broker\nexport KAFKA_SASL_PASSWORD='hunter2'\nexport HUNTER2=a\n");
   CHECK(load_properties(shell.path(), admin).cause() ==
-        shell.path() + ": is for a shell; a file of properties has lines such as acks=all");
+        shell.path() + ": looks like a shell script; expected a properties file with lines such as acks=all");
 }
 
 TEST_CASE("a word alone in a file may be the rest of a password and is not repeated") {

@@ -172,7 +172,7 @@ TEST_CASE("values that Spring refuses are skipped with a warning") {
        {"consumer.enable-auto-commit=banana", "consumer.auto-offset-reset=banana", "consumer.isolation-level=banana",
         "consumer.fetch-max-wait=5 bananas", "consumer.fetch-min-size=16XB"}) {
     std::string reported;
-    CHECK(outcome_of<consumer_config>("spring.kafka." + std::string(wrong) + "\n", "is none of", reported) !=
+    CHECK(outcome_of<consumer_config>("spring.kafka." + std::string(wrong) + "\n", "is not one of", reported) !=
           outcome::effect);
     CHECK_THAT(reported, Catch::Matchers::Contains("banana") || Catch::Matchers::Contains("16XB"));
   }

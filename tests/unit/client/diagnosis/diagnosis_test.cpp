@@ -68,9 +68,9 @@ TEST_CASE("a diagnosis tells what is wrong and what to set apart from each other
            "b1:9093",
            error_parts::mended_by(remedy::truststore,
                                   refused("the certificate of b1 was issued by \"CN=Acme CA\", which is not trusted"),
-                                  ": give that authority's certificate as ssl.truststore.location")),
+                                  ": add the certificate of that CA to ssl.truststore.location")),
        tls, "the certificate of b1 was issued by \"CN=Acme CA\", which is not trusted",
-       "set ssl.truststore.location to the certificate of the cluster's own authority"},
+       "set ssl.truststore.location to the cluster's CA certificate"},
       {step::tls,
        error_parts::mended_by(remedy::keystore, refused("the broker requires a client certificate"),
                               ": set ssl.keystore.location, or the certificate (alert: x)"),
@@ -78,19 +78,20 @@ TEST_CASE("a diagnosis tells what is wrong and what to set apart from each other
        "set ssl.keystore.location to this client's certificate and key"},
       {step::tls,
        error_parts::mended_by(remedy::protocol,
-                              lost("the broker ended the connection: the port probably is a plain one"),
+                              lost("the broker closed the connection: this is probably a plaintext port"),
                               " (security.protocol)"),
-       tls, "the broker ended the connection: the port probably is a plain one",
+       tls, "the broker closed the connection: this is probably a plaintext port",
        "use the TLS port, or set security.protocol to SASL_PLAINTEXT"},
       {step::api_versions,
        error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, "a TLS alert: the port uses TLS"},
                               "; set security.protocol, or use the plaintext port"),
        with(security_protocol::sasl_plaintext), "a TLS alert: the port uses TLS", "set security.protocol to SASL_SSL"},
       {step::login,
-       error_parts::mended_by(remedy::mechanism, refused("PLAIN login of alice: the broker takes SCRAM-SHA-512 here"),
+       error_parts::mended_by(remedy::mechanism,
+                              refused("PLAIN authentication as alice: this listener supports SCRAM-SHA-512"),
                               " (sasl.mechanism)"),
-       tls, "PLAIN login of alice: the broker takes SCRAM-SHA-512 here",
-       "set sasl.mechanism to one that the broker takes"},
+       tls, "PLAIN authentication as alice: this listener supports SCRAM-SHA-512",
+       "set sasl.mechanism to a mechanism that the broker supports"},
   };
   for (const example& each : examples) {
     const finding found = explain_failure(each.at, bootstrap, each.why, each.used);
@@ -102,14 +103,13 @@ TEST_CASE("a diagnosis tells what is wrong and what to set apart from each other
 }
 
 TEST_CASE("a listener without logins is used without a login, and with TLS if that worked") {
-  const error why =
-      error_parts::mended_by(remedy::protocol, refused("PLAIN login of alice: this listener asks for no login"));
+  const error why = error_parts::mended_by(remedy::protocol,
+                                           refused("PLAIN authentication as alice: this listener does not use SASL"));
   const auto mend = [&why](security_protocol protocol) {
     return explain_failure(step::login, bootstrap, why, with(protocol)).mend;
   };
-  CHECK(mend(security_protocol::sasl_ssl) == "set security.protocol to SSL, or use a port that takes logins");
-  CHECK(mend(security_protocol::sasl_plaintext) ==
-        "set security.protocol to PLAINTEXT, or use a port that takes logins");
+  CHECK(mend(security_protocol::sasl_ssl) == "set security.protocol to SSL, or use a port with SASL");
+  CHECK(mend(security_protocol::sasl_plaintext) == "set security.protocol to PLAINTEXT, or use a port with SASL");
 }
 
 TEST_CASE("a login without a token names the settings of the token endpoint") {
@@ -120,23 +120,23 @@ TEST_CASE("a login without a token names the settings of the token endpoint") {
   };
   const error untrusted = refused("idp:1: the certificate of idp was issued by \"CN=X\", which is not trusted");
   CHECK(mend(error_parts::mended_by(remedy::truststore, untrusted,
-                                    ": give that authority's certificate as https.ca.location")) ==
-        untrusted.cause() + " -> set https.ca.location to the certificate of the token endpoint's own authority");
+                                    ": add the certificate of that CA to https.ca.location")) ==
+        untrusted.cause() + " -> set https.ca.location to the token endpoint's CA certificate");
   const auto mend_by = [&mend](remedy what) { return mend(error_parts::mended_by(what, refused("x"))); };
-  CHECK(mend_by(remedy::protocol) == "x -> let sasl.oauthbearer.token.endpoint.url name the port for https");
-  CHECK_THAT(mend_by(remedy::https), Contains("has to begin with https://"));
+  CHECK(mend_by(remedy::protocol) == "x -> use the https port in sasl.oauthbearer.token.endpoint.url");
+  CHECK_THAT(mend_by(remedy::https), Contains("must begin with https://"));
   CHECK_THAT(mend_by(remedy::token_credentials), Contains("client.secret"));
-  CHECK_THAT(mend_by(remedy::patience), Contains("try again"));
+  CHECK_THAT(mend_by(remedy::patience), Contains("retry later"));
   CHECK_THAT(mend_by(remedy::proxy), Contains("no_proxy"));
   CHECK_THAT(mend_by(remedy::token_file), Contains("a file with a token"));
-  CHECK_THAT(mend({client_errc::connect_failed, "Connection refused"}), Contains("can be reached"));
+  CHECK_THAT(mend({client_errc::connect_failed, "Connection refused"}), Contains("reachable from here"));
   CHECK_THAT(mend({client_errc::malformed_response, "no JSON"}), Contains("issues tokens"));
   security_config own = with(security_protocol::sasl_ssl);
   own.token_provider = [](const token_request&, const token_answer&) {};
   CHECK(explain_missing_token(bootstrap, lost("x"), own).mend.find("token_provider") != std::string::npos);
   security_config aws = with(security_protocol::sasl_ssl);
   aws.mechanism = "AWS_MSK_IAM";
-  CHECK(explain_missing_token(bootstrap, refused("x"), aws).mend.find("of AWS") != std::string::npos);
+  CHECK(explain_missing_token(bootstrap, refused("x"), aws).mend.find("AWS access keys") != std::string::npos);
 }
 
 TEST_CASE("every failed step has a mend") {
@@ -154,14 +154,14 @@ TEST_CASE("an address that brokers tell and nobody reaches is theirs to change")
       explain_failure(step::name, advertised, {client_errc::resolve_failed, "not known"}, security_config());
   CHECK(found.mend.find("advertised.listeners of broker 2") != std::string::npos);
   const finding own = explain_failure(step::tcp, {2, "localhost", 9092}, {client_errc::connect_failed, "refused"}, {});
-  CHECK(own.mend.find("each client's own machine") != std::string::npos);
+  CHECK(own.mend.find("the client's own machine") != std::string::npos);
 }
 
 TEST_CASE("a login is recommended for a port that asks for one, not for one that only closes connections") {
   const finding found = explain_failure(step::metadata, bootstrap, refused("x"), with(security_protocol::ssl));
-  CHECK(found.mend == "set security.protocol to SASL_SSL, and sasl.mechanism");
+  CHECK(found.mend == "set security.protocol to SASL_SSL, and set sasl.mechanism");
   CHECK(explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::ssl)).mend ==
-        "look into the broker's log");
+        "check the broker's log");
 }
 
 TEST_CASE("a visit is told step by step, with its times and up to what failed") {
@@ -193,12 +193,12 @@ TEST_CASE("a certificate that is not valid yet is told as that, not by the days 
   server_visit visit;
   visit.server = bootstrap;
   visit.certificates = {{"\"CN=b1\" for b1, issued by \"CN=CA\"", 23385, "2090-01-01 00:00 UTC"},
-                        {"\"CN=CA\", issued by itself", 23385}};
+                        {"\"CN=CA\", self-signed", 23385}};
   const std::vector<finding> all = explain(visit, with(security_protocol::ssl));
   REQUIRE(all.size() == 2);
   CHECK(all[0].verdict == verdict::warning);
   CHECK(all[0].text == "\"CN=b1\" for b1, issued by \"CN=CA\", not valid before 2090-01-01 00:00 UTC");
-  CHECK(all[1].text == "\"CN=CA\", issued by itself, 23385 days left");
+  CHECK(all[1].text == "\"CN=CA\", self-signed, 23385 days left");
 }
 
 TEST_CASE("a login that was not tried says why, and one that ends says when") {
@@ -210,7 +210,8 @@ TEST_CASE("a login that was not tried says why, and one that ends says when") {
   visit.login_skipped.clear();
   visit.done[step::login] = microseconds(1);
   visit.session_lifetime = std::chrono::hours(1);
-  CHECK(explain(visit, with(security_protocol::sasl_ssl)).back().text == "PLAIN as alice, renewed within 3600 s");
+  CHECK(explain(visit, with(security_protocol::sasl_ssl)).back().text ==
+        "PLAIN as alice, re-authentication within 3600 s");
 }
 
 TEST_CASE("settings of TLS beside a plain connection are a warning, as is a certificate that nobody checks") {
@@ -235,20 +236,20 @@ TEST_CASE("bootstrap servers have to belong to one cluster") {
   cluster.cluster_id = "A";
   CHECK(explain(bootstrap, cluster, "").verdict == verdict::failed);  // without any broker
   cluster.brokers = {{1, "b1", 9093}, {2, "::1", 9093}};
-  CHECK(explain(bootstrap, cluster, "").text == "cluster A, its brokers are b1:9093, [::1]:9093");
+  CHECK(explain(bootstrap, cluster, "").text == "cluster A, with brokers b1:9093, [::1]:9093");
   CHECK(explain(bootstrap, cluster, "A").text == "cluster A");
   CHECK(explain(bootstrap, cluster, "B").verdict == verdict::failed);
 }
 
 TEST_CASE("a topic can be used by who may read or write it, a group by who may read it") {
   CHECK(explain("t", topic_with(may_describe | may_read | may_write)).verdict == verdict::ok);
-  CHECK(explain("t", topic_with(may_describe | may_read)).text == "3 partitions, may be read but not written");
+  CHECK(explain("t", topic_with(may_describe | may_read)).text == "3 partitions, Read allowed, Write denied");
   CHECK(explain("t", topic_with(may_describe | may_write)).verdict == verdict::warning);
   CHECK(explain("t", topic_with(may_describe)).verdict == verdict::failed);
   CHECK(explain("t", topic_with(INT32_MIN)).verdict == verdict::ok);
   protocol::metadata_response::topic unknown;
   unknown.error_code = static_cast<std::int16_t>(broker_errc::unknown_topic_or_partition);
-  CHECK(explain("t", unknown).text == "there is no such topic");
+  CHECK(explain("t", unknown).text == "the topic does not exist");
 
   protocol::describe_groups_response::group group;
   CHECK(explain("g", group).verdict == verdict::ok);
@@ -257,7 +258,7 @@ TEST_CASE("a topic can be used by who may read or write it, a group by who may r
   group.authorized_operations |= may_read;
   CHECK(explain("g", group).verdict == verdict::ok);
   group.error_code = static_cast<std::int16_t>(broker_errc::group_authorization_failed);
-  CHECK(explain("g", group).mend == "let the cluster's administrator allow Read on group g");
+  CHECK(explain("g", group).mend == "ask the cluster's administrator to grant Read on group g");
 }
 
 TEST_CASE("a topic is no use while a partition has no leader, or too few replicas in sync") {
@@ -272,19 +273,18 @@ TEST_CASE("a topic is no use while a partition has no leader, or too few replica
   topic.partitions[1].offline_replicas = {3};
   CHECK(lacks_replicas(topic));
   CHECK(explain("t", topic, 2).verdict == verdict::warning);
-  CHECK(explain("t", topic, 2).text == "t-1 has fewer replicas in sync than it should");
+  CHECK(explain("t", topic, 2).text == "t-1 has out-of-sync replicas");
   topic.partitions[2].isr_nodes = {1};
   const finding written = explain("t", topic, 2);
   CHECK(written.verdict == verdict::failed);
-  CHECK(written.text ==
-        "t-2 has fewer replicas in sync than min.insync.replicas=2, and cannot be written with acks=all");
+  CHECK(written.text == "t-2 has fewer in-sync replicas than min.insync.replicas=2, so writes with acks=all fail");
   CHECK(explain("t", topic).verdict == verdict::warning);
   topic.partitions[0].leader_id = topic.partitions[2].leader_id = -1;
   topic.partitions[0].offline_replicas = {1, 2, 3};
   const finding unled = explain("t", topic, 2);
   CHECK(unled.verdict == verdict::failed);
-  CHECK(unled.text == "t-0, t-2 have no leader, and can be neither read nor written");
-  CHECK(unled.mend == "start the missing brokers: 1, 2, 3");
+  CHECK(unled.text == "t-0, t-2 have no leader and cannot be read or written");
+  CHECK(unled.mend == "start the offline brokers: 1, 2, 3");
 }
 
 TEST_CASE("a broker is known by how it speaks") {

@@ -171,8 +171,8 @@ TEST_CASE("credential_source says where the keys come from that take on a role")
     if (made.start(now) == step::failed) return made.failure().cause();
     return std::string(made.question().text.reveal());
   };
-  CHECK_THAT(begin("env"), Catch::Matchers::Contains("AWS_ACCESS_KEY_ID is missing"));
-  CHECK_THAT(begin("ecs"), Catch::Matchers::Contains("AWS_CONTAINER_CREDENTIALS_FULL_URI is missing"));
+  CHECK_THAT(begin("env"), Catch::Matchers::Contains("AWS_ACCESS_KEY_ID is not set"));
+  CHECK_THAT(begin("ecs"), Catch::Matchers::Contains("AWS_CONTAINER_CREDENTIALS_FULL_URI is not set"));
   CHECK_THAT(begin("ec2"), Catch::Matchers::Contains("PUT /latest/api/token HTTP/1.1\r\nHost: 169.254.169.254\r\n"));
   CHECK_THAT(begin("x"), Catch::Matchers::Contains("the AWS profile x has the credential_source environment"));
   known["AWS_ACCESS_KEY_ID"] = "AKENV";
@@ -193,7 +193,7 @@ TEST_CASE("a profile that this client cannot follow is refused by the setting, a
       {"role_arn = arn:r\nsource_profile = default\nmfa_serial = arn:mfa", "mfa_serial"},
       {"role_arn = arn:r\naws_access_key_id = A\naws_secret_access_key = s", "source_profile"},
       {"role_arn = arn:r\nsource_profile = a\ncredential_source = Environment", "both source_profile"},
-      {"role_arn = arn:r\nsource_profile = default", "leads back"},
+      {"role_arn = arn:r\nsource_profile = default", "creates a cycle"},
       {"role_arn = arn:r\nsource_profile = nobody", "no AWS profile nobody"},
       {"role_arn = arn:r\nsource_profile = default\nduration_seconds = 1h", "duration_seconds"},
       {"web_identity_token_file = /dev/null", "role_arn"},
@@ -387,7 +387,7 @@ TEST_CASE("what a service of AWS refuses is told without any key") {
                         now) == step::failed);
     CHECK(made.failure() == client_errc::authentication_failed);
     CHECK_THAT(made.failure().cause(),
-               Catch::Matchers::StartsWith("the AWS service test answers 403: AccessDenied (") &&
+               Catch::Matchers::StartsWith("the AWS service test returned HTTP 403: AccessDenied (") &&
                    !Catch::Matchers::Contains("arn:kafka"));
   }
   SECTION("a busy service is asked again") {

@@ -109,11 +109,11 @@ TEST_CASE("user and password of a proxy go into its header, and nowhere else") {
 
 TEST_CASE("a proxy that cannot be used is refused by its kind, without its password") {
   const auto [value, words] = GENERATE(table<std::string, std::string>({
-      {"socks5://me:hunter2@p:1080", "https_proxy names a proxy for socks5"},
-      {"https://me:hunter2@p", "https_proxy names a proxy for https"},
-      {"me:hunter2://x", "https_proxy names a proxy of another kind"},
-      {"http://me:hunter2@p:x", "https_proxy has no host and port"},
-      {"http://me:hunter2@", "https_proxy has no host and port"},
+      {"socks5://me:hunter2@p:1080", "https_proxy specifies a proxy with the scheme socks5"},
+      {"https://me:hunter2@p", "https_proxy specifies a proxy with the scheme https"},
+      {"me:hunter2://x", "https_proxy specifies a proxy with an unknown scheme"},
+      {"http://me:hunter2@p:x", "https_proxy must specify a host and port"},
+      {"http://me:hunter2@", "https_proxy must specify a host and port"},
   }));
   std::optional<http_proxy> found;
   const error why = net::find_proxy({}, environment_of({{"https_proxy", value}}), found);

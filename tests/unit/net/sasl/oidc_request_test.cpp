@@ -116,7 +116,7 @@ TEST_CASE("a busy provider says when it is asked again, within ten minutes") {
     net::http_answer answer(net::oidc_peer(client), true);
     (void)answer.received("HTTP/1.1 " + std::string(status) + "\r\n" + header + "\r\nContent-Length: 0\r\n\r\n");
     const error why = answer.refusal({}, now);
-    CHECK((answer.retry_after(now) == 0s) == (why.cause().find("asked again at") == std::string::npos));
+    CHECK((answer.retry_after(now) == 0s) == (why.cause().find("retrying at") == std::string::npos));
     return answer.retry_after(now);
   };
   CHECK(pause("Retry-After: 120") == 2min);
@@ -136,20 +136,20 @@ TEST_CASE("a provider that is busy or broken may be asked again, a refusal is fi
   for (const char* status : {"408 Request Timeout", "429 Too Many Requests", "500 Oops", "503 Later"}) {
     const outcome found = outcome_of(sized(status, "<html>hunter2</html>"));
     CHECK(found.why.retriable());
-    CHECK(found.why.cause() == "token endpoint idp.example answers " + std::string(status).substr(0, 3));
+    CHECK(found.why.cause() == "token endpoint idp.example returned HTTP " + std::string(status).substr(0, 3));
   }
   outcome found =
       outcome_of(sized("401 Unauthorized", R"({"error":"invalid_client","error_description":"No hunter2-%&+ here"})"));
   CHECK(found.why == client_errc::authentication_failed);
-  CHECK(found.why.cause() == "token endpoint idp.example answers 401: invalid_client: No ... here");
+  CHECK(found.why.cause() == "token endpoint idp.example returned HTTP 401: invalid_client: No ... here");
   CHECK(error_parts::remedy_of(found.why) == remedy::token_credentials);
   found = outcome_of(sized("400 Bad Request", R"({"error":"invalid_scope"})"));
   CHECK(error_parts::remedy_of(found.why) == remedy::token_scope);
   found = outcome_of(sized("404 Not Found", "<html>"));
-  CHECK(found.why.cause() == "token endpoint idp.example answers 404; is the URL that of tokens?");
+  CHECK(found.why.cause() == "token endpoint idp.example returned HTTP 404; check the token endpoint URL");
   found = outcome_of("HTTP/1.1 302 Found\r\nLocation: https://evil.example/\r\nContent-Length: 0\r\n\r\n");
   CHECK(found.why == client_errc::authentication_failed);
-  CHECK(found.why.cause().find("leads elsewhere") != std::string::npos);
+  CHECK(found.why.cause().find("redirects are not followed") != std::string::npos);
 }
 
 TEST_CASE("a provider that repeats the credentials of the request does not get them into an error") {
@@ -174,7 +174,7 @@ TEST_CASE("a port for https that gets a request without TLS is told as one") {
     (void)answer.received(received.substr(0, first));
     (void)answer.received(received.substr(first));
     answer.ended();
-    CHECK_THAT(answer.failure().cause(), Catch::Matchers::EndsWith("; the port may be for https"));
+    CHECK_THAT(answer.failure().cause(), Catch::Matchers::EndsWith("; the port may require https"));
   }
   CHECK_THAT(outcome_of("").why.cause(), !Catch::Matchers::Contains("https"));
 }

@@ -102,7 +102,7 @@ TEST_CASE("a first answer that is to another login, or asks too little or too mu
     const auto step = answer_to(transcripts[0], salt);
     CAPTURE(salt.substr(0, 100));
     CHECK(step.failure == client_errc::authentication_failed);
-    CHECK(step.failure.cause().starts_with("SCRAM-SHA-256 login of user: "));
+    CHECK(step.failure.cause().starts_with("SCRAM-SHA-256 authentication as user: "));
     CHECK(step.next.empty());
     return step.failure.cause();
   };
@@ -117,12 +117,12 @@ TEST_CASE("a first answer that is to another login, or asks too little or too mu
   for (const char* count : {"4095", "1000001", "-4096", "4096x", "", "99999999999999999999", "0x1000"}) {
     refused("r=" + one.nonce + "1,s=W22Z,i=" + count);
   }
-  CHECK(refused("e=no-resources") == "SCRAM-SHA-256 login of user: no-resources");
+  CHECK(refused("e=no-resources") == "SCRAM-SHA-256 authentication as user: no-resources");
   CHECK_FALSE(answer_to(one, "r=" + one.nonce + "1,s=W22Z,i=4096,x=later").failure);
 }
 
 TEST_CASE("a refused user name that is not ASCII is told why") {
   const auto login = login_of(user("SCRAM-SHA-256", "andr\xC3\xA9", "pencil"));
   (void)login->start();
-  CHECK(login->explain("Authentication failed").ends_with("only ASCII characters in names of SCRAM users"));
+  CHECK(login->explain("Authentication failed").ends_with("only ASCII characters in SCRAM user names"));
 }

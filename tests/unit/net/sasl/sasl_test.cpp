@@ -30,7 +30,7 @@ TEST_CASE("a refusal names mechanism, user and the broker's reason, not what it 
   CHECK(login->explain("Authentication failed: Invalid username or password") ==
         "PLAIN login of alice: Authentication failed: Invalid username or password");
   CHECK(login->explain("no hunter2-hunter2 here") == "PLAIN login of alice: no ... here");
-  CHECK(login->explain("") == "PLAIN login of alice: the broker gives no reason");
+  CHECK(login->explain("") == "PLAIN authentication as alice: the broker gave no reason");
   // Else the gap would tell what the password is.
   CHECK(login_of(user("PLAIN", "alice", "password"))->explain("wrong password") ==
         "PLAIN login of alice: wrong password");
@@ -45,9 +45,9 @@ TEST_CASE("a refused password that has quotes or white space around it is told w
   const std::string plain = reported("hunter2");
   CHECK(reported("'hunter2") == plain);
   for (const char* password : {"\"hunter2\"", "'hunter2'"})
-    CHECK(reported(password) == plain + "; the quotes around sasl.password count as part of it");
+    CHECK(reported(password) == plain + "; the quotes around sasl.password are part of the password");
   for (const char* password : {" hunter2", "hunter2\t"})
-    CHECK(reported(password) == plain + "; the white space around sasl.password counts as part of it");
+    CHECK(reported(password) == plain + "; the white space around sasl.password is part of the password");
 }
 
 TEST_CASE("a token goes with its extensions, byte for byte as Java's clients send them") {
@@ -65,11 +65,11 @@ TEST_CASE("a refused token is answered with one byte, and the reason that says m
   CHECK_FALSE(step.is_done);
   CHECK_FALSE(step.failure);
   CHECK(step.next.reveal() == "\x01");
-  CHECK(login->explain(R"({"status":"invalid_token"})") == "OAUTHBEARER login: invalid_token");
+  CHECK(login->explain(R"({"status":"invalid_token"})") == "OAUTHBEARER authentication: invalid_token");
   CHECK(login->explain("{\"status\":\"invalid_token\", \"scope\":\"kafka\"}") ==
-        "OAUTHBEARER login: invalid_token (the broker requires the scope kafka)");
-  CHECK(login->explain("Authentication failed") == "OAUTHBEARER login: invalid_token: Authentication failed");
-  CHECK(login->explain("") == "OAUTHBEARER login: invalid_token");
+        "OAUTHBEARER authentication: invalid_token (the broker requires the scope kafka)");
+  CHECK(login->explain("Authentication failed") == "OAUTHBEARER authentication: invalid_token: Authentication failed");
+  CHECK(login->explain("") == "OAUTHBEARER authentication: invalid_token");
   CHECK(login->answered("").failure == client_errc::authentication_failed);
 }
 

@@ -50,9 +50,9 @@ TEST_CASE("a refused certificate is told with what mends it") {
              Contains("\"CN=broker\" expired on 2020-06-01 00:00 UTC"));
   CHECK_THAT(
       refusal_of(make({.name = "broker", .hosts = {"b"}, .valid_from = year(2090)}, &authority()), config, "b").cause(),
-      Contains("is not valid before 2090-06-01 00:00 UTC, and the local clock is at 20"));
+      Contains("is not valid before 2090-06-01 00:00 UTC, and the system time is 20"));
   CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b"}}), config, "b").cause(),
-             Contains("the certificate of b is self-signed") && Contains("give it as ssl.truststore.location"));
+             Contains("the certificate of b is self-signed") && Contains("add it to ssl.truststore.location"));
   const auto other = make({.name = "Other CA", .is_authority = true});
   CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b"}}, &other), config, "b").cause(),
              Contains("issued by \"CN=Other CA\", which is not trusted") && Contains("ssl.truststore.location"));

@@ -198,21 +198,22 @@ TEST_CASE("trusted certificates are read from every kind of file, all of them") 
 
 TEST_CASE("a trust store that cannot be used says why, and what to do") {
   const std::string one = authority().chain_pem;
-  CHECK_THAT(why_no_certificates(given("")), Contains("nothing in it"));
-  CHECK_THAT(why_no_certificates(given("hello")), Contains("neither PEM nor PKCS#12 nor JKS"));
-  CHECK_THAT(why_no_certificates(given("0 but no DER")), Contains("no PKCS#12"));
-  CHECK_THAT(why_no_certificates(given(std::string(authority().key_pem.reveal()))), Contains("no certificate in it"));
+  CHECK_THAT(why_no_certificates(given("")), Contains("it is empty"));
+  CHECK_THAT(why_no_certificates(given("hello")), Contains("not PEM, PKCS#12 or JKS"));
+  CHECK_THAT(why_no_certificates(given("0 but no DER")), Contains("not in PKCS#12 format"));
+  CHECK_THAT(why_no_certificates(given(std::string(authority().key_pem.reveal()))),
+             Contains("no certificate was found"));
   std::string spoilt = one + one;
   spoilt.replace(one.size() + 100, 10, "AAAAAAAAAA");
   CHECK_THAT(why_no_certificates(given(spoilt)), Contains("certificate 2 cannot be read"));
-  CHECK_THAT(why_no_certificates(given(jks({}))), Contains("no certificate in this key store"));
+  CHECK_THAT(why_no_certificates(given(jks({}))), Contains("the key store contains no certificate"));
   CHECK_THAT(why_no_certificates(given(jks({"junk"}))), Contains("cannot be read"));
   const std::string whole = jks({der(one)});
   CHECK_THAT(why_no_certificates(given(whole.substr(0, 200))), Contains("damaged"));
   const std::string locked = pkcs12({one, {}}, planted);
-  CHECK_THAT(why_no_certificates(given(locked)), Contains("it is encrypted: set THE PASSWORD"));
+  CHECK_THAT(why_no_certificates(given(locked)), Contains("the file is encrypted: set THE PASSWORD"));
   CHECK_THAT(why_no_certificates(given(locked, "wrong")),
-             Contains("THE PASSWORD does not open it") && !Contains("wrong"));
+             Contains("THE PASSWORD does not decrypt the file") && !Contains("wrong"));
 }
 
 TEST_CASE("a JKS file that only claims to be large costs nothing") {
@@ -252,16 +253,18 @@ TEST_CASE("a key that cannot be used says why, and never asks on the terminal") 
   const auto made = with_intermediate();
   const std::string key(made.key_pem.reveal());
   const std::string locked = encrypted(made.key_pem) + made.chain_pem;
-  CHECK_THAT(why_no_identity(given(locked)), Contains("the key is encrypted: set THE PASSWORD"));
-  CHECK_THAT(why_no_identity(given(locked, "wrong")), Contains("THE PASSWORD does not open the key"));
-  CHECK_THAT(why_no_identity(given(made.chain_pem)), Contains("no private key in it"));
-  CHECK_THAT(why_no_identity(given(key)), Contains("no certificate in it"));
+  CHECK_THAT(why_no_identity(given(locked)), Contains("the private key is encrypted: set THE PASSWORD"));
+  CHECK_THAT(why_no_identity(given(locked, "wrong")), Contains("THE PASSWORD does not decrypt the private key"));
+  CHECK_THAT(why_no_identity(given(made.chain_pem)), Contains("no private key was found"));
+  CHECK_THAT(why_no_identity(given(key)), Contains("a private key was found, but no certificate"));
   CHECK_THAT(why_no_identity(given(key + authority().chain_pem)),
-             Contains("does not belong to the certificate \"CN=Test CA\""));
+             Contains("does not match the certificate \"CN=Test CA\""));
   CHECK_THAT(why_no_identity(given(jks({der(made.chain_pem)}, true))), Contains("keytool -importkeystore"));
   CHECK_THAT(why_no_identity(given(jks({der(made.chain_pem)}))), Contains("no private key"));
-  CHECK_THAT(why_no_identity(given(pkcs12({made.chain_pem, {}}, ""))), Contains("no private key in this key store"));
-  CHECK_THAT(why_no_identity(given(pkcs12(made, planted), "wrong")), Contains("THE PASSWORD does not open it"));
+  CHECK_THAT(why_no_identity(given(pkcs12({made.chain_pem, {}}, ""))),
+             Contains("the key store contains no private key"));
+  CHECK_THAT(why_no_identity(given(pkcs12(made, planted), "wrong")),
+             Contains("THE PASSWORD does not decrypt the file"));
 }
 
 TEST_CASE("a trust store without a password is read, whatever password is given") {
@@ -282,7 +285,8 @@ TEST_CASE("a private key may have a password of its own, and the error says whic
     INFO(failure);
     REQUIRE_FALSE(failure);
     CHECK(X509_check_private_key(out.chain.front().get(), out.key.get()) == 1);
-    CHECK_THAT(why_no_identity(opened_with("storesecret", "wrong")), Contains("ITS OWN does not open the key"));
+    CHECK_THAT(why_no_identity(opened_with("storesecret", "wrong")),
+               Contains("ITS OWN does not decrypt the private key"));
     CHECK_THAT(why_no_identity(opened_with("storesecret", "")), Contains("set ITS OWN"));
     CHECK(certificates_in(opened_with("storesecret", "")) == 1);
   }
@@ -312,7 +316,7 @@ TEST_CASE("a PKCS#12 file encrypted as long ago is read where OpenSSL still can"
     INFO(failure);
     CHECK_FALSE(failure);
     CHECK(out.chain.size() == 2);
-    CHECK_THAT(why_no_identity(given(file, "wrong")), Contains("THE PASSWORD does not open it"));
+    CHECK_THAT(why_no_identity(given(file, "wrong")), Contains("THE PASSWORD does not decrypt the file"));
     OSSL_PROVIDER_unload(old);
   } else {
     SUCCEED("this OpenSSL has no legacy provider");
@@ -361,12 +365,12 @@ TEST_CASE("PEM is read as people paste it: indented, quoted, with escaped line f
     CHECK_FALSE(failure);
     CHECK(out.chain.size() == 2);
   }
-  CHECK_THAT(why_no_certificates(given(encoded.substr(0, 50))), Contains("no certificate in it"));
+  CHECK_THAT(why_no_certificates(given(encoded.substr(0, 50))), Contains("no certificate was found"));
 }
 
 TEST_CASE("a file that cannot be read is named with its property") {
   net::key_text out;
   CHECK_THAT(net::read_file("ssl.x", "/no/such/file", out).cause(), Contains("ssl.x: /no/such/file: No such file"));
   CHECK_THAT(net::read_file("ssl.x", "/", out).cause(), Contains("ssl.x: /: Is a directory"));
-  CHECK_THAT(net::read_file("ssl.x", "/dev/zero", out).cause(), Contains("more than 16 MiB"));
+  CHECK_THAT(net::read_file("ssl.x", "/dev/zero", out).cause(), Contains("larger than 16 MiB"));
 }

@@ -181,10 +181,11 @@ TEST_CASE("a client certificate is asked for, and refused with the reason") {
   CHECK(outcome(&issued_there).empty());
   CHECK_THAT(outcome(nullptr), Contains("the broker requires a client certificate: set ssl.keystore.location"));
   const auto foreign = make({.name = "stranger"});
-  CHECK_THAT(outcome(&foreign), Contains("refuses our certificate \"CN=stranger\"") && Contains("an authority that"));
+  CHECK_THAT(outcome(&foreign),
+             Contains("rejected our certificate \"CN=stranger\"") && Contains("issued by a CA that"));
   const auto old =
       make({.name = "old", .valid_until = std::chrono::sys_days(std::chrono::year(2021) / 1 / 1)}, &authority());
-  CHECK_THAT(outcome(&old), Contains("refuses our certificate \"CN=old\", which expired on 2021-01-01"));
+  CHECK_THAT(outcome(&old), Contains("rejected our certificate \"CN=old\", which expired on 2021-01-01"));
 }
 
 TEST_CASE("versions and cipher suites that nobody shares are told by the setting") {
@@ -281,10 +282,10 @@ TEST_CASE("a server of another protocol is told by its first bytes") {
     CHECK(client.failure() == client_errc::not_kafka);
     return client.failure().cause();
   };
-  CHECK_THAT(failure("HTTP/1.1 400 Bad Request\r\n"), Contains("does not use TLS: it began with \"HTTP/1.1\""));
+  CHECK_THAT(failure("HTTP/1.1 400 Bad Request\r\n"), Contains("does not use TLS: its first bytes were \"HTTP/1.1\""));
   CHECK_THAT(failure("S"), Contains("\"S\""));
   CHECK_THAT(failure(std::string_view("\0\0\0\x10", 4)), Contains("00 00 00 10") && Contains("security.protocol"));
-  CHECK_THAT(failure("ol\xC3\xA9"), Contains("began with 6f 6c c3 a9"));
+  CHECK_THAT(failure("ol\xC3\xA9"), Contains("first bytes were 6f 6c c3 a9"));
 }
 
 TEST_CASE("a client that speaks no TLS gets the alert that Kafka sends") {
@@ -301,7 +302,7 @@ TEST_CASE("a transport that ends before the first answer points to a plain port"
   tls_channel client(client_with(trusting(authority())), "b");
   client.start();
   CHECK(client.ended_early() == client_errc::connection_lost);
-  CHECK_THAT(client.ended_early().cause(), Contains("the port probably is a plain one"));
+  CHECK_THAT(client.ended_early().cause(), Contains("this is probably a plaintext port"));
   give(client, "\x16\x03\x03");
   CHECK_THAT(client.ended_early().cause(), Contains("during the TLS handshake") && !Contains("plain"));
 }

@@ -102,7 +102,8 @@ TEST_CASE("files that do not fit each other yet leave the old ones in use, with 
   files.renew("user.crt", new_user.chain_pem);
   error warning;
   CHECK(source.current(start + 2s, warning) == first);
-  CHECK_THAT(warning.cause(), Contains("the former ones stay in use") && Contains("does not belong to"));
+  CHECK_THAT(warning.cause(),
+             Contains("the previous ones remain in use") && Contains("does not match the certificate"));
   CHECK(source.current(start + 4s, warning) == first);
   CHECK_FALSE(warning);
   files.renew("user.key", new_user.key_pem.reveal());
@@ -118,7 +119,7 @@ TEST_CASE("a folder of authorities is read file by file, whatever else lies in i
   const auto other = make({.name = "Other CA", .is_authority = true});
   security_config config;
   config.ca_location = files.at("");
-  CHECK_THAT(why_not(config), Contains("ssl.truststore.location") && Contains("no file in the folder"));
+  CHECK_THAT(why_not(config), Contains("ssl.truststore.location") && Contains("no file in the directory"));
   files.renew("README", "hello");
   files.renew("a.pem", authority().chain_pem);
   files.renew("b.pem", other.chain_pem);
