@@ -52,8 +52,8 @@ add_library(asio_kafka_rdkafka SHARED
   produce/producer_statistics.cpp
   produce/sent_messages.cpp
   produce/transactions.cpp
+  share/share_consumer.cpp
   share/share_functions.cpp
-  share/sharing.cpp
   statistics.cpp
   topic_functions.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)

@@ -127,7 +127,7 @@ int rd_kafka_queue_poll_callback(rd_kafka_queue_t* queue, int timeout_ms) {
   return serve(*queue->client, *queue->to, timeout_ms);
 }
 rd_kafka_event_t* rd_kafka_queue_poll(rd_kafka_queue_t* queue, int timeout_ms) {
-  patience wait(timeout_ms);
+  call_timeout wait(timeout_ms);
   while (true) {
     rd_kafka_message_t* message = nullptr;
     op_ptr other;

@@ -154,7 +154,7 @@ std::size_t queue::take_now(rd_kafka_message_t** to, std::size_t max, bool takes
   return 0;
 }
 
-std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other) {
+std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& wait, op_ptr& other) {
   was_polled_.store(true, std::memory_order_relaxed);
   if (wait.is_none() && !may_have_some_.load(std::memory_order_acquire)) return 0;
   target at(*this);
@@ -177,7 +177,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, patience& wait
   }
 }
 
-op_ptr queue::pop_event(patience wait) {
+op_ptr queue::pop_event(call_timeout wait) {
   op_ptr out;
   (void)take(nullptr, 0, wait, out);
   return out;

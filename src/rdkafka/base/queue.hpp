@@ -63,10 +63,10 @@ using op_ptr = std::unique_ptr<rd_kafka_op_s>;
 /// When `timeout_ms` from now is over; negative: never.
 [[nodiscard]] steady_time until(int timeout_ms) noexcept;
 
-/// The time limit of a call. Reads the clock only if the call has to wait.
-class patience {
+/// The timeout of one call. Reads the clock only if the call has to wait.
+class call_timeout {
  public:
-  explicit patience(int timeout_ms) noexcept : timeout_ms_(timeout_ms) {}
+  explicit call_timeout(int timeout_ms) noexcept : timeout_ms_(timeout_ms) {}
   [[nodiscard]] bool is_none() const noexcept { return timeout_ms_ == 0; }
   [[nodiscard]] steady_time end() noexcept { return end_ == steady_time{} ? end_ = until(timeout_ms_) : end_; }
 
@@ -87,9 +87,9 @@ class queue : public std::enable_shared_from_this<queue> {
   /// Waits until `max` messages are there, and takes them all at once; fewer when the time is over, or after
   /// interrupt(). Returns no message if `other` gets an element that is none.
   /// With `max` 0, messages stay where they are; only an error about no partition is taken, if there is a `to`.
-  [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, patience& wait, op_ptr& other);
+  [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, call_timeout& wait, op_ptr& other);
   /// The oldest element that is no message; null: none came.
-  [[nodiscard]] op_ptr pop_event(patience wait);
+  [[nodiscard]] op_ptr pop_event(call_timeout wait);
 
   /// Whoever waits returns, or else the next call that finds nothing.
   void interrupt();

@@ -23,7 +23,7 @@ consumer_role* member_of(const rd_kafka_t* client) {
 /// does not end the calls for batches.
 std::size_t take(consumer_role& from, queue& queue, rd_kafka_message_t** to, std::size_t max, int timeout_ms,
                  bool is_batch = false) {
-  patience wait(timeout_ms);
+  call_timeout wait(timeout_ms);
   while (max > 0) {
     op_ptr other;
     if (const std::size_t count = queue.take(to, max, wait, other); count > 0) {
@@ -169,7 +169,7 @@ rd_kafka_resp_err_t rd_kafka_commit_queue(
   const queue_ptr to = queue ? queue->to : std::make_shared<kafka::rdkafka::queue>(client);
   consumer_of(*client)->commit(offsets, {to, call, opaque});
   if (queue) return RD_KAFKA_RESP_ERR_NO_ERROR;
-  const op_ptr result = to->pop_event(patience(-1));
+  const op_ptr result = to->pop_event(call_timeout(-1));
   result->serve();
   return result->error_code();
 }

@@ -211,7 +211,7 @@ rd_kafka_resp_err_t consumer_role::stop_simple(const topic_partition& where) {
     if (of->begin != RD_KAFKA_OFFSET_STORED || last->elems->offset < 0) return written;
     commits_.commit(std::move(last), {result});
   }
-  (void)result->pop_event(patience(-1));
+  (void)result->pop_event(call_timeout(-1));
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -278,7 +278,7 @@ rd_kafka_resp_err_t consumer_role::close() {
   const auto own = std::make_shared<queue>(&context_.client);
   if (const rd_kafka_resp_err_t why = begin_close(own); why != RD_KAFKA_RESP_ERR_NO_ERROR) return why;
   while (!is_closed()) (void)serve(context_.client, *own, 100);
-  while (const op_ptr rest = own->pop_event(patience(0))) rest->serve();
+  while (const op_ptr rest = own->pop_event(call_timeout(0))) rest->serve();
   context_.messages->forward(nullptr);
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }

@@ -101,7 +101,7 @@ int kafka::rdkafka::serve(rd_kafka_t& client, queue& from, int timeout_ms) {
   yields = false;
   // What callbacks cause belongs to the next call, or this one might never end.
   for (std::size_t left = 1; left > 0 && !yields; --left, ++count) {
-    patience wait(count == 0 ? timeout_ms : 0);
+    call_timeout wait(count == 0 ? timeout_ms : 0);
     rd_kafka_message_t* message = nullptr;
     op_ptr next;
     if (from.take(has_listener ? &message : nullptr, messages_max, wait, next) == 0 && !next) break;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of share consumers: they check their arguments, and who may call.
 #include "rdkafka/base/errors.hpp"
-#include "rdkafka/share/sharing.hpp"
+#include "rdkafka/share/share_consumer.hpp"
 
 using namespace kafka::rdkafka;
 

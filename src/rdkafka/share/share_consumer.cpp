@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "rdkafka/share/sharing.hpp"
+#include "rdkafka/share/share_consumer.hpp"
 
 #include <algorithm>
 #include <stdexcept>
