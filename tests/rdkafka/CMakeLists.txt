@@ -52,10 +52,10 @@ set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PR
 add_test(NAME rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/called_functions.py" $<TARGET_FILE:asio_kafka_rdkafka>
     $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions>)
-add_test(NAME rdkafka/the_page_of_properties_says_what_the_code_does
+add_test(NAME rdkafka/the_properties_page_matches_the_code
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/properties_test.py")
 set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
-  rdkafka/the_page_of_properties_says_what_the_code_does PROPERTIES LABELS rdkafka)
+  rdkafka/the_properties_page_matches_the_code PROPERTIES LABELS rdkafka)
 
 if(TARGET asio_kafka_audit AND KAFKA_INSTALL AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   foreach(class IN ITEMS Replacing NothingElse Checking)

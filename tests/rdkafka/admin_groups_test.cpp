@@ -149,7 +149,7 @@ TEST_CASE("the offsets of a group can be altered, listed and deleted") {
   CHECK(!in.brokers.committed_offset("g", "t", 0));
 }
 
-TEST_CASE("a call for the offsets of a group fails as a whole for a negative offset, or an error of the group") {
+TEST_CASE("a group offsets call fails as a whole for a negative offset or a group error") {
   const administered in({.broker_configs = {{"authorizer.class.name", "any"}}});
   rd_kafka_AlterConsumerGroupOffsets_t* wanted = rd_kafka_AlterConsumerGroupOffsets_new("g", list_of({{0, -1}}).get());
   in.result(invalid_arg, rd_kafka_AlterConsumerGroupOffsets, &wanted, 1U, nullptr);

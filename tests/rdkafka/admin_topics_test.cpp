@@ -125,7 +125,7 @@ TEST_CASE("CreatePartitions adds partitions on the chosen brokers, and never rem
         RD_KAFKA_RESP_ERR_INVALID_PARTITIONS);
 }
 
-TEST_CASE("DeleteRecords raises the start of a log, and tells an unknown partition from an unknown topic") {
+TEST_CASE("DeleteRecords advances the log start offset, and distinguishes an unknown partition from an unknown topic") {
   const administered in;
   const auto before = list_of({{0, 2}, {1, 9}, {77, 1}});
   rd_kafka_topic_partition_list_add(before.get(), "none", 0)->offset = 1;
@@ -240,7 +240,7 @@ TEST_CASE("IncrementalAlterConfigs keeps other settings of a topic, and AlterCon
   CHECK(rd_kafka_ConfigEntry_is_default(described_setting(in, "retention.ms").entry) == 1);
 }
 
-TEST_CASE("a call for the settings of a broker fails as a whole if the name is no id") {
+TEST_CASE("a config call for a broker fails as a whole if the resource name is not a broker id") {
   const administered in;
   rd_kafka_ConfigResource_t* broker = rd_kafka_ConfigResource_new(RD_KAFKA_RESOURCE_BROKER, "first");
   in.result(invalid_arg, rd_kafka_DescribeConfigs, &broker, 1U, nullptr);
@@ -249,7 +249,7 @@ TEST_CASE("a call for the settings of a broker fails as a whole if the name is n
   rd_kafka_ConfigResource_destroy(broker);
 }
 
-TEST_CASE("an admin call goes to the broker of its options") {
+TEST_CASE("an admin call is sent to the broker that its options specify") {
   const administered in({.nodes = 3});
   const auto options = in.options(RD_KAFKA_ADMIN_OP_DESCRIBECONFIGS);
   REQUIRE(rd_kafka_AdminOptions_set_broker(options.get(), 3, nullptr, 0) == no_error);

@@ -7,7 +7,7 @@
 namespace kafka::rdkafka_tests {
 namespace {
 
-TEST_CASE("what is stored is committed after a seek, too") {
+TEST_CASE("a stored offset is still committed after a seek") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = brokers.consumer({{"enable.auto.offset.store", "false"}});
@@ -59,7 +59,7 @@ TEST_CASE("a commit for a partition that does not exist fails after three reques
   CHECK(request_times(brokers, offset_commit_api).size() == 3);
 }
 
-TEST_CASE("a commit that meets a rebalance fails, and is not sent in the next generation") {
+TEST_CASE("a commit during a rebalance fails, and is not resent in the next generation") {
   const cluster brokers;
   brokers.fill(1);
   const auto client = quiet_consumer(brokers, {{"enable.auto.commit", "false"}});
@@ -71,7 +71,7 @@ TEST_CASE("a commit that meets a rebalance fails, and is not sent in the next ge
   CHECK(next_message(client.get())->offset == 0);
 }
 
-TEST_CASE("the progress of run_parallel is removed before the first message is returned") {
+TEST_CASE("the run_parallel metadata of a committed offset is cleared before the first message is returned") {
   const cluster brokers;
   brokers.fill(5);
   const auto client = brokers.consumer({{"enable.auto.commit", "false"}});
@@ -87,7 +87,7 @@ TEST_CASE("the progress of run_parallel is removed before the first message is r
   CHECK(found->elems->metadata_size == 0);
 }
 
-TEST_CASE("a member that polled too late does not move the offsets of its empty group back") {
+TEST_CASE("a member that polled too late does not rewind the offsets of its empty group") {
   const cluster brokers;
   brokers.fill(5);
   const auto late = brokers.consumer({{"session.timeout.ms", "1000"},
@@ -108,7 +108,7 @@ TEST_CASE("a member that polled too late does not move the offsets of its empty 
   REQUIRE(committed_offset(brokers) == 5);
 }
 
-TEST_CASE("closing reports a commit if something is stored, and only then") {
+TEST_CASE("closing reports a commit only if an offset was stored") {
   const bool reads = GENERATE(false, true);
   const cluster brokers;
   brokers.fill(1);

@@ -27,7 +27,7 @@ std::map<std::string, std::string> dump_of(const char** (*dump)(Conf*, std::size
   return out;
 }
 
-TEST_CASE("a client is made with each value that librdkafka accepts, which is shown in its normal form") {
+TEST_CASE("a client can be created with each value that librdkafka accepts, and shows it in normalized form") {
   rd_kafka_global_init();
   struct example {
     const char* name;
@@ -54,7 +54,7 @@ TEST_CASE("a client is made with each value that librdkafka accepts, which is sh
   }
 }
 
-TEST_CASE("values out of range, and the settings that the page lists as refused, are invalid") {
+TEST_CASE("out-of-range values and the settings documented as unsupported are rejected") {
   const auto conf = keep(rd_kafka_conf_new(), rd_kafka_conf_destroy);
   for (const auto& [name, value] : properties{{"linger.ms", "-0.5"},
                                               {"linger.ms", "900000.5"},
@@ -88,7 +88,7 @@ TEST_CASE("a copy of a configuration has its properties, except those with a pre
   CHECK(size == sizeof "consistent_random");
 }
 
-TEST_CASE("what functions have set is shown as a property") {
+TEST_CASE("values set through setter functions are shown as properties") {
   rd_kafka_conf_t* const conf = conf_of({{"log_level", "0"}});
   int mark = 0;
   CHECK(shown(conf, "opaque") == "(unknown)");
@@ -105,7 +105,7 @@ TEST_CASE("what functions have set is shown as a property") {
   CHECK(rd_kafka_type(client.get()) == RD_KAFKA_CONSUMER);
 }
 
-TEST_CASE("the library lists its properties, its contexts of debugging and its version") {
+TEST_CASE("the library lists its properties, debug contexts and version") {
   char* bytes = nullptr;
   std::size_t size = 0;
   std::FILE* const to = open_memstream(&bytes, &size);
@@ -172,7 +172,7 @@ TEST_CASE("no dump shows a key that was passed in memory, nor ssl.key.pem of a r
   CHECK(reach(make_client(RD_KAFKA_PRODUCER, rd_kafka_conf_dup(rd_kafka_conf(client.get()))).get()) == no_error);
 }
 
-TEST_CASE("an authority that is passed in memory replaces those of the properties") {
+TEST_CASE("a CA certificate passed in memory replaces those from the properties") {
   const fake_cluster brokers({.security = {.protocol = security_protocol::ssl}});
   const std::string other = fake_cluster({.security = {.protocol = security_protocol::ssl}}).ca_pem();
   rd_kafka_conf_t* const conf =

@@ -115,7 +115,7 @@ TEST_CASE("with client.dns.lookup, a bootstrap server is replaced by the canonic
 }
 
 #if KAFKA_WITH_TLS
-TEST_CASE("the files of certificates and keys may be removed once the client is made") {
+TEST_CASE("certificate and key files may be removed once the client is created") {
   const fake_cluster brokers(
       {.security = {.protocol = security_protocol::ssl, .client_auth = fake_client_auth::required}});
   const fake_client_certificate own = brokers.make_client_certificate();
@@ -147,7 +147,7 @@ TEST_CASE("a key that is given as text wins over the one in a file") {
   CHECK(reach(client.get()) == no_error);
 }
 
-TEST_CASE("a client with an empty folder of authorities is made, and trusts no broker unless its callback does") {
+TEST_CASE("a client with an empty CA directory is created, and trusts no broker unless its callback does") {
   const fake_cluster brokers({.security = {.protocol = security_protocol::ssl}});
   std::string folder = std::filesystem::temp_directory_path() / "authorities-XXXXXX";
   REQUIRE(::mkdtemp(folder.data()));
@@ -165,7 +165,7 @@ TEST_CASE("a client with an empty folder of authorities is made, and trusts no b
 }
 #endif
 
-TEST_CASE("a client logs in with the credentials that were set last, and logs no password") {
+TEST_CASE("a client authenticates with the most recently set credentials, and logs no password") {
   const fake_cluster brokers(
       {.security = {.protocol = security_protocol::sasl_plaintext, .users = {{"ann", "sesame"}}}});
   rd_kafka_conf_t* const conf = conf_for(brokers, {{"security.protocol", "sasl_plaintext"},
@@ -237,7 +237,7 @@ TEST_CASE("the background thread calls the token callback of a client that never
   CHECK(reach(client.get()) == no_error);
 }
 
-TEST_CASE("the SASL queue asks for a token, and a failure to get one is an error event") {
+TEST_CASE("the SASL queue requests a token, and a failure to get one is an error event") {
   const fake_cluster brokers(with_tokens());
   rd_kafka_conf_t* const conf = token_conf(brokers);
   REQUIRE(rd_kafka_conf_set(conf, "enable_sasl_queue", "true", nullptr, 0) == RD_KAFKA_CONF_OK);

@@ -9,7 +9,7 @@
 namespace kafka::rdkafka_tests {
 namespace {
 
-TEST_CASE("results and callbacks come before the messages that wait") {
+TEST_CASE("results and callbacks are served before queued messages") {
   const cluster brokers;
   brokers.fill(100);
   const auto client = brokers.consumer();
@@ -36,7 +36,7 @@ TEST_CASE("a callback that yields gets no further message in the same call") {
   REQUIRE(rd_kafka_consume_callback_queue(queue.get(), 0, yield_at_third, nullptr) == 7);
 }
 
-TEST_CASE("the application may take its partitions later than it hears of them") {
+TEST_CASE("the application may call assign some time after it receives the rebalance event") {
   const cluster brokers;
   brokers.fill(5);
   rd_kafka_conf_t* const conf = brokers.conf({{"group.id", "g"}, {"auto.offset.reset", "earliest"}});
@@ -53,7 +53,7 @@ TEST_CASE("the application may take its partitions later than it hears of them")
   REQUIRE(next_message(client.get())->offset == 0);
 }
 
-TEST_CASE("the same subscription again is answered with the same assignment") {
+TEST_CASE("repeating a subscription results in the same assignment") {
   const cluster brokers(2);
   rd_kafka_conf_t* const conf = brokers.conf({{"group.id", "g"}});
   rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
@@ -75,7 +75,7 @@ TEST_CASE("the same subscription again is answered with the same assignment") {
   answer(true);
 }
 
-TEST_CASE("a pattern gets a new topic as soon as the application has seen it") {
+TEST_CASE("a pattern subscription includes a new topic as soon as the application has seen it") {
   const cluster brokers;
   const auto client = brokers.consumer();
   const auto comes_to_read = [&](int count) {
@@ -106,7 +106,7 @@ TEST_CASE("an offset that is found by time has the leader epoch of its record") 
   REQUIRE(rd_kafka_topic_partition_get_leader_epoch(wanted->elems) == 0);
 }
 
-TEST_CASE("an offset that is stored by hand is committed with its metadata") {
+TEST_CASE("a manually stored offset is committed with its metadata") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = brokers.consumer({{"enable.auto.offset.store", "false"}, {"enable.auto.commit", "false"}});
@@ -124,7 +124,7 @@ TEST_CASE("an offset that is stored by hand is committed with its metadata") {
   REQUIRE(std::string_view(static_cast<const char*>(found->elems[0].metadata), found->elems[0].metadata_size) == note);
 }
 
-TEST_CASE("nobody hears of the end of a partition that is read from elsewhere by now") {
+TEST_CASE("a queued end-of-partition event is dropped when the partition is reassigned at another offset") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = brokers.consumer({{"enable.partition.eof", "true"}});
@@ -136,7 +136,7 @@ TEST_CASE("nobody hears of the end of a partition that is read from elsewhere by
   REQUIRE(next_message(client.get())->offset == 5);
 }
 
-TEST_CASE("a consumer that never found a broker is destroyed soon") {
+TEST_CASE("a consumer that never reached a broker is destroyed promptly") {
   const auto begin = std::chrono::steady_clock::now();
   {
     const auto client = make_client(
@@ -147,7 +147,7 @@ TEST_CASE("a consumer that never found a broker is destroyed soon") {
   REQUIRE(std::chrono::steady_clock::now() - begin < std::chrono::seconds(10));
 }
 
-TEST_CASE("offsets are stored only for partitions that are assigned, and nothing stored is nothing to commit") {
+TEST_CASE("offsets are stored only for assigned partitions, and without a stored offset nothing is committed") {
   const cluster brokers(2);
   const auto client = brokers.consumer({{"enable.auto.offset.store", "false"}});
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
@@ -157,7 +157,7 @@ TEST_CASE("offsets are stored only for partitions that are assigned, and nothing
   REQUIRE(other->elems[0].err != 0);
 }
 
-TEST_CASE("what was handed over is committed without further polls") {
+TEST_CASE("offsets of returned messages are auto-committed without further polls") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = brokers.consumer({{"auto.commit.interval.ms", "20"}});
@@ -168,7 +168,7 @@ TEST_CASE("what was handed over is committed without further polls") {
       [&] { return rd_kafka_committed(client.get(), found.get(), 30'000) == 0 && found->elems[0].offset == 3; }));
 }
 
-TEST_CASE("a partition with a queue of its own leaves the others to the consumer's queue") {
+TEST_CASE("forwarding one partition to its own queue leaves the others on the consumer queue") {
   const cluster brokers(2);
   brokers.fill(1, 0);
   brokers.fill(1, 1);
@@ -183,7 +183,7 @@ TEST_CASE("a partition with a queue of its own leaves the others to the consumer
   REQUIRE(rd_kafka_consumer_poll(client.get(), 0) == nullptr);
 }
 
-TEST_CASE("the simple consumer reads the tail of a partition and hears of its end") {
+TEST_CASE("the simple consumer reads the tail of a partition and receives the end-of-partition event") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = make_client(RD_KAFKA_CONSUMER, brokers.conf({{"enable.partition.eof", "true"}}));
@@ -234,7 +234,7 @@ TEST_CASE("a share consumer sends the last acknowledgement of each record with t
   rd_kafka_messages_destroy(second);
 }
 
-TEST_CASE("a program that polls only for callbacks hears that its topic is missing") {
+TEST_CASE("an application that polls only for callbacks gets an error for a missing topic") {
   const cluster brokers;
   int heard = 0;
   rd_kafka_conf_t* const conf = brokers.conf({{"group.id", "g"}});
@@ -247,7 +247,7 @@ TEST_CASE("a program that polls only for callbacks hears that its topic is missi
   REQUIRE(heard == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
 }
 
-TEST_CASE("a paused partition continues behind the last message that was handed over") {
+TEST_CASE("a paused partition resumes after the last returned message") {
   const cluster brokers;
   brokers.fill(10);
   const auto client = brokers.consumer();

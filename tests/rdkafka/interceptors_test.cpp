@@ -59,7 +59,7 @@ rd_kafka_conf_res_t take_own_property(rd_kafka_conf_t*, const char* name, const 
   return RD_KAFKA_CONF_OK;
 }
 
-TEST_CASE("an interceptor takes properties of its own, and hears of copies and of the end of its configuration") {
+TEST_CASE("an interceptor accepts its own properties, and is notified when its configuration is copied or destroyed") {
   tally heard;
   rd_kafka_conf_t* const conf = rd_kafka_conf_new();
   REQUIRE(rd_kafka_conf_interceptor_add_on_conf_set(conf, "tracer", take_own_property, &heard) == no_error);
@@ -110,7 +110,7 @@ rd_kafka_resp_err_t add_interceptors(rd_kafka_t* client, const rd_kafka_conf_t*,
       client, "t", [](auto*, auto, const char*, void* to) { return tally::note(to, "exit"); }, heard);
 }
 
-TEST_CASE("the interceptors of a consumer hear of its threads, requests, messages, commits and end") {
+TEST_CASE("consumer interceptors are notified of threads, requests, messages, commits and destruction") {
   const cluster brokers;
   brokers.fill(1);
   tally heard;
@@ -167,7 +167,7 @@ TEST_CASE("with log.queue, the lines of the log are events in the chosen queue")
   CHECK(rd_kafka_event_debug_contexts(event.get(), contexts, sizeof contexts) == 0);
 }
 
-TEST_CASE("the ready loggers write facility and line to standard error and to syslog") {
+TEST_CASE("the built-in loggers write the facility and message to standard error and to syslog") {
   const auto file = keep(std::tmpfile(), std::fclose);
   const int before = ::dup(STDERR_FILENO);
   ::dup2(::fileno(file.get()), STDERR_FILENO);
@@ -198,7 +198,7 @@ TEST_CASE("the background callback gets the result of an admin call, and may mak
   CHECK(eventually([&] { return results == 2; }));
 }
 
-TEST_CASE("the throttle callback hears how long a broker holds the client back") {
+TEST_CASE("the throttle callback receives the broker's throttle time") {
   fake_cluster brokers;
   brokers.throttle(api_key::produce, std::chrono::milliseconds(7));
   int heard_ms = 0;

@@ -14,7 +14,7 @@ auto count_of(const char* folder) {
   return std::distance(std::filesystem::directory_iterator(folder), {});
 }
 
-TEST_CASE("a thousand clients that were made, used and destroyed leave no thread and no descriptor") {
+TEST_CASE("creating, using and destroying a thousand clients leaks no thread or descriptor") {
   const auto descriptors = count_of("/proc/self/fd");
   {
     const cluster brokers;
@@ -30,7 +30,7 @@ TEST_CASE("a thousand clients that were made, used and destroyed leave no thread
   REQUIRE(count_of("/proc/self/fd") == descriptors);
 }
 
-TEST_CASE("messages, topics and queues may end after their client") {
+TEST_CASE("messages, topics and queues may outlive their client") {
   const cluster brokers;
   brokers.fill(3);
   auto client = brokers.consumer();
@@ -43,7 +43,7 @@ TEST_CASE("messages, topics and queues may end after their client") {
   REQUIRE(std::string_view(rd_kafka_topic_name(message->rkt)) == "t");
 }
 
-TEST_CASE("the last that an interceptor hears of a broker is that it is down") {
+TEST_CASE("the last broker state reported to an interceptor is down") {
   const cluster brokers;
   std::string last;
   rd_kafka_conf_t* const conf = brokers.conf();
@@ -147,7 +147,7 @@ TEST_CASE("members with rebalance callbacks divide a topic, and closing revokes 
   REQUIRE(next_message(second.get())->offset == 1);
 }
 
-TEST_CASE("messages can be sent while the objects of their thread are destroyed") {
+TEST_CASE("messages can be sent while the sending thread's objects are being destroyed") {
   const cluster brokers;
   const auto client = brokers.producer();
   struct farewell {
@@ -181,7 +181,7 @@ TEST_CASE("a client outlives a callback that tries to destroy it") {
   }
 }
 
-TEST_CASE("an open admin call gets the result _DESTROY when its client is destroyed at once") {
+TEST_CASE("a pending admin call completes with _DESTROY when its client is destroyed immediately") {
   constexpr int clients = 200;
   std::atomic<int> results{0};
   for (int round = 0; round < clients; ++round) {
@@ -198,7 +198,7 @@ TEST_CASE("an open admin call gets the result _DESTROY when its client is destro
   REQUIRE(results == clients);
 }
 
-TEST_CASE("a header stays where it is while others come and go") {
+TEST_CASE("a header keeps its address while other headers are added and removed") {
   rd_kafka_headers_t* const headers = rd_kafka_headers_new(0);
   REQUIRE(rd_kafka_header_add(headers, "first", -1, nullptr, 0) == 0);
   REQUIRE(rd_kafka_header_add(headers, "id", -1, "7", -1) == 0);

@@ -67,7 +67,7 @@ TEST_CASE("metadata of the mock cluster show the leaders and errors that were se
   CHECK(metadata_of(client)->topic_cnt == 0);
 }
 
-TEST_CASE("the mock cluster answers with planned errors in their order, until they are cleared") {
+TEST_CASE("the mock cluster returns injected errors in order until they are cleared") {
   const cluster in;
   const auto client = in.consumer({{"log_level", "0"}});
   const std::int16_t key = number_of(api_key::offset_commit);

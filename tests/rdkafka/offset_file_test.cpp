@@ -62,14 +62,14 @@ TEST_CASE("a simple consumer continues from its offset file, and writes it when 
   REQUIRE(reader.text_of("t-0-a%2Fb.offset") == "8\n");
 }
 
-TEST_CASE("an offset file is made and kept up to date without a group") {
+TEST_CASE("an offset file is created and kept up to date without a group") {
   file_reader reader;
   reader.start();
   REQUIRE(reader.next() == 0);
   REQUIRE(eventually([&] { return reader.text_of("t-0.offset") == "1\n"; }));
 }
 
-TEST_CASE("a damaged offset file is reported, and auto.offset.reset decides") {
+TEST_CASE("a damaged offset file is reported, and auto.offset.reset applies") {
   const bool resets = GENERATE(true, false);
   file_reader reader;
   std::ofstream(reader.folder + "/t-0.offset") << "seven";

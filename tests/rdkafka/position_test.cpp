@@ -55,7 +55,7 @@ struct interrupted_consumer {
   owned<rd_kafka_queue_t> queue;
 };
 
-TEST_CASE("pauses while several threads poll skip and repeat no message") {
+TEST_CASE("pausing while several threads poll neither skips nor repeats a message") {
   constexpr int count = 20'000;
   const cluster brokers;
   brokers.fill(count);
@@ -83,7 +83,7 @@ TEST_CASE("pauses while several threads poll skip and repeat no message") {
   CHECK(position_in(client.get()) == count);
 }
 
-TEST_CASE("a pause while a batch is gathered keeps the end after the last message") {
+TEST_CASE("a pause while a batch is being collected keeps the end-of-partition event after the last message") {
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {{"enable.partition.eof", "true"}});
@@ -95,7 +95,7 @@ TEST_CASE("a pause while a batch is gathered keeps the end after the last messag
   CHECK(offsets == std::vector<std::int64_t>{0, 1, 2, -3, 3});
 }
 
-TEST_CASE("a pause skips nothing when one poll has overtaken a batch that is gathered") {
+TEST_CASE("a pause skips nothing when a poll has overtaken a batch that is being collected") {
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {});
@@ -111,7 +111,7 @@ TEST_CASE("a pause skips nothing when one poll has overtaken a batch that is gat
   CHECK(offsets == std::vector<std::int64_t>{0, 1, 2, 3, 4});
 }
 
-TEST_CASE("messages of a batch that is gathered are not committed, and not returned after a seek") {
+TEST_CASE("messages of a batch that is being collected are not committed, and not returned after a seek") {
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {});
@@ -157,7 +157,7 @@ TEST_CASE("a partition that has reached its end reports it again after a pause")
   }
 }
 
-TEST_CASE("a stream whose gaps are shorter than the wait of a fetch has no end, but an idle partition beside it has") {
+TEST_CASE("end of partition is reported for an idle partition, but not for one with gaps shorter than the fetch wait") {
   const cluster brokers(2);
   const auto producer = brokers.producer({{"linger.ms", "0"}});
   const auto client = quiet_consumer(brokers, {{"enable.partition.eof", "true"}, {"fetch.wait.max.ms", "20000"}});
@@ -176,7 +176,7 @@ TEST_CASE("a stream whose gaps are shorter than the wait of a fetch has no end, 
   CHECK(ends == std::array{0, 1});
 }
 
-TEST_CASE("the watermarks are known when the end is reported to a consumer that began there") {
+TEST_CASE("the watermarks are known when end of partition is reported to a consumer that started at the end") {
   const cluster brokers;
   brokers.fill(7);
   const auto client = quiet_consumer(
@@ -190,7 +190,7 @@ TEST_CASE("the watermarks are known when the end is reported to a consumer that 
   CHECK((low == 0 && high == 7));
 }
 
-TEST_CASE("the position passes the marker of a transaction with the last message") {
+TEST_CASE("the position advances past the transaction marker with the last message") {
   const cluster brokers;
   const auto producer = brokers.producer({{"transactional.id", "x"}});
   REQUIRE(rd_kafka_init_transactions(producer.get(), 30'000) == nullptr);
@@ -220,7 +220,7 @@ TEST_CASE("an assigned partition is reported as unknown when its topic stays del
   CHECK(notice->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
 }
 
-TEST_CASE("a failed fetch is repeated after the configured back-off") {
+TEST_CASE("a failed fetch is retried after the configured backoff") {
   const cluster brokers;
   brokers.fill(1);
   rd_kafka_mock_push_request_errors(brokers.brokers.get(), fetch_api, 2, RD_KAFKA_RESP_ERR_KAFKA_STORAGE_ERROR,

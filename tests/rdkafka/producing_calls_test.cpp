@@ -45,7 +45,7 @@ TEST_CASE("headers keep their order, repeated names and null values, and a copy 
   rd_kafka_headers_destroy(copy);
 }
 
-TEST_CASE("the fields of produceva reach the consumer, whose message gives up and takes headers") {
+TEST_CASE("the fields of produceva reach the consumer, and a message's headers can be detached and set") {
   const std::int64_t timestamp = GENERATE(1'700'000'000'000, -1);
   const cluster brokers(2);
   reporting_producer producer(brokers);
@@ -123,7 +123,7 @@ TEST_CASE("the bytes of a message count against the queue until its report is se
   CHECK(rd_kafka_outq_len(producer.get()) == 0);
 }
 
-TEST_CASE("the older callback for reports gets payload and opaque, and yield ends the poll after it") {
+TEST_CASE("the legacy delivery callback gets the payload and opaque, and yield ends the poll after it") {
   const cluster brokers;
   std::string seen;
   rd_kafka_conf_t* const conf = brokers.conf({{"linger.ms", "100000"}, {"batch.num.messages", "2"}});
@@ -143,7 +143,7 @@ TEST_CASE("the older callback for reports gets payload and opaque, and yield end
   CHECK(seen == "ab");
 }
 
-TEST_CASE("an event of reports has each message with its headers, broker, status and cause") {
+TEST_CASE("a delivery report event has each message with its headers, broker, status and cause") {
   const cluster brokers;
   rd_kafka_conf_t* const conf =
       brokers.conf({{"linger.ms", "100000"}, {"batch.num.messages", "3"}, {"compression.codec", "gzip"}});
@@ -219,7 +219,7 @@ TEST_CASE("the random partitioner prefers partitions with a leader") {
   CHECK(led > 650);
 }
 
-TEST_CASE("the application's partitioner is asked about messages without a key only if partitions are not sticky") {
+TEST_CASE("a custom partitioner is called for messages without a key only if sticky partitioning is off") {
   const bool is_sticky = GENERATE(true, false);
   const cluster brokers(4);
   reporting_producer producer(brokers, {{"sticky.partitioning.linger.ms", is_sticky ? "10" : "0"}});

@@ -22,7 +22,7 @@ struct transactional_producer : reporting_producer {
   }
 };
 
-TEST_CASE("a message that went to the wrong broker has used up no retry") {
+TEST_CASE("a message sent to the wrong broker does not use up a retry") {
   const auto code = GENERATE(RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION, RD_KAFKA_RESP_ERR_BROKER_NOT_AVAILABLE,
                              RD_KAFKA_RESP_ERR_REPLICA_NOT_AVAILABLE);
   const cluster brokers;
@@ -40,7 +40,7 @@ TEST_CASE("a message fails at once after an unknown error of the broker, and the
   REQUIRE(producer.deliver().offset == 0);
 }
 
-TEST_CASE("a timeout of a message does not break the guarantee against gaps") {
+TEST_CASE("a message timeout does not violate the gapless guarantee") {
   const cluster brokers;
   REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, -1) == 0);
   reporting_producer producer(
@@ -49,7 +49,7 @@ TEST_CASE("a timeout of a message does not break the guarantee against gaps") {
   REQUIRE(rd_kafka_fatal_error(producer.get(), nullptr, 0) == 0);
 }
 
-TEST_CASE("with the guarantee against gaps, no message is written after one that was rejected") {
+TEST_CASE("with the gapless guarantee, no message is written after a rejected one") {
   const cluster brokers;
   reporting_producer producer(
       brokers, {{"enable.idempotence", "true"}, {"enable.gapless.guarantee", "true"}, {"batch.num.messages", "1"}});
@@ -69,7 +69,7 @@ TEST_CASE("with the guarantee against gaps, no message is written after one that
   CHECK(high == 1);
 }
 
-TEST_CASE("an idempotent producer that may not have an id ends with a fatal error") {
+TEST_CASE("an idempotent producer that is denied a producer id gets a fatal error") {
   const cluster brokers;
   push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_CLUSTER_AUTHORIZATION_FAILED);
   reporting_producer producer(brokers, {{"enable.idempotence", "true"}});
@@ -83,7 +83,7 @@ TEST_CASE("an idempotent producer that may not have an id ends with a fatal erro
   CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
 }
 
-TEST_CASE("a commit after send_offsets has timed out asks for an abort, and the next transaction works") {
+TEST_CASE("a commit after a send_offsets timeout requires an abort, and the next transaction succeeds") {
   const cluster brokers;
   transactional_producer producer(brokers);
   producer.begin();
@@ -103,7 +103,7 @@ TEST_CASE("a commit after send_offsets has timed out asks for an abort, and the 
   CHECK(code_of(rd_kafka_commit_transaction(producer.get(), 30'000)) == 0);
 }
 
-TEST_CASE("init_transactions asks again after an error that does not deny the producer") {
+TEST_CASE("init_transactions retries after an error that does not deny the producer") {
   const auto api = GENERATE(init_producer_id_api, find_coordinator_api);
   const auto code = GENERATE(RD_KAFKA_RESP_ERR_UNKNOWN, RD_KAFKA_RESP_ERR_INVALID_REQUEST);
   const cluster brokers;
@@ -122,7 +122,7 @@ TEST_CASE("init_transactions fails fatally after an error that denies the produc
   CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
 }
 
-TEST_CASE("init_transactions returns the coordinator's last error when its time is over, and can be resumed") {
+TEST_CASE("init_transactions returns the coordinator's last error on timeout, and can be resumed") {
   const cluster brokers;
   for (int count = 0; count < 200; ++count) push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_UNKNOWN);
   const transactional_producer producer(brokers);

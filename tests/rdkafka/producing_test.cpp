@@ -27,7 +27,7 @@ struct reported {
   }
 };
 
-TEST_CASE("a C program hears of each delivery and reads what it sent") {
+TEST_CASE("a C program gets a report for each delivery and consumes what it sent") {
   const cluster brokers(4);
   const c_program_result out = c_program(brokers.address(), "t", 500);
   REQUIRE(out.delivered == 500);
@@ -35,7 +35,7 @@ TEST_CASE("a C program hears of each delivery and reads what it sent") {
   REQUIRE(out.with_key == 500);
 }
 
-TEST_CASE("a message for a partition that does not exist is refused at once") {
+TEST_CASE("a message for a partition that does not exist is rejected immediately") {
   const cluster brokers(2);
   const auto client = brokers.producer();
   const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(client.get(), "t", nullptr));
@@ -48,7 +48,7 @@ TEST_CASE("a message for a partition that does not exist is refused at once") {
   REQUIRE(rd_kafka_last_error() == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
 }
 
-TEST_CASE("messages without a key go to all partitions if none is to be kept for a while") {
+TEST_CASE("messages without a key go to all partitions if sticky.partitioning.linger.ms is 0") {
   const cluster brokers(4);
   reported reports;
   rd_kafka_conf_t* const conf = brokers.conf({{"sticky.partitioning.linger.ms", "0"}});
@@ -59,7 +59,7 @@ TEST_CASE("messages without a key go to all partitions if none is to be kept for
   REQUIRE(reports.partitions.size() == 4);
 }
 
-TEST_CASE("a few small messages without a key do not stay with one partition for longer than they should") {
+TEST_CASE("small messages without a key move to another partition after sticky.partitioning.linger.ms") {
   const cluster brokers(4);
   rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), -1, 2);
   reported reports;
@@ -104,7 +104,7 @@ struct sample_message {
   }
 };
 
-TEST_CASE("a report has what was sent, whether its batch is delivered, split, refused or purged") {
+TEST_CASE("a delivery report contains the message, whether its batch is delivered, split, rejected or purged") {
   const auto fate = GENERATE(RD_KAFKA_RESP_ERR_NO_ERROR, RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE,
                              RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED, RD_KAFKA_RESP_ERR__PURGE_QUEUE);
   const char* const codec = GENERATE("none", "gzip");
@@ -126,7 +126,7 @@ TEST_CASE("a report has what was sent, whether its batch is delivered, split, re
   }
 }
 
-TEST_CASE("as many messages as a batch may have do not wait for more") {
+TEST_CASE("a batch is sent without lingering once it has batch.num.messages messages") {
   const cluster brokers;
   reported reports;
   rd_kafka_conf_t* const conf = brokers.conf({{"linger.ms", "100000"}, {"batch.num.messages", "10"}});
@@ -136,7 +136,7 @@ TEST_CASE("as many messages as a batch may have do not wait for more") {
   REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 10), reports.delivered == 10; }));
 }
 
-TEST_CASE("a broker's planned error does not reach the program if sending again helps") {
+TEST_CASE("an injected broker error is not reported to the application if a retry succeeds") {
   const cluster brokers;
   reported reports;
   rd_kafka_conf_t* const conf = brokers.conf({{"log_level", "0"}});
@@ -176,7 +176,7 @@ TEST_CASE("readers of committed messages see nothing of an aborted transaction")
   REQUIRE(std::string(static_cast<const char*>(first->payload), first->len) == "kept");
 }
 
-TEST_CASE("interceptors see each message that is sent, and what became of it") {
+TEST_CASE("interceptors see each sent message and its outcome") {
   struct seen {
     std::atomic<int> sent{0};
     std::atomic<int> acknowledged{0};
@@ -203,7 +203,7 @@ TEST_CASE("interceptors see each message that is sent, and what became of it") {
   REQUIRE(all.acknowledged == 3);
 }
 
-TEST_CASE("a full queue refuses at once, and purging reports each message") {
+TEST_CASE("a full queue rejects a message immediately, and purging reports each message") {
   std::vector<rd_kafka_resp_err_t> reports;
   rd_kafka_conf_t* const conf = conf_of({{"queue.buffering.max.messages", "2"}, {"log_level", "0"}});
   rd_kafka_conf_set_opaque(conf, &reports);
@@ -232,7 +232,7 @@ TEST_CASE("messages wait for brokers that are added later") {
   REQUIRE(high == 1);
 }
 
-TEST_CASE("a new topic gets the replicas that the program names") {
+TEST_CASE("a new topic gets the replicas that the application specifies") {
   const cluster brokers(1, 3);
   const auto client = brokers.producer();
   rd_kafka_NewTopic_t* wanted = rd_kafka_NewTopic_new("placed", 1, -1, nullptr, 0);
@@ -263,7 +263,7 @@ TEST_CASE("a message follows a new leader even without retries, and is not sent 
   REQUIRE(seen.delivered == (code == RD_KAFKA_RESP_ERR_NOT_LEADER_FOR_PARTITION ? 1 : 0));
 }
 
-TEST_CASE("a broker that is down is an event, also for a program that has asked for none") {
+TEST_CASE("a broker going down raises an event even if the application has enabled no events") {
   const cluster brokers;
   REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
   const auto client = brokers.producer({{"log_level", "0"}});

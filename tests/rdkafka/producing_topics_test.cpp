@@ -182,7 +182,7 @@ TEST_CASE("of the messages that waited for metadata, only those for a missing pa
   }
 }
 
-TEST_CASE("a topic that is missing or rejected fails its messages, and takes messages again when that ends") {
+TEST_CASE("messages for a missing or rejected topic fail, and succeed again once the topic is available") {
   const auto code = GENERATE(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART, RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED);
   const cluster brokers;
   rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", code);
@@ -219,7 +219,7 @@ TEST_CASE("pausing a partition that a known topic does not have fails") {
   CHECK(partitions->elems[0].err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
 }
 
-TEST_CASE("the messages of a deleted topic fail after the time for propagation, long before their timeout") {
+TEST_CASE("messages for a deleted topic fail after the propagation time, long before their timeout") {
   const cluster brokers;
   reporting_producer producer(brokers,
                               {{"topic.metadata.propagation.max.ms", "50"}, {"allow.auto.create.topics", "false"}});
@@ -268,7 +268,7 @@ std::size_t heap_bytes() {
   return now.uordblks + now.hblkhd;
 }
 
-TEST_CASE("messages that wait for one partition keep no memory of the delivered ones") {
+TEST_CASE("messages queued for one partition do not keep delivered messages in memory") {
   constexpr int partitions = 64;
   constexpr int each = 400;
   const cluster brokers(partitions);
@@ -288,7 +288,7 @@ TEST_CASE("messages that wait for one partition keep no memory of the delivered 
   CHECK(heap_bytes() < before + value.size() * partitions * each / 2);
 }
 
-TEST_CASE("batches of one small message that wait take little memory, and a purge reports each") {
+TEST_CASE("queued batches of one small message use little memory, and a purge reports each") {
   constexpr std::size_t count = 30'000;
   const cluster brokers(2);
   REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, -1) == 0);

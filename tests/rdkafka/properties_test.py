@@ -71,7 +71,7 @@ class Page(unittest.TestCase):
     def test_no_other_property_is_read(self):
         self.assertEqual([one for one in self.idle + self.refused if self.is_read(one)], [])
 
-    def test_the_refused_properties_are_those_that_conf_set_refuses(self):
+    def test_the_properties_listed_as_rejected_are_those_that_conf_set_rejects(self):
         unsupported = re.findall(r'"([\w.]+)"', re.search(r"unsupported\[\] = \{(.*?)\}", CONF, re.S)[1])
         self.assertEqual(sorted(name for _, name in self.refused), sorted(unsupported))
 

@@ -105,7 +105,7 @@ TEST_CASE("the log callback may call the consumer") {
   CHECK(std::string_view(protocol.load()) == "NONE");
 }
 
-TEST_CASE("two consumers that share a full queue both go on when it is emptied") {
+TEST_CASE("two consumers that share a full queue both continue when it is drained") {
   constexpr int each = 200;
   const cluster brokers(2);
   const properties small = {{"queued.max.messages.kbytes", "32"}};
@@ -129,7 +129,7 @@ TEST_CASE("two consumers that share a full queue both go on when it is emptied")
   }
 }
 
-TEST_CASE("a partition whose queue nobody polls does not stop the others") {
+TEST_CASE("a partition whose queue is not polled does not block the others") {
   const cluster brokers(2);
   fill_with_kilobytes(brokers, 3000, 0);
   const auto client = quiet_consumer(brokers, {{"queued.max.messages.kbytes", "32"}});
@@ -145,7 +145,7 @@ TEST_CASE("a partition whose queue nobody polls does not stop the others") {
   }
 }
 
-TEST_CASE("yielding a queue ends a poll, and a batch with the messages that it has") {
+TEST_CASE("yielding a queue ends a poll, and makes a batch call return the messages collected so far") {
   const cluster brokers;
   brokers.fill(2);
   const auto client = quiet_consumer(brokers);
@@ -248,7 +248,7 @@ TEST_CASE("the result of a commit goes to its queue, as an event or to its callb
   CHECK(heard == 5);
 }
 
-TEST_CASE("what is put into the background queue reaches the background callback") {
+TEST_CASE("events on the background queue reach the background callback") {
   const cluster brokers;
   std::atomic<rd_kafka_event_type_t> heard = RD_KAFKA_EVENT_NONE;
   rd_kafka_conf_t* const conf = consumer_conf(brokers);

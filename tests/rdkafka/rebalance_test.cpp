@@ -124,7 +124,7 @@ TEST_CASE("a partition that stays through a cooperative rebalance loses and repe
   }
 }
 
-TEST_CASE("the group waits until a revocation is answered") {
+TEST_CASE("the group waits until the application has handled a revocation") {
   const group_cluster brokers(2);
   group_member first(brokers, EACH_PROTOCOL);
   first.await_assignment(2);
@@ -143,7 +143,7 @@ TEST_CASE("the group waits until a revocation is answered") {
   CHECK(poll_until(first.handle, [&] { return assignment_size(second.get()) == 1; }));
 }
 
-TEST_CASE("an answer of the other protocol is rejected, and leaves the question open") {
+TEST_CASE("an assign call for the wrong rebalance protocol is rejected, and the rebalance stays pending") {
   const group_cluster brokers;
   group_member member(brokers, EACH_PROTOCOL);
   rd_kafka_resp_err_t wrong = RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -156,7 +156,7 @@ TEST_CASE("an answer of the other protocol is rejected, and leaves the question 
   CHECK(wrong == RD_KAFKA_RESP_ERR__STATE);
 }
 
-TEST_CASE("offsets and pauses that the callback sets hold for the new assignment") {
+TEST_CASE("offsets and pauses set in the rebalance callback apply to the new assignment") {
   const group_cluster brokers(2);
   for (const int partition : {0, 1}) brokers.fill(5, partition);
   group_member member(brokers, EACH_PROTOCOL);
@@ -220,7 +220,7 @@ TEST_CASE("a new subscription replaces the partitions of the old topic") {
   CHECK(std::string_view(subscribed->elems->topic) == "u");
 }
 
-TEST_CASE("a topic that is subscribed to again at once is read on") {
+TEST_CASE("consuming continues when a topic is resubscribed immediately") {
   const group_cluster brokers;
   REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 1, 1) == 0);
   brokers.fill(10);
@@ -233,7 +233,7 @@ TEST_CASE("a topic that is subscribed to again at once is read on") {
   }
 }
 
-TEST_CASE("the same eager subscription again goes back to the committed offset") {
+TEST_CASE("repeating an eager subscription rewinds to the committed offset") {
   const group_cluster brokers;
   brokers.fill(3);
   const auto client = quiet_consumer(brokers, {{"enable.auto.commit", "false"}});
@@ -254,7 +254,7 @@ TEST_CASE("the client matches a pattern in any part of a name, and a coordinator
   CHECK(assignment_size(client.get()) == (by_coordinator ? 1 : 7));
 }
 
-TEST_CASE("close waits for an answer from another thread, which may still commit") {
+TEST_CASE("close waits for another thread to handle the revocation, and that thread may still commit") {
   const group_cluster brokers;
   brokers.fill(5);
   group_member member(brokers, EACH_PROTOCOL, {{"enable.auto.commit", "false"}});
@@ -276,7 +276,7 @@ TEST_CASE("close waits for an answer from another thread, which may still commit
   CHECK(committed_offset(brokers) == 3);
 }
 
-TEST_CASE("close after unsubscribe waits for the open revocation, and does not ask again") {
+TEST_CASE("close after unsubscribe waits for the pending revocation, and does not raise another") {
   const group_cluster brokers;
   group_member member(brokers, EACH_PROTOCOL);
   member.await_assignment(1);
@@ -295,7 +295,7 @@ TEST_CASE("close after unsubscribe waits for the open revocation, and does not a
   CHECK(rd_kafka_consumer_close(member.handle) == RD_KAFKA_RESP_ERR__DESTROY);
 }
 
-TEST_CASE("close ends although a rebalance event was taken and never answered") {
+TEST_CASE("close returns even if a rebalance event was taken and never handled") {
   const group_cluster brokers;
   rd_kafka_conf_t* const conf = consumer_conf(brokers, settings_for(EACH_PROTOCOL));
   rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
@@ -309,7 +309,7 @@ TEST_CASE("close ends although a rebalance event was taken and never answered") 
   CHECK(std::chrono::steady_clock::now() - start < std::chrono::minutes(1));
 }
 
-TEST_CASE("close asks again if the revocation waits in a queue that nobody serves") {
+TEST_CASE("close raises the revocation again if it is in a queue that is not served") {
   const group_cluster brokers;
   group_member member(brokers, EACH_PROTOCOL, {{"max.poll.interval.ms", "60000"}});
   member.await_assignment(1);
@@ -336,7 +336,7 @@ TEST_CASE("a callback at close that takes longer than the poll interval can stil
   CHECK(committed_offset(brokers) == 1);
 }
 
-TEST_CASE("close gives up on a callback that never answers after the longest poll interval") {
+TEST_CASE("close stops waiting after max.poll.interval.ms if the callback never handles the revocation") {
   const group_cluster brokers;
   group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1000"}});
   member.await_assignment(1);
@@ -345,7 +345,7 @@ TEST_CASE("close gives up on a callback that never answers after the longest pol
   CHECK(assignment_size(member.handle) == 0);
 }
 
-TEST_CASE("a revocation that is answered after its topic was recreated commits no offset of the old topic") {
+TEST_CASE("a revocation handled after its topic was recreated commits no offset of the old topic") {
   const group_cluster brokers;
   brokers.fill(5);
   group_member member(brokers, GENERATE("range", "cooperative-sticky"),
@@ -363,7 +363,7 @@ TEST_CASE("a revocation that is answered after its topic was recreated commits n
   CHECK(first->offset == 0);
 }
 
-TEST_CASE("a pattern that a coordinator cannot match is rejected by subscribe, and the member goes on") {
+TEST_CASE("subscribe rejects a pattern that the coordinator cannot match, and the member continues") {
   const group_cluster brokers;
   const group_member member(brokers, "consumer");
   CHECK(rd_kafka_subscribe(member.handle, list_of({{-1, 0}}, GENERATE("^(?=t)t", "^(t)\\1")).get()) ==
@@ -421,7 +421,7 @@ TEST_CASE("neither the time before the first poll nor a callback inside a poll c
   CHECK(member.changes() == lines{"assign 1"});
 }
 
-TEST_CASE("a new member hears of another one long before its heartbeat interval is over") {
+TEST_CASE("a new member detects another one joining long before its heartbeat interval elapses") {
   const group_cluster brokers(2);
   const properties slow = {{"heartbeat.interval.ms", "100000"}, {"session.timeout.ms", "300000"}};
   const group_member first(brokers, "range", slow);
@@ -430,7 +430,7 @@ TEST_CASE("a new member hears of another one long before its heartbeat interval 
   first.await_assignment(1);
 }
 
-TEST_CASE("the metadata of a group name the member that has joined") {
+TEST_CASE("group metadata identifies the member that has joined") {
   const group_cluster brokers;
   const group_member member(brokers, EACH_PROTOCOL);
   member.await_assignment(1);

@@ -16,7 +16,7 @@ std::string value_of(const rd_kafka_conf_t* conf, const char* name) {
   return rd_kafka_conf_get(conf, name, text, &size) == RD_KAFKA_CONF_OK ? text : "(unknown)";
 }
 
-TEST_CASE("what programs rely on without setting it is as in librdkafka") {
+TEST_CASE("the defaults that applications rely on match librdkafka's") {
   const std::unique_ptr<rd_kafka_conf_t, conf_ending> conf(rd_kafka_conf_new());
   REQUIRE(value_of(conf.get(), "partitioner") == "(unknown)");
   rd_kafka_conf_set_default_topic_conf(conf.get(), rd_kafka_topic_conf_new());
@@ -37,7 +37,7 @@ TEST_CASE("what programs rely on without setting it is as in librdkafka") {
   }
 }
 
-TEST_CASE("another name of a property sets the same, and wrong values say what is wrong") {
+TEST_CASE("an alias sets the same property, and an invalid value gets a descriptive error") {
   const std::unique_ptr<rd_kafka_conf_t, conf_ending> conf(rd_kafka_conf_new());
   char why[512] = "";
   REQUIRE(rd_kafka_conf_set(conf.get(), "bootstrap.servers", "b:1", why, sizeof why) == RD_KAFKA_CONF_OK);
@@ -59,7 +59,7 @@ TEST_CASE("the configuration of a running producer shows what transactions imply
   }
 }
 
-TEST_CASE("a Java client's trust store is refused with what to set instead") {
+TEST_CASE("Java's trust store property is rejected with the property to set instead") {
   rd_kafka_conf_t* const conf = rd_kafka_conf_new();
   char why[128] = "";
   CHECK(rd_kafka_conf_set(conf, "ssl.truststore.location", "x", why, sizeof why) == RD_KAFKA_CONF_INVALID);
@@ -67,7 +67,7 @@ TEST_CASE("a Java client's trust store is refused with what to set instead") {
   rd_kafka_conf_destroy(conf);
 }
 
-TEST_CASE("a share consumer that expects rebalances is not made, and leaves an error code") {
+TEST_CASE("creating a share consumer that expects rebalances fails and sets an error code") {
   rd_kafka_conf_t* const conf = conf_of({{"group.id", "g"}});
   rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
   REQUIRE(rd_kafka_share_consumer_new(conf, nullptr, 0) == nullptr);
@@ -105,7 +105,7 @@ TEST_CASE("the text of a broker's error is its name in words") {
   REQUIRE(text(RD_KAFKA_RESP_ERR_UNSUPPORTED_SASL_MECHANISM) == "Broker: Unsupported SASL mechanism");
 }
 
-TEST_CASE("a client whose certificates cannot be read is not made") {
+TEST_CASE("creating a client fails if its certificates cannot be read") {
   rd_kafka_conf_t* const conf = conf_of({{"security.protocol", "ssl"}, {"ssl.ca.location", "/dev/null"}});
   char why[512] = "";
   REQUIRE(rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof why) == nullptr);
@@ -119,7 +119,7 @@ TEST_CASE("a property without a default is unknown until it is set") {
   CHECK(value_of(conf.get(), "bootstrap.servers") == "(unknown)");
 }
 
-TEST_CASE("a broker whose address names another protocol than the client's is left out") {
+TEST_CASE("a broker address with a different protocol than the client's is ignored") {
   const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
   const cluster brokers;
   CHECK(rd_kafka_brokers_add(client.get(), (std::string("SSL://") + brokers.address()).c_str()) == 0);

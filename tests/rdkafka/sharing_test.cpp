@@ -97,7 +97,7 @@ TEST_CASE("the commit callback of a share consumer gets the accepted offsets, an
   rd_kafka_share_partition_offsets_list_destroy(nullptr);
 }
 
-TEST_CASE("a share consumer shows its subscription until it unsubscribes, and takes no call after its close") {
+TEST_CASE("a share consumer shows its subscription until it unsubscribes, and rejects calls after close") {
   const shared_cluster in(0);
   const auto member = in.member();
   const auto topic_count = [&] {
@@ -126,7 +126,7 @@ TEST_CASE("the records of a share consumer that stops polling go to another memb
   CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(25));
 }
 
-TEST_CASE("share groups of the mock cluster keep to the limits of locks and attempts that were set") {
+TEST_CASE("share groups of the mock cluster honour the configured limits on locks and delivery attempts") {
   const shared_cluster in(2);
   rd_kafka_mock_sharegroup_set_max_record_locks(in.brokers.get(), 1);
   rd_kafka_mock_sharegroup_set_max_delivery_attempts(in.brokers.get(), 1);
@@ -186,7 +186,7 @@ TEST_CASE("a share consumer gets no records while the mock cluster has no sessio
   CHECK(offsets_in(next_batch(second)) == offsets{1});
 }
 
-TEST_CASE("a share consumer logs in with a token or a password that is set later") {
+TEST_CASE("a share consumer authenticates with a token or password that is set later") {
   fake_cluster brokers({.security = {.protocol = security_protocol::sasl_plaintext, .users = {{"ann", "right"}}}});
   brokers.create_topic("t");
   const std::string mechanism = GENERATE("OAUTHBEARER", "PLAIN");

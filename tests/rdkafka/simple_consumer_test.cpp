@@ -83,7 +83,7 @@ TEST_CASE("a simple consumer commits the offset after the stored one when it sto
   CHECK(consumer.next() == 6);
 }
 
-TEST_CASE("an assignment leaves the partitions of a simple consumer alone") {
+TEST_CASE("an assignment does not affect the partitions of a simple consumer") {
   const cluster brokers;
   brokers.fill(2);
   const simple_consumer consumer(brokers);

@@ -79,7 +79,7 @@ TEST_CASE("the table of errors has the names and texts of the functions for sing
   CHECK(named > 150);
 }
 
-TEST_CASE("a call that fails leaves a number in errno that names its error") {
+TEST_CASE("a failed call sets errno to the number that corresponds to its error") {
   const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}, {"message.max.bytes", "1000"}}));
   const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(client.get(), "t", nullptr));
   std::string large(2000, 'x');

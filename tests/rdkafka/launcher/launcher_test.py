@@ -120,7 +120,7 @@ class Replacing(Case):
     def test_a_static_copy_in_a_node_module_is_overridden(self):
         self.assert_replaced(self.opener(), self.library("binding.node", COPY + CALLER, "-Wl,-z,now"))
 
-    def test_a_static_copy_in_another_module_stays_whole_unless_the_library_is_preloaded(self):
+    def test_a_static_copy_in_another_module_is_not_overridden_unless_the_library_is_preloaded(self):
         command = self.opener(), self.library("module.so", COPY + CALLER)
         self.assertEqual(self.output(RUN, *command), ITS_OWN)
         self.assertEqual(self.output(RUN, "--preload", *command), OURS)
@@ -128,7 +128,7 @@ class Replacing(Case):
     def test_a_copy_that_is_opened_by_its_path_is_replaced_when_the_library_is_preloaded(self):
         self.assertEqual(self.output(RUN, "--preload", self.opener(), self.copy("librdkafka.so")), OURS)
 
-    def test_the_launcher_works_through_a_link_and_in_folders_with_blanks_or_long_paths(self):
+    def test_the_launcher_works_through_a_link_and_in_directories_with_spaces_or_long_paths(self):
         command = self.opener(), self.copy("librdkafka.so")
         (self.folder / "link").symlink_to(RUN)
         for run in (self.folder / "link", self.installed("a b"), self.installed("long" * 60)):
@@ -150,7 +150,7 @@ class Replacing(Case):
     def test_nested_launchers_do_not_use_up_the_namespaces_of_the_loader(self):
         self.assertEqual(self.output(*[RUN] * 20, self.opener(), self.copy("librdkafka.so")), OURS)
 
-    def test_a_program_that_is_built_with_pkg_config_below_the_launcher_runs(self):
+    def test_a_program_that_is_built_with_pkg_config_under_the_launcher_runs(self):
         flags = self.output(RUN, "pkg-config", "--cflags", "--libs", "rdkafka").split()
         source = "#include <librdkafka/rdkafka.h>\nint main(void) { fputs(rd_kafka_version_str(), stdout); }"
         self.assertEqual(self.output(RUN, self.program("program", source, *flags)), "2.16.0")
@@ -199,7 +199,7 @@ class NothingElse(Case):
         program = self.program("program", "extern __thread char bytes[]; int main(void) { return bytes[7]; }", library)
         self.assertEqual(self.output(RUN, program), "")
 
-    def test_variables_whose_names_are_no_identifiers_reach_the_program(self):
+    def test_variables_whose_names_are_not_identifiers_reach_the_program(self):
         variables = {**os.environ, "Kafka:Servers": "1", "a.b-c": "2"}
         for options in ([], ["--check"]):
             self.assertEqual(self.start(RUN, *options, "printenv", "Kafka:Servers", "a.b-c", env=variables).stdout, "1\n2\n")

@@ -73,7 +73,7 @@ class guarded : public conversation {
   std::vector<heard> unread;
 };
 
-TEST_CASE("a connection is ready once its login was taken") {
+TEST_CASE("a connection is ready once authentication has succeeded") {
   guarded with;
   with.session.opened(with.now, login_of("alice"));
   with.say_versions();
@@ -88,7 +88,7 @@ TEST_CASE("a connection is ready once its login was taken") {
   CHECK(with.next().key == api_key::api_versions);
 }
 
-TEST_CASE("a broker that has answered gets more time for the login, in which it may ask a slow directory") {
+TEST_CASE("a broker that has responded gets more time for authentication, which may query a slow directory") {
   net::session_options options;
   options.handshake_timeout = 2s;
   options.login_timeout = 10s;
@@ -103,7 +103,7 @@ TEST_CASE("a broker that has answered gets more time for the login, in which it 
   CHECK(with.closed() == client_errc::request_timed_out);
 }
 
-TEST_CASE("a refused login names the user, the mechanism and what the broker says, and never the password") {
+TEST_CASE("an authentication error has the user, mechanism and broker's message, but never the password") {
   guarded with;
   with.session.opened(with.now, login_of("alice"));
   with.say_versions();
@@ -121,7 +121,7 @@ TEST_CASE("a refused login names the user, the mechanism and what the broker say
   CHECK(end.why.message().find("hidden-word-1") == std::string::npos);
 }
 
-TEST_CASE("a mechanism that the broker does not take is refused with those that it takes") {
+TEST_CASE("the error for an unsupported mechanism lists those that the broker supports") {
   guarded with;
   with.session.opened(with.now, login_of("alice"));
   with.say_versions();
@@ -131,7 +131,7 @@ TEST_CASE("a mechanism that the broker does not take is refused with those that 
   CHECK(why.message().find("SCRAM-SHA-256, OAUTHBEARER") != std::string::npos);
 }
 
-TEST_CASE("a listener that asks for no login gets no requests from who expected one") {
+TEST_CASE("a client configured for SASL sends no requests to a listener without SASL") {
   guarded with;
   with.session.opened(with.now, login_of("alice"));
   with.say_versions();
@@ -141,7 +141,7 @@ TEST_CASE("a listener that asks for no login gets no requests from who expected 
   CHECK(why.message().find("security.protocol") != std::string::npos);
 }
 
-TEST_CASE("a login is renewed on the same connection, behind what is under way, while new requests wait") {
+TEST_CASE("re-authentication follows in-flight requests on the same connection, while new requests wait") {
   guarded with;
   with.log_in(10s);
   with.session.send(fetch(1), with.now + 8s);
@@ -160,7 +160,7 @@ TEST_CASE("a login is renewed on the same connection, behind what is under way, 
   CHECK(with.events().size() == 2);
 }
 
-TEST_CASE("requests that waited for a renewed login leave in their order") {
+TEST_CASE("requests that waited for re-authentication are sent in order") {
   guarded with;
   with.log_in(10s);
   with.now += 11s;  // nobody used it, and it has ended: nothing but a login may go first
@@ -175,7 +175,7 @@ TEST_CASE("requests that waited for a renewed login leave in their order") {
   CHECK(with.events().empty());
 }
 
-TEST_CASE("a login that is not renewed ends the connection, and tells which requests never left") {
+TEST_CASE("failed re-authentication closes the connection, and reports which requests were never sent") {
   guarded with;
   with.log_in(10s);
   with.session.send(fetch(1), with.now);
@@ -193,7 +193,7 @@ TEST_CASE("a login that is not renewed ends the connection, and tells which requ
   CHECK(end.refused == refusal::none);
 }
 
-TEST_CASE("a request does not wait beyond its deadline for a login") {
+TEST_CASE("a request does not wait for authentication beyond its deadline") {
   guarded with;
   with.log_in(10s);
   with.now += 11s;
@@ -207,7 +207,7 @@ TEST_CASE("a request does not wait beyond its deadline for a login") {
   CHECK(failed.outcome == write_outcome::not_written);
 }
 
-TEST_CASE("a connection that ends at its first request is counted, and is no failed login") {
+TEST_CASE("a connection that closes at its first request is counted, but not as an authentication failure") {
   guarded with;
   with.memory.unheard = 1;
   with.session.opened(with.now);
@@ -222,7 +222,7 @@ TEST_CASE("a connection that ends at its first request is counted, and is no fai
   CHECK(with.memory.unheard == 2);
 }
 
-TEST_CASE("after two such connections, the broker's response decides whether a login is missing") {
+TEST_CASE("after two connections close at their first request, the client checks whether the port requires SASL") {
   guarded with;
   with.memory.unheard = 2;
   with.session.opened(with.now);
@@ -246,7 +246,7 @@ TEST_CASE("after two such connections, the broker's response decides whether a l
   }
 }
 
-TEST_CASE("a port that ends connections instead of answering with TLS is retried, however often it does") {
+TEST_CASE("a port that closes connections instead of responding with TLS is retried indefinitely") {
   net::handshake_memory memory;
   for (int attempt = 0; attempt != 10; ++attempt) {
     net::session one({.peer = "b1:9092"}, memory);

@@ -12,7 +12,7 @@ TEST_CASE("bootstrap servers are host and port, comma separated, with brackets a
   REQUIRE(out == std::vector<node>{{-1, "one", 9092, {}}, {-2, "10.0.0.1", 1, {}}, {-3, "::1", 65535, {}}});
 }
 
-TEST_CASE("a user in a bootstrap server is refused and not repeated") {
+TEST_CASE("a user name in a bootstrap server is rejected and not echoed") {
   std::vector<node> out;
   for (const char* bad :
        {"kafka://alice:hunter2@host:1", "alice:hunter2@host:1", "b:1, kafka://alice:hun,ter2@host:1"}) {
@@ -23,7 +23,7 @@ TEST_CASE("a user in a bootstrap server is refused and not repeated") {
   }
 }
 
-TEST_CASE("a bootstrap server that cannot be one is refused by name") {
+TEST_CASE("an invalid bootstrap server is rejected with an error that names the property") {
   std::vector<node> out;
   for (const char* bad : {"", " , ", "host", "host:", ":9092", "host:0", "host:65536", "host:9x", "::1:9092"}) {
     const error failure = parse_bootstrap_servers(bad, out);

@@ -38,7 +38,7 @@ url=https://psrc-1.confluent.cloud
                  Catch::Matchers::Contains("[default]"));
 }
 
-TEST_CASE("the properties of a Spring Boot or Quarkus application are read behind their prefix") {
+TEST_CASE("the properties of a Spring Boot or Quarkus application are read without their prefix") {
   const security_config spring = load_for_all(R"(server.port=8080
 spring.kafka.bootstrap-servers=pkc-1.confluent.cloud:9092
 spring.kafka.properties.security.protocol=SASL_SSL
@@ -72,7 +72,7 @@ kafka.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule r
              Catch::Matchers::Contains("line 3: sasl.mechansm: no such property; did you mean sasl.mechanism?"));
 }
 
-TEST_CASE("values of an application may refer to variables, and an error does not repeat what they hold") {
+TEST_CASE("application values may refer to variables, and an error does not echo their content") {
   constexpr const char* variable = "KAFKA_PROVIDER_FILES_TEST";
   ::setenv(variable, "hunter2", 1);
   const scratch_file file(
@@ -93,7 +93,7 @@ TEST_CASE("values of an application may refer to variables, and an error does no
   ::unsetenv(variable);
 }
 
-TEST_CASE("settings for one kind of client override those for all, wherever they stand") {
+TEST_CASE("settings for one client type override common settings, regardless of their position") {
   for (const char* text : {"[producer]\nlinger.ms=7\n[default]\nlinger.ms=1\nbootstrap.servers=a:1\n",
                            "spring.kafka.producer.properties.linger.ms=7\nspring.kafka.properties.linger.ms=1\n"}) {
     const scratch_file file(text);
@@ -103,7 +103,7 @@ TEST_CASE("settings for one kind of client override those for all, wherever they
   }
 }
 
-TEST_CASE("a file that asks for protection anywhere is not read as one that asks for plain text") {
+TEST_CASE("a file that enables security anywhere never results in a plaintext connection") {
   for (const char* text : {"spring.kafka.bootstrap-servers=a:1\nspring.cloud.stream.kafka.binder.configuration."
                            "security.protocol=SASL_SSL\n",
                            "spring.kafka.bootstrap-servers=a:1\nsecurity.protocol=SSL\n",
@@ -134,7 +134,7 @@ TEST_CASE("a file that asks for protection anywhere is not read as one that asks
   CHECK(consumer.connection.security.protocol == security_protocol::ssl);
 }
 
-TEST_CASE("of the profiles of Quarkus, prod counts unless the application says something else") {
+TEST_CASE("the Quarkus profile prod applies unless the application selects another") {
   const std::string text =
       "%dev.kafka.bootstrap.servers=dev:1\n%prod.kafka.bootstrap.servers=prod:1\nkafka.bootstrap.servers=any:1\n"
       "%{test,staging}.kafka.bootstrap.servers=staging:1\nkafka.security.protocol=SSL\n";
@@ -158,7 +158,7 @@ TEST_CASE("of the profiles of Quarkus, prod counts unless the application says s
   CHECK(servers(text + "quarkus.profile=qa\nquarkus.config.profile.parent=dev\n") == "dev:1");
 }
 
-TEST_CASE("of the documents of Spring Boot, those for active profiles count") {
+TEST_CASE("only Spring Boot documents for active profiles apply") {
   const std::string text =
       "spring.kafka.bootstrap-servers=any:1\nspring.kafka.security.protocol=SSL\n#---\n"
       "spring.config.activate.on-profile=prod & !qa\nspring.kafka.bootstrap-servers=prod:1\n#---\n"
@@ -180,7 +180,7 @@ TEST_CASE("of the documents of Spring Boot, those for active profiles count") {
   ::unsetenv("SPRING_PROFILES_ACTIVE");
 }
 
-TEST_CASE("channels of Quarkus are for consumers or producers, and must agree on what a client has once") {
+TEST_CASE("Quarkus channels apply to consumers or producers, and must agree on per-client settings") {
   const std::string text =
       "kafka.bootstrap.servers=a:1\nmp.messaging.connector.smallrye-kafka.linger.ms=3\n"
       "mp.messaging.incoming.orders.connector=smallrye-kafka\nmp.messaging.incoming.orders.topic=orders\n"
@@ -223,7 +223,7 @@ TEST_CASE("a default may be another reference, and a reference may be to another
   CHECK(admin.bootstrap_servers == "a:1,b:2");
 }
 
-TEST_CASE("names for one kind of client in files of Streams and Connect count for that kind") {
+TEST_CASE("prefixed names in Streams and Connect files apply to their client type") {
   const scratch_file file(
       "application.id=a\nbootstrap.servers=a:1\nlinger.ms=1\nproducer.linger.ms=2\nproducer.override.linger.ms=3\n"
       "consumer.max.poll.records=4\nmain.consumer.max.poll.records=5\nrestore.consumer.max.poll.records=6\n");
@@ -240,7 +240,7 @@ TEST_CASE("names for one kind of client in files of Streams and Connect count fo
              Catch::Matchers::Contains("consumer.max.poll.recrods: no such property; did you mean max.poll.records?"));
 }
 
-TEST_CASE("references that multiply and profile expressions that nest without end are given up") {
+TEST_CASE("exponentially expanding references and endlessly nested profile expressions are cut off") {
   admin_config admin;
   const scratch_file multiplying("a=${a}${a}${a}${a}${a}${a}\nspring.kafka.client-id=${a}\n");
   CHECK_THAT(load_properties(multiplying.path(), admin).cause(), Catch::Matchers::Contains("a is not set"));

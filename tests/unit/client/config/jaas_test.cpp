@@ -51,7 +51,7 @@ TEST_CASE("quoted values keep every character, and escapes mean what they mean i
         options{{"a", "\"\\\t\nA\7\0018 0x"}, {"b", "'\xC3\xBF"}});
 }
 
-TEST_CASE("text from a document may have no-break spaces, and its quotes are refused by name") {
+TEST_CASE("no-break spaces in pasted text are accepted, and typographic quotes get a specific error") {
   CHECK(options_of("x.Module\u00A0required\u00A0 a='b\u00A0c' d=e\u00A0;") == options{{"a", "b\u00A0c"}, {"d", "e"}});
   CHECK(options_of("x.Module required a='\u201Cb\u201D' c=d\u201D;") ==
         options{{"a", "\u201Cb\u201D"}, {"c", "d\u201D"}});
@@ -64,7 +64,7 @@ TEST_CASE("the last of two equal names wins, and values without quotes may begin
   CHECK(options_of("x.Module required password=12345;") == options{{"password", "12345"}});
 }
 
-TEST_CASE("an error says what is wrong and where, and repeats nothing of the text") {
+TEST_CASE("a JAAS error gives the problem and its position, and echoes none of the text") {
   const std::string_view text =
       GENERATE("", "hunter2", "x.Module hunter2;", "x.Module required password=hunter2",
                "x.Module required password='hunter2;", "x.Module required password='hunter2\n';",
@@ -78,7 +78,7 @@ TEST_CASE("an error says what is wrong and where, and repeats nothing of the tex
   CHECK(why.find("hunter2") == std::string::npos);
 }
 
-TEST_CASE("what is missing in a text is named") {
+TEST_CASE("a JAAS error names the missing element") {
   CHECK(refusal_of("x.Module required password='a'") == "sasl.jaas.config: missing final semicolon at character 31");
   CHECK(refusal_of("x.Module username='a';") ==
         "sasl.jaas.config: expected `required` after the login module at character 10");

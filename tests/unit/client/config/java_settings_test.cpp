@@ -191,7 +191,7 @@ void check(const setting& each) {
 
 }  // namespace
 
-TEST_CASE("every setting of Java's clients has its effect, needs none, or is refused with a reason") {
+TEST_CASE("every Java client setting takes effect, needs no effect, or is rejected with a reason") {
   for (const setting& each : settings) {
     if (each.clients.find('p') != std::string_view::npos) check<producer_config>(each);
     if (each.clients.find('c') != std::string_view::npos) check<consumer_config>(each);

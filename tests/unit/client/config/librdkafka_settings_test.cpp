@@ -220,7 +220,7 @@ constexpr librdkafka_setting settings[] = {
 
 }  // namespace
 
-TEST_CASE("every setting of librdkafka has its effect, needs none, or is refused by name, in every layout of files") {
+TEST_CASE("every librdkafka setting takes effect, needs no effect, or is rejected by name, in every file layout") {
   for (const librdkafka_setting& each : settings) {
     if (each.clients.find('p') != std::string_view::npos)
       CHECK_THAT(surprises<producer_config>(each.name, each.value, each.expected), Catch::Matchers::Equals(""));

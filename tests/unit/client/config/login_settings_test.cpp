@@ -61,7 +61,7 @@ security_config oidc() {
 
 }  // namespace
 
-TEST_CASE("without a SASL protocol nobody logs in, whatever else is set") {
+TEST_CASE("without a SASL protocol the client does not authenticate, whatever else is set") {
   security_config config = sasl("GSSAPI", "nonsense");
   config.protocol = GENERATE(security_protocol::plaintext, security_protocol::ssl);
   CHECK(settings_of(config).mechanism.empty());
@@ -83,7 +83,7 @@ TEST_CASE("user and password come from their own settings or from sasl.jaas.conf
   CHECK(found.username == "token");
 }
 
-TEST_CASE("the same said twice is taken, different things are refused") {
+TEST_CASE("credentials given twice are accepted if equal and rejected if different") {
   security_config config = sasl("PLAIN", with(plain_module, "username=alice password=hunter2"));
   config.username = "alice";
   config.password = "hunter2";
@@ -92,7 +92,7 @@ TEST_CASE("the same said twice is taken, different things are refused") {
   refusal_of(config, "sasl.password");
 }
 
-TEST_CASE("a login setting that is set next wins over sasl.jaas.config, and the other way round") {
+TEST_CASE("whichever of a SASL property and sasl.jaas.config is set last takes precedence") {
   security_config config = sasl("PLAIN", with(plain_module, R"(username="a\"b" password="x\\y")"));
   client::yield_login(config, "sasl.username", "alice");
   config.username = "alice";
@@ -108,7 +108,7 @@ TEST_CASE("a login setting that is set next wins over sasl.jaas.config, and the 
   CHECK(settings_of(config).username == "bob");
 }
 
-TEST_CASE("what is missing, or cannot be sent, is refused by the name of its property") {
+TEST_CASE("missing or invalid credentials are rejected with the name of their property") {
   refusal_of(sasl(""), "sasl.mechanism is missing");
   CHECK(refusal_of(sasl("", with(plain_module, "username=a password=hunter2")), "sasl.mechanism")
             .ends_with("use PLAIN with this sasl.jaas.config"));
@@ -122,7 +122,7 @@ TEST_CASE("what is missing, or cannot be sent, is refused by the name of its pro
   refusal_of(config, "sasl.password");
 }
 
-TEST_CASE("mechanism and login module must fit, and unknown ones are told what to do") {
+TEST_CASE("the mechanism must match the login module, and the error for an unknown one suggests alternatives") {
   refusal_of(sasl("OAUTHBEARER", with(plain_module, "username=a password=hunter2")), "sasl.mechanism is OAUTHBEARER");
   refusal_of(sasl("PLAIN", "com.evil.JndiLoginModule required x=hunter2;"), "com.evil.JndiLoginModule");
   refusal_of(sasl("GSSAPI", "com.sun.security.auth.module.Krb5LoginModule required;"), "SCRAM-SHA-512");
@@ -131,7 +131,7 @@ TEST_CASE("mechanism and login module must fit, and unknown ones are told what t
   refusal_of(sasl("SCRAM-SHA-1"), "sasl.mechanism: unknown SASL mechanism SCRAM-SHA-1");
 }
 
-TEST_CASE("the login to Amazon MSK is one with OAUTHBEARER, and its options choose the keys") {
+TEST_CASE("authentication to Amazon MSK uses OAUTHBEARER, and its options select the keys") {
   security_config config = sasl("AWS_MSK_IAM");
   if (net::check_mechanism("AWS_MSK_IAM")) return refusal_of(config, "KAFKA_WITH_TLS"), void();
   CHECK(settings_of(config).mechanism == "OAUTHBEARER");
@@ -146,7 +146,7 @@ TEST_CASE("the login to Amazon MSK is one with OAUTHBEARER, and its options choo
   CHECK(found.aws->login.sts_region == "eu-west-1");
 }
 
-TEST_CASE("an OpenID provider is described by properties, or by what older files have in sasl.jaas.config") {
+TEST_CASE("an OpenID provider is configured by properties or by legacy options in sasl.jaas.config") {
   security_config config = oidc();
   config.scope = "kafka";
   config.extensions = "logicalCluster=lkc-1, identityPoolId=pool-2";
@@ -199,7 +199,7 @@ TEST_CASE("the options of the OAuth library for Strimzi describe the same provid
              "oauth.audience");
 }
 
-TEST_CASE("a token endpoint is asked over https, and http is for this machine or warned of") {
+TEST_CASE("a token endpoint uses https, and http causes a warning unless the host is local") {
   security_config config = oidc();
   for (const char* url : {"file://host/token", "file:token", "ftp://x/", "idp.example/token", "https://",
                           "https://u:hunter2@idp/t", "https://idp/a b", "https://idp:99999/", "https://idp/\r\nX: y"}) {
@@ -219,7 +219,7 @@ TEST_CASE("a token endpoint is asked over https, and http is for this machine or
   CHECK_FALSE(settings_of(config).warning.empty());
 }
 
-TEST_CASE("a token in a file needs neither client id nor secret, and goes out with its extensions") {
+TEST_CASE("a token in a file needs no client id or secret, and is sent with its extensions") {
   security_config config = sasl("OAUTHBEARER");
   config.token_endpoint_url = "file:///run/secrets/token";
   config.extensions = "pool=p";
@@ -230,14 +230,14 @@ TEST_CASE("a token in a file needs neither client id nor secret, and goes out wi
   CHECK_FALSE(found.endpoint);
 }
 
-TEST_CASE("OAUTHBEARER needs a provider of tokens, and the user's own comes first") {
+TEST_CASE("OAUTHBEARER requires a token provider, and the application's own takes precedence") {
   refusal_of(sasl("OAUTHBEARER"), "sasl.oauthbearer.token.endpoint.url");
   security_config config = sasl("OAUTHBEARER");
   config.token_provider = [](const token_request&, const token_answer&) {};
   CHECK_FALSE(settings_of(config).endpoint);
 }
 
-TEST_CASE("what an OpenID provider cannot be told is refused") {
+TEST_CASE("missing or invalid OpenID client credentials and extensions are rejected") {
   security_config config = oidc();
   config.client_id.clear();
   refusal_of(config, "sasl.oauthbearer.client.credentials.client.id");

@@ -33,13 +33,13 @@ TEST_CASE("blank lines and comments are skipped, also after white space") {
   CHECK(parsed("\n  \n# a=1\n ! b=2\nc=#3\n#d \\\ne=5") == std::vector<property>{{"c", "#3", 5}, {"e", "5", 7}});
 }
 
-TEST_CASE("a line that ends in an odd number of backslashes goes on") {
+TEST_CASE("a line that ends in an odd number of backslashes continues on the next") {
   CHECK(parsed("a=1,\\\n   2,\\\r\n\t3\nb=x\\\\\nc=\\\n") ==
         std::vector<property>{{"a", "1,2,3", 1}, {"b", "x\\", 4}, {"c", "", 5}});
   CHECK(parsed("a=1\\") == std::vector<property>{{"a", "1", 1}});
 }
 
-TEST_CASE("line ends of all three systems count as one") {
+TEST_CASE("LF, CR and CRLF each count as one line ending") {
   CHECK(parsed("a=1\r\nb=2\rc=3\n\rd=4") ==
         std::vector<property>{{"a", "1", 1}, {"b", "2", 2}, {"c", "3", 3}, {"d", "4", 5}});
 }
@@ -67,7 +67,7 @@ TEST_CASE("a broken unicode escape is an error that names its line") {
   }
 }
 
-TEST_CASE("text that is no UTF-8 is ISO-8859-1, and UTF-16 is known by its mark") {
+TEST_CASE("text that is not UTF-8 is read as ISO-8859-1, and UTF-16 is detected by its byte order mark") {
   using namespace std::string_literals;
   const std::vector<property> expected{{"a", "\xC3\xBC", 1}, {"b", "c", 2}};
   std::vector<property> properties;
@@ -116,7 +116,7 @@ TEST_CASE("a file of Kafka's own tools serves every client") {
   CHECK_FALSE(set_property(admin, "key.deserializer", "x"));
 }
 
-TEST_CASE("beside security.protocol=PLAINTEXT, what a file says of TLS and SASL means nothing") {
+TEST_CASE("with security.protocol=PLAINTEXT, TLS and SASL settings in a file are ignored") {
   const scratch_file file(
       "ssl.truststore.location=/no/such/file\nsasl.kerberos.service.name=kafka\nssl.no.such.key=1\n"
       "security.protocol=plaintext\n");
@@ -126,7 +126,7 @@ TEST_CASE("beside security.protocol=PLAINTEXT, what a file says of TLS and SASL 
   CHECK_FALSE(client::forgot_protocol(admin.connection.security));
 }
 
-TEST_CASE("TLS and SASL without a protocol are taken, and the protocol is known to be forgotten") {
+TEST_CASE("TLS and SASL settings without a protocol are accepted, and the missing protocol is detected") {
   const scratch_file file("sasl.jaas.config=secret\n");
   admin_config admin;
   REQUIRE_FALSE(load_properties(file.path(), admin));
@@ -137,7 +137,7 @@ TEST_CASE("TLS and SASL without a protocol are taken, and the protocol is known 
   CHECK_FALSE(client::forgot_protocol({.login_read_timeout = std::chrono::seconds(4)}));
 }
 
-TEST_CASE("what is refused says why") {
+TEST_CASE("the error for a rejected property gives the reason") {
   producer_config config;
   CHECK(set_property(config, "sasl.kerberos.service.name", "kafka").cause() ==
         "sasl.kerberos.service.name: is for GSSAPI (Kerberos), which this client does not support");
@@ -153,7 +153,7 @@ TEST_CASE("what is refused says why") {
   }
 }
 
-TEST_CASE("PEM text in the place of a file's name is refused and not repeated") {
+TEST_CASE("PEM text in place of a file name is rejected and not echoed") {
   constexpr const char* pem = "-----BEGIN PRIVATE KEY-----\nhunter2\n-----END PRIVATE KEY-----\n";
   for (const auto& [key, text_key] :
        std::vector<std::pair<std::string, std::string>>{{"ssl.truststore.location", "ssl.truststore.certificates"},
@@ -172,7 +172,7 @@ TEST_CASE("PEM text in the place of a file's name is refused and not repeated") 
   CHECK(client::validate(security_config{.key_location = pem}) == client_errc::invalid_config);
 }
 
-TEST_CASE("white space belongs to a SASL password and to nothing else") {
+TEST_CASE("surrounding white space is kept in a SASL password and in no other value") {
   const scratch_file file("sasl.password=a b \nssl.key.password= c \nsasl.username = d \n");
   consumer_config config;
   REQUIRE_FALSE(load_properties(file.path(), config));
@@ -203,7 +203,7 @@ TEST_CASE("librdkafka's names set the same members, in their units") {
   CHECK(consumer.offset_reset == offset_reset::none);
 }
 
-TEST_CASE("two names for one thing may agree, and are refused by name where they do not") {
+TEST_CASE("a property and its alias are accepted if they agree, and rejected by name if they differ") {
   admin_config admin;
   const scratch_file same("ssl.ca.location=/ca.pem\nssl.truststore.location=/ca.pem\n");
   REQUIRE_FALSE(load_properties(same.path(), admin));
@@ -216,7 +216,7 @@ TEST_CASE("two names for one thing may agree, and are refused by name where they
   CHECK(admin.client_id == "b");
 }
 
-TEST_CASE("where librdkafka means two things by two names, Java's counts") {
+TEST_CASE("request.timeout.ms takes precedence over socket.timeout.ms in either order") {
   producer_config config;
   for (const char* text :
        {"socket.timeout.ms=60000\nrequest.timeout.ms=20000\n", "request.timeout.ms=20000\nsocket.timeout.ms=60000\n"}) {
@@ -226,7 +226,7 @@ TEST_CASE("where librdkafka means two things by two names, Java's counts") {
   }
 }
 
-TEST_CASE("what a program sets afterwards wins over other forms of the same setting in a file") {
+TEST_CASE("a property set after loading overrides other forms of the same setting in the file") {
   const auto loaded = [](const char* text, const std::vector<property>& winning) {
     const scratch_file file(text);
     admin_config config;
@@ -249,7 +249,7 @@ TEST_CASE("what a program sets afterwards wins over other forms of the same sett
   CHECK_FALSE(client::forgot_protocol(made));
 }
 
-TEST_CASE("all that is wrong with a file is told at once") {
+TEST_CASE("all errors in a file are reported together") {
   const scratch_file file("linger.sm=1\nacks=1\nbatch.size=big\n\nsasl.kerberos.keytab=k\n");
   producer_config config;
   std::vector<std::string> mistakes;
@@ -265,7 +265,7 @@ TEST_CASE("all that is wrong with a file is told at once") {
   CHECK(config.acks == acks::all);
 }
 
-TEST_CASE("a mechanism and a login that cannot be used are told with their lines, where a file logs in") {
+TEST_CASE("an unusable mechanism and JAAS entry are reported with their line numbers if the file uses SASL") {
   admin_config admin;
   const std::string wrong = "sasl.mechanism=PLIAN\nsasl.jaas.config=x required password=hunter2\nlingr.ms=1\n";
   const scratch_file file("security.protocol=SASL_SSL\n" + wrong);
@@ -287,7 +287,7 @@ TEST_CASE("the file that Amazon shows for IAM loads unchanged") {
   CHECK(admin.connection.security.mechanism == "AWS_MSK_IAM");
 }
 
-TEST_CASE("a file for Kerberos is refused once, for its mechanism if it names that") {
+TEST_CASE("a Kerberos file causes one error, about its mechanism if it sets one") {
   admin_config admin;
   const scratch_file file("security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.mechanism=GSSAPI\n");
   CHECK_THAT(
@@ -299,7 +299,7 @@ TEST_CASE("a file for Kerberos is refused once, for its mechanism if it names th
              Catch::Matchers::StartsWith(implied.path() + ": line 2: sasl.kerberos.service.name: is for GSSAPI"));
 }
 
-TEST_CASE("settings for Kerberos are accepted where another login is chosen, or none") {
+TEST_CASE("Kerberos settings are accepted if another mechanism or none is selected") {
   admin_config admin;
   for (const char* text :
        {"security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.mechanism=SCRAM-SHA-256\n",
@@ -311,7 +311,7 @@ TEST_CASE("settings for Kerberos are accepted where another login is chosen, or 
   CHECK_FALSE(set_property(admin, "sasl.kerberos.service.name", "kafka"));
 }
 
-TEST_CASE("what stands where a key should is not repeated unless it looks like one") {
+TEST_CASE("text in the position of a key is not echoed unless it looks like a key") {
   admin_config admin;
   const scratch_file file(
       "ssl.keystore.key=-----BEGIN PRIVATE KEY-----\n"
@@ -321,7 +321,7 @@ TEST_CASE("what stands where a key should is not repeated unless it looks like o
                                   !Catch::Matchers::Contains("MIIE"));
 }
 
-TEST_CASE("a value over several lines without backslashes is one mistake, and its property is named") {
+TEST_CASE("a multi-line value without backslashes causes one error, which names its property") {
   admin_config admin;
   const scratch_file login(
       "security.protocol=SASL_SSL\nsasl.mechanism=PLAIN\n"
@@ -345,7 +345,7 @@ TEST_CASE("a value over several lines without backslashes is one mistake, and it
   }
 }
 
-TEST_CASE("a comment behind a value is told as one where it spoils the value") {
+TEST_CASE("the error for a value with a trailing comment mentions the comment") {
   admin_config admin;
   const auto reported = [&admin](std::string_view text) {
     const scratch_file file(text);
@@ -360,14 +360,14 @@ TEST_CASE("a comment behind a value is told as one where it spoils the value") {
   CHECK_FALSE(reported("client.id=a # b\nacks=7\n"));
 }
 
-TEST_CASE("quotes around a value are told where they spoil it") {
+TEST_CASE("the error for a quoted value mentions the quotes") {
   admin_config admin;
   const scratch_file file("security.protocol=\"SASL_SSL\"\nclient.id=\"a\"\n");
   CHECK_THAT(load_properties(file.path(), admin).cause(),
              Catch::Matchers::EndsWith("SASL_SSL (the quotes are part of the value)"));
 }
 
-TEST_CASE("files in other formats are told with what they should have") {
+TEST_CASE("a file in another format is rejected with a description of the expected format") {
   admin_config admin;
   const scratch_file variables("KAFKA_BOOTSTRAP_SERVERS=a:1\nKAFKA_SASL_JAAS_CONFIG=x\nKAFKA_HUNTER2=x\n");
   CHECK_THAT(load_properties(variables.path(), admin).cause(),
@@ -390,7 +390,7 @@ TEST_CASE("files in other formats are told with what they should have") {
         shell.path() + ": looks like a shell script; expected a properties file with lines such as acks=all");
 }
 
-TEST_CASE("a word alone in a file may be the rest of a password and is not repeated") {
+TEST_CASE("a lone word in a file is not echoed, because it may be part of a password") {
   admin_config admin;
   const scratch_file file("sasl.password=\nhunter2-secret\nmy.hunter2\nlingr.ms\n");
   const std::string cause = load_properties(file.path(), admin).cause();
@@ -399,7 +399,7 @@ TEST_CASE("a word alone in a file may be the rest of a password and is not repea
                         !Catch::Matchers::Contains("hunter2") && !Catch::Matchers::Contains("lingr"));
 }
 
-TEST_CASE("what a file holds for others is skipped, and told by key alone") {
+TEST_CASE("properties for other software are skipped and logged without their values") {
   std::vector<std::string> reported;
   consumer_config config{.log = [&](log_level level, std::string_view line) {
     CHECK(level == log_level::debug);
@@ -415,13 +415,13 @@ TEST_CASE("what a file holds for others is skipped, and told by key alone") {
              Catch::Matchers::Contains("basic.auth.user.info") && !Catch::Matchers::Contains("hunter2"));
 }
 
-TEST_CASE("a misprint of a key that has no effect is an error all the same") {
+TEST_CASE("a misspelling of a key that has no effect is still an error") {
   producer_config config;
   CHECK(set_property(config, "key.serialiser", "x") == client_errc::invalid_config);
   CHECK(set_property(config, "security.protocl", "PLAINTEXT") == client_errc::invalid_config);
 }
 
-TEST_CASE("a bad line in a file is named and nothing of the file is taken") {
+TEST_CASE("an invalid line in a file is reported, and none of the file is applied") {
   const scratch_file file("linger.ms=7\n\nno.such.key=1\n");
   producer_config config;
   const error failure = load_properties(file.path(), config);

@@ -4,7 +4,7 @@
 
 using namespace kafka;
 
-TEST_CASE("Confluent Cloud, with its schema registry") {
+TEST_CASE("a Confluent Cloud file with schema registry settings loads") {
   const security_config java = load_for_all(R"(# Required connection configs for Kafka producer, consumer, and admin
 bootstrap.servers=pkc-12345.eu-central-1.aws.confluent.cloud:9092
 security.protocol=SASL_SSL
@@ -37,7 +37,7 @@ session.timeout.ms=45000
   CHECK(native.password == secret("S/e+cret=="));
 }
 
-TEST_CASE("Confluent Cloud with tokens of an identity provider") {
+TEST_CASE("a Confluent Cloud file with tokens from an identity provider loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=pkc-1.confluent.cloud:9092
 security.protocol=SASL_SSL
 sasl.mechanism=OAUTHBEARER
@@ -67,7 +67,7 @@ sasl.oauthbearer.extensions=logicalCluster=lkc-1,identityPoolId=pool-1
   CHECK(native.extensions == "logicalCluster=lkc-1,identityPoolId=pool-1");
 }
 
-TEST_CASE("Amazon MSK with SCRAM") {
+TEST_CASE("an Amazon MSK file with SCRAM loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=b-1.x.kafka.us-east-1.amazonaws.com:9096
 security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
@@ -87,7 +87,7 @@ ssl.ca.location=/etc/ssl/certs
   CHECK(native.password == secret("a;b"));
 }
 
-TEST_CASE("Azure Event Hubs, whose password is a connection string") {
+TEST_CASE("an Azure Event Hubs file with a connection string as the password loads") {
   constexpr std::string_view string =
       "Endpoint=sb://ns.servicebus.windows.net/;SharedAccessKeyName=Root;SharedAccessKey=a+b/c=";
   const security_config java = load_for_all(
@@ -105,7 +105,7 @@ TEST_CASE("Azure Event Hubs, whose password is a connection string") {
   CHECK(native.password == secret(string));
 }
 
-TEST_CASE("Aiven with client certificates") {
+TEST_CASE("an Aiven file with client certificates loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=kafka-1.aivencloud.com:12693
 security.protocol=SSL
 ssl.truststore.location=client.truststore.jks
@@ -132,7 +132,7 @@ enable.ssl.certificate.verification=false
   CHECK_FALSE(native.check_certificate);
 }
 
-TEST_CASE("Strimzi with its own authorities") {
+TEST_CASE("a Strimzi file with its own CAs loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=my-cluster-kafka-bootstrap:9093
 security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-512
@@ -155,7 +155,7 @@ ssl.endpoint.identification.algorithm=none
   CHECK(load_for_all("bootstrap.servers=a:1\nssl.endpoint.identification.algorithm=https\n").check_host_name);
 }
 
-TEST_CASE("Redpanda, with an address from the browser") {
+TEST_CASE("a Redpanda file with an address copied from the browser loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=https://seed-1.cluster.fmc.prd.cloud.redpanda.com:9092
 security.protocol=SASL_SSL
 sasl.mechanism=SCRAM-SHA-256
@@ -174,7 +174,7 @@ compression.codec=lz4
   CHECK(native.username == "u");
 }
 
-TEST_CASE("IBM Event Streams, indented and with an algorithm in capitals") {
+TEST_CASE("an indented IBM Event Streams file with an upper-case algorithm loads") {
   const security_config java = load_for_all(R"(
     sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="token" password="KEY";
     security.protocol=SASL_SSL
@@ -188,7 +188,7 @@ TEST_CASE("IBM Event Streams, indented and with an algorithm in capitals") {
   CHECK(java.tls_versions == "TLSv1.2");
 }
 
-TEST_CASE("Instaclustr, with versions of TLS that are no longer used") {
+TEST_CASE("an Instaclustr file with obsolete TLS versions loads") {
   const security_config java = load_for_all(R"(bootstrap.servers=a:9092,b:9092
 ssl.enabled.protocols=TLSv1.2,TLSv1.1,TLSv1
 ssl.truststore.location=truststore.jks
@@ -203,7 +203,7 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
   CHECK(java.mechanism == "SCRAM-SHA-256");
 }
 
-TEST_CASE("Oracle Streaming, whose user names have slashes and whose tokens have any character") {
+TEST_CASE("an Oracle Streaming file with slashes in the user name and special characters in the token loads") {
   const security_config native =
       load_for_all(R"(bootstrap.servers=cell-1.streaming.eu-frankfurt-1.oci.oraclecloud.com:9092
 security.protocol=SASL_SSL
@@ -251,6 +251,6 @@ consumer.ssl.truststore.location=/other.pem
   CHECK(connect.ca_location == "/ca.pem");
 }
 
-TEST_CASE("the certificates of the system can be asked for in librdkafka's word") {
+TEST_CASE("ssl.ca.location=probe selects the system's certificates") {
   CHECK(load_for_all("bootstrap.servers=a:1\nsecurity.protocol=ssl\nssl.ca.location=probe\n").ca_location.empty());
 }

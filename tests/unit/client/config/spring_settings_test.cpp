@@ -137,7 +137,7 @@ void check_spellings(std::string_view before, const spring_setting& each) {
 
 }  // namespace
 
-TEST_CASE("every setting of Spring Boot has its effect, in every spelling that Spring takes") {
+TEST_CASE("every Spring Boot setting takes effect, in every spelling that Spring accepts") {
   for (const spring_setting& each : common) {
     for (const std::string_view before : {"", "producer."}) check_spellings<producer_config>(before, each);
     for (const std::string_view before : {"", "consumer."}) check_spellings<consumer_config>(before, each);
@@ -147,7 +147,7 @@ TEST_CASE("every setting of Spring Boot has its effect, in every spelling that S
   for (const spring_setting& each : of_producer) check_spellings<producer_config>("producer.", each);
 }
 
-TEST_CASE("what only Spring's own classes need changes nothing, and any other name is reported") {
+TEST_CASE("settings for Spring's own classes are ignored, and any other unknown name is reported") {
   for (const std::string_view each : of_framework) {
     const std::string name = "spring.kafka." + std::string(each);
     check<producer_config>(name, {each, "true"});
@@ -167,7 +167,7 @@ TEST_CASE("what only Spring's own classes need changes nothing, and any other na
   }
 }
 
-TEST_CASE("values that Spring refuses are skipped with a warning") {
+TEST_CASE("values that Spring rejects are skipped with a warning") {
   for (const std::string_view wrong :
        {"consumer.enable-auto-commit=banana", "consumer.auto-offset-reset=banana", "consumer.isolation-level=banana",
         "consumer.fetch-max-wait=5 bananas", "consumer.fetch-min-size=16XB"}) {

@@ -52,7 +52,7 @@ const std::string of_variable = std::string("${env:") + variable + "}";
 
 }  // namespace
 
-TEST_CASE("a value may stand in a variable, a file, or another file of properties") {
+TEST_CASE("a value may come from a variable, a file, or another properties file") {
   const surroundings around;
   const std::string alone = around.write("password", "from a file \r\n");
   const std::string among = around.write("others.properties", "kafka.password=of others\n");
@@ -69,7 +69,7 @@ TEST_CASE("a value may stand in a variable, a file, or another file of propertie
   }
 }
 
-TEST_CASE("calls that share their texts read each file once") {
+TEST_CASE("calls that share a file cache read each file once") {
   const surroundings around;
   const std::string id = around.write("id", "first");
   const std::string path = around.write("client.properties", "client.id=${file:" + id + "}\n");
@@ -83,7 +83,7 @@ TEST_CASE("calls that share their texts read each file once") {
   CHECK(consumer.client_id == "first");
 }
 
-TEST_CASE("a reference may stand for any value, and decides as the value itself would") {
+TEST_CASE("a reference may replace any value, and has the same effect as the value itself") {
   const surroundings around;
   const std::string protocol = around.write("protocol", "PLAINTEXT\n");
   admin_config config;
@@ -123,7 +123,7 @@ TEST_CASE("providers that a file declares work inside values, as in Java") {
   CHECK_THAT(failure.cause(), Contains("line 1: config.providers: vault") && Contains("env, file and directory"));
 }
 
-TEST_CASE("what is missing is named with its line, for the client that needs it") {
+TEST_CASE("an unresolved reference is reported with its line, for the client that needs it") {
   const surroundings around;
   const std::string others = around.write("others.properties", "a=hunter2\n");
   for (const auto& [value, cause] : std::vector<std::pair<std::string, std::string>>{
@@ -141,7 +141,7 @@ TEST_CASE("what is missing is named with its line, for the client that needs it"
   }
 }
 
-TEST_CASE("an error does not repeat what was read elsewhere") {
+TEST_CASE("an error does not echo a value that was read through a reference") {
   const surroundings around;
   admin_config config;
   const error failure = around.load("request.timeout.ms=" + of_variable + "\n", config);

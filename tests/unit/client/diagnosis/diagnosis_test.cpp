@@ -53,7 +53,7 @@ constexpr std::int32_t may_describe = 1 << 8;
 
 }  // namespace
 
-TEST_CASE("a diagnosis tells what is wrong and what to set apart from each other") {
+TEST_CASE("a diagnosis reports the problem and the fix separately") {
   const auto tls = with(security_protocol::sasl_ssl);
   struct example {
     step at;
@@ -102,7 +102,7 @@ TEST_CASE("a diagnosis tells what is wrong and what to set apart from each other
   }
 }
 
-TEST_CASE("a listener without logins is used without a login, and with TLS if that worked") {
+TEST_CASE("the advice for a listener without SASL is to turn SASL off and keep TLS if that worked") {
   const error why = error_parts::mended_by(remedy::protocol,
                                            refused("PLAIN authentication as alice: this listener does not use SASL"));
   const auto mend = [&why](security_protocol protocol) {
@@ -112,7 +112,7 @@ TEST_CASE("a listener without logins is used without a login, and with TLS if th
   CHECK(mend(security_protocol::sasl_plaintext) == "set security.protocol to PLAINTEXT, or use a port with SASL");
 }
 
-TEST_CASE("a login without a token names the settings of the token endpoint") {
+TEST_CASE("the advice for a missing token names the token endpoint settings") {
   const auto mend = [](const error& why) {
     const finding found = explain_missing_token(bootstrap, why, with(security_protocol::sasl_ssl));
     CHECK(found.step == step::login);
@@ -139,7 +139,7 @@ TEST_CASE("a login without a token names the settings of the token endpoint") {
   CHECK(explain_missing_token(bootstrap, refused("x"), aws).mend.find("AWS access keys") != std::string::npos);
 }
 
-TEST_CASE("every failed step has a mend") {
+TEST_CASE("every failed step has advice") {
   for (const step at : {step::name, step::tcp, step::tls, step::api_versions, step::login, step::metadata}) {
     for (const node& server : {bootstrap, advertised}) {
       for (const error& why : {lost("x"), refused("x"), error(broker_errc::rebootstrap_required, "x")}) {
@@ -149,7 +149,7 @@ TEST_CASE("every failed step has a mend") {
   }
 }
 
-TEST_CASE("an address that brokers tell and nobody reaches is theirs to change") {
+TEST_CASE("the advice for an unreachable advertised address is to change advertised.listeners") {
   const finding found =
       explain_failure(step::name, advertised, {client_errc::resolve_failed, "not known"}, security_config());
   CHECK(found.mend.find("advertised.listeners of broker 2") != std::string::npos);
@@ -157,14 +157,14 @@ TEST_CASE("an address that brokers tell and nobody reaches is theirs to change")
   CHECK(own.mend.find("the client's own machine") != std::string::npos);
 }
 
-TEST_CASE("a login is recommended for a port that asks for one, not for one that only closes connections") {
+TEST_CASE("SASL is recommended for a port that requires it, not for one that only closes connections") {
   const finding found = explain_failure(step::metadata, bootstrap, refused("x"), with(security_protocol::ssl));
   CHECK(found.mend == "set security.protocol to SASL_SSL, and set sasl.mechanism");
   CHECK(explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::ssl)).mend ==
         "check the broker's log");
 }
 
-TEST_CASE("a visit is told step by step, with its times and up to what failed") {
+TEST_CASE("a server check is reported step by step with timings, up to the failed step") {
   server_visit visit;
   visit.server = bootstrap;
   visit.done = {{step::name, microseconds(1)}, {step::tcp, microseconds(2)}, {step::tls, microseconds(3)}};
@@ -189,7 +189,7 @@ TEST_CASE("a visit is told step by step, with its times and up to what failed") 
   CHECK(all[6].time == microseconds(4));
 }
 
-TEST_CASE("a certificate that is not valid yet is told as that, not by the days until its end") {
+TEST_CASE("a certificate that is not yet valid is reported as such, not by its remaining days") {
   server_visit visit;
   visit.server = bootstrap;
   visit.certificates = {{"\"CN=b1\" for b1, issued by \"CN=CA\"", 23385, "2090-01-01 00:00 UTC"},
@@ -201,7 +201,7 @@ TEST_CASE("a certificate that is not valid yet is told as that, not by the days 
   CHECK(all[1].text == "\"CN=CA\", self-signed, 23385 days left");
 }
 
-TEST_CASE("a login that was not tried says why, and one that ends says when") {
+TEST_CASE("skipped authentication is reported with its reason, and an expiring session with its lifetime") {
   server_visit visit;
   visit.server = bootstrap;
   visit.login = "PLAIN as alice";
@@ -214,7 +214,7 @@ TEST_CASE("a login that was not tried says why, and one that ends says when") {
         "PLAIN as alice, re-authentication within 3600 s");
 }
 
-TEST_CASE("settings of TLS beside a plain connection are a warning, as is a certificate that nobody checks") {
+TEST_CASE("unused TLS settings and disabled certificate verification cause warnings") {
   server_visit visit;
   visit.server = bootstrap;
   visit.done[step::api_versions] = microseconds(1);
@@ -241,7 +241,7 @@ TEST_CASE("bootstrap servers have to belong to one cluster") {
   CHECK(explain(bootstrap, cluster, "B").verdict == verdict::failed);
 }
 
-TEST_CASE("a topic can be used by who may read or write it, a group by who may read it") {
+TEST_CASE("a topic check passes with Read or Write permission, and a group check with Read permission") {
   CHECK(explain("t", topic_with(may_describe | may_read | may_write)).verdict == verdict::ok);
   CHECK(explain("t", topic_with(may_describe | may_read)).text == "3 partitions, Read allowed, Write denied");
   CHECK(explain("t", topic_with(may_describe | may_write)).verdict == verdict::warning);
@@ -261,7 +261,7 @@ TEST_CASE("a topic can be used by who may read or write it, a group by who may r
   CHECK(explain("g", group).mend == "ask the cluster's administrator to grant Read on group g");
 }
 
-TEST_CASE("a topic is no use while a partition has no leader, or too few replicas in sync") {
+TEST_CASE("a topic check fails while a partition has no leader or too few in-sync replicas") {
   protocol::metadata_response::topic topic = topic_with(may_read | may_write);
   for (std::int32_t at = 0; auto& each : topic.partitions) {
     each.partition_index = at++;
@@ -287,7 +287,7 @@ TEST_CASE("a topic is no use while a partition has no leader, or too few replica
   CHECK(unled.mend == "start the offline brokers: 1, 2, 3");
 }
 
-TEST_CASE("a broker is known by how it speaks") {
+TEST_CASE("the Kafka release of a broker is inferred from its API versions") {
   CHECK(release_like(speaking(13, 33)) == "4.4");
   CHECK(release_like(speaking(12, 21)) == "3.9");
   CHECK(release_like(speaking(13, 900)) == "4.4");

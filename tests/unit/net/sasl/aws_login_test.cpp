@@ -66,7 +66,7 @@ constexpr std::string_view role_answer =
 
 }  // namespace
 
-TEST_CASE("a token for Amazon MSK is what Amazon's own signer makes") {
+TEST_CASE("a token for Amazon MSK matches the output of Amazon's own signer") {
   // By aws-msk-iam-sasl-signer-python 1.0.2 (Apache-2.0) with the same keys, at the same time.
   const bearer_token user =
       net::make_msk_token("us-east-1", {.id = "AKIDEXAMPLE", .key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"}, now);
@@ -131,7 +131,7 @@ TEST_CASE("keys come from variables first, then from the profile that is named, 
   CHECK(key({.profile = "other"}) == "AKOTHER");
 }
 
-TEST_CASE("a profile counts whole: its region, and its role before its keys") {
+TEST_CASE("the selected profile supplies the region, and its role takes precedence over its keys") {
   const scratch_file config(
       "[default]\nregion = us-east-1\n\n"
       "[profile work]\nregion = eu-west-1\naws_access_key_id = AKWORK\naws_secret_access_key = a\n"
@@ -147,7 +147,7 @@ TEST_CASE("a profile counts whole: its region, and its role before its keys") {
   CHECK(url_of(made.token()).starts_with("https://kafka.eu-west-1.amazonaws.com/?"));
 }
 
-TEST_CASE("the keys of a source profile count before its role") {
+TEST_CASE("the keys of a source profile take precedence over its role") {
   const scratch_file config(
       "[profile team]\nrole_arn = arn:team\nsource_profile = base\n"
       "[profile base]\nrole_arn = arn:base\nsource_profile = team\n"
@@ -159,7 +159,7 @@ TEST_CASE("the keys of a source profile count before its role") {
   CHECK(made.answered(answer(role_answer), now) == step::done);
 }
 
-TEST_CASE("credential_source says where the keys come from that take on a role") {
+TEST_CASE("credential_source selects the keys that assume a role") {
   const scratch_file config(
       "[profile env]\nrole_arn = arn:r\ncredential_source = Environment\n"
       "[profile ecs]\nrole_arn = arn:r\ncredential_source = EcsContainer\n"
@@ -184,7 +184,7 @@ TEST_CASE("credential_source says where the keys come from that take on a role")
   CHECK_THAT(begin("ec2"), Catch::Matchers::Contains("AWS_EC2_METADATA_DISABLED"));
 }
 
-TEST_CASE("a profile that this client cannot follow is refused by the setting, and not passed over for other keys") {
+TEST_CASE("an unsupported profile is rejected with the name of the setting, without falling back to other keys") {
   const auto [settings, named] = GENERATE(table<std::string, std::string>({
       {"sso_account_id = 1\nsso_role_name = r\naws_access_key_id = A\naws_secret_access_key = s", "sso_account_id"},
       {"sso_session = work", "sso_session"},
@@ -207,7 +207,7 @@ TEST_CASE("a profile that this client cannot follow is refused by the setting, a
   CHECK_THAT(made.failure().cause(), Catch::Matchers::Contains(named));
 }
 
-TEST_CASE("the keys in ~/.aws/credentials count before a process, and those in ~/.aws/config behind it") {
+TEST_CASE("a credential process ranks after keys in ~/.aws/credentials and before those in ~/.aws/config") {
   const scratch_file credentials("[default]\naws_access_key_id = AKFILE\naws_secret_access_key = s\n");
   const scratch_file config("[default]\ncredential_process = /bin/keys\n");
   aws_login made = login({{"AWS_SHARED_CREDENTIALS_FILE", credentials.path()}, {"AWS_CONFIG_FILE", config.path()}});
@@ -242,7 +242,7 @@ TEST_CASE("keys are used until they expire, and no longer") {
   CHECK(from_service("2026-12-22T09:08:07Z").failure().retriable());
 }
 
-TEST_CASE("without keys the error says where to put them, and asks no server") {
+TEST_CASE("without keys the error explains how to supply them, and no server is contacted") {
   aws_login nothing = login({{"HOME", "/nowhere"}});
   CHECK(nothing.start(now) == step::failed);
   CHECK(nothing.failure() == client_errc::authentication_failed);
@@ -253,7 +253,7 @@ TEST_CASE("without keys the error says where to put them, and asks no server") {
   CHECK(signed_on.failure().cause().find("export-credentials --profile sso") != std::string::npos);
 }
 
-TEST_CASE("a pod of EKS takes on its role with its web identity") {
+TEST_CASE("an EKS pod assumes its role with its web identity") {
   const scratch_file identity("eyJ.identity/+\n");
   aws_login pod = login(
       {{"AWS_WEB_IDENTITY_TOKEN_FILE", identity.path()}, {"AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/reader"}});
@@ -272,7 +272,7 @@ TEST_CASE("a pod of EKS takes on its role with its web identity") {
   CHECK(url_of(pod.token()).find("X-Amz-Security-Token=role-session&") != std::string::npos);
 }
 
-TEST_CASE("roles are taken on one after the other, beginning with the source profile's keys") {
+TEST_CASE("chained roles are assumed in order, starting with the source profile's keys") {
   const scratch_file config(
       "[profile base]\naws_access_key_id = AKBASE\naws_secret_access_key = a\n"
       "[profile team]\nrole_arn = arn:team\nsource_profile = base\nexternal_id = x y\n");
@@ -326,7 +326,7 @@ TEST_CASE("a container gets its keys from the service that its variables name") 
   }
 }
 
-TEST_CASE("a profile that was named without keys leaves them to the container") {
+TEST_CASE("a named profile without keys falls back to the container's keys") {
   const scratch_file config("[profile work]\nregion = ca-west-1\n");
   variables known{{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1338/full"},
                   {"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/relative"},
@@ -342,7 +342,7 @@ TEST_CASE("a profile that was named without keys leaves them to the container") 
   CHECK_THAT(other.failure().cause(), Catch::Matchers::Contains("there is no AWS profile play"));
 }
 
-TEST_CASE("an instance's service is asked for a session, its role and the keys, if it is named") {
+TEST_CASE("a configured instance metadata service is queried for a session, the role and the keys") {
   aws_login made = login({{"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338"}});
   REQUIRE(made.start(now) == step::ask);
   CHECK(made.question().text.reveal().starts_with("PUT /latest/api/token HTTP/1.1\r\n"));
@@ -356,7 +356,7 @@ TEST_CASE("an instance's service is asked for a session, its role and the keys, 
   CHECK(key_in(made.token()) == "ASIAEC2");
 }
 
-TEST_CASE("whatever a service of AWS answers, no error repeats it") {
+TEST_CASE("no error echoes the response of an AWS service") {
   constexpr std::string_view keys = R"({ "AccessKeyId" : "KEY", "SecretAccessKey" : "OPENSESAME", "Token" : "t" )";
   for (const std::string& body :
        {std::string(keys), std::string(keys) + "}", "<Message>OPENSESAME</Message>" + std::string(keys),
@@ -376,7 +376,7 @@ TEST_CASE("whatever a service of AWS answers, no error repeats it") {
   }
 }
 
-TEST_CASE("what a service of AWS refuses is told without any key") {
+TEST_CASE("a rejection by an AWS service is reported without any key") {
   aws_login made =
       login({{"AWS_ACCESS_KEY_ID", "AKID"}, {"AWS_SECRET_ACCESS_KEY", "top+secret/1"}}, {.role = "arn:kafka"});
   REQUIRE(made.start(now) == step::ask);

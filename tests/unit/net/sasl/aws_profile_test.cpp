@@ -28,7 +28,7 @@ TEST_CASE("a profile has its own heading in each of the two files") {
   CHECK(region_of(text, "profile team", aws_file::credentials) == "b");
 }
 
-TEST_CASE("a name may stand in quotes, and between white space") {
+TEST_CASE("a profile name may be quoted and surrounded by white space") {
   for (const char* heading : {"[profile my team]", "[profile 'my team']", "[profile \"my team\"]",
                               "[ profile\t\"my team\" ] # of two", "  [profile 'my team']"}) {
     CAPTURE(heading);
@@ -37,14 +37,14 @@ TEST_CASE("a name may stand in quotes, and between white space") {
   CHECK(region_of("[profile 'my  team']\nregion = a\n", "my team") == "-");
 }
 
-TEST_CASE("the default profile may be called a profile, and the last heading counts") {
+TEST_CASE("the config file accepts both headings for the default profile, and the last one applies") {
   CHECK(region_of("[profile default]\nregion = a\n", "default") == "a");
   CHECK(region_of("[default]\nregion = a\nx = y\n[profile default]\nregion = b\n", "default") == "b");
   CHECK(region_of("[default]\nregion = a\n[profile default]\nx = y\n", "default") == "-");
   CHECK(region_of("[profile default]\nregion = a\n", "default", aws_file::credentials) == "-");
 }
 
-TEST_CASE("comments have lines of their own, and what is indented further belongs to the setting above") {
+TEST_CASE("comments must be on their own lines, and further indented lines belong to the setting above") {
   CHECK(region_of("[default]\n# region = a\n ; region = b\nregion = c # d\n", "default") == "c # d");
   CHECK(region_of("[default]\n  s3 =\n    region = a\n\n    # b\n    region = c\n  REGION: d\r\n", "default") == "d");
   CHECK(region_of("[default]\ns3 =\n  region = a\n", "default") == "-");

@@ -38,7 +38,7 @@ http_proxy proxy_at(const std::string& value) {
 
 }  // namespace
 
-TEST_CASE("http goes by http_proxy in lower case only, https by either case, and all_proxy serves both") {
+TEST_CASE("http uses only lower-case http_proxy, https uses either case, and all_proxy applies to both") {
   CHECK(proxy_for("http://idp/", {{"http_proxy", "http://p:3128"}}) == "p:3128");
   CHECK(proxy_for("http://idp/", {{"HTTP_PROXY", "http://p:3128"}}).empty());
   CHECK(proxy_for("http://idp/", {{"https_proxy", "http://p:3128"}}).empty());
@@ -53,7 +53,7 @@ TEST_CASE("http goes by http_proxy in lower case only, https by either case, and
   }
 }
 
-TEST_CASE("a proxy needs neither scheme nor port, and has a path in vain") {
+TEST_CASE("a proxy URL needs neither scheme nor port, and its path is ignored") {
   CHECK(proxy_for("https://idp/", {{"https_proxy", "p.example"}}) == "p.example:1080");
   CHECK(proxy_for("https://idp/", {{"https_proxy", "p.example:80"}}) == "p.example:80");
   CHECK(proxy_for("https://idp/", {{"https_proxy", "HTTP://p.example:8080/x?y"}}) == "p.example:8080");
@@ -61,7 +61,7 @@ TEST_CASE("a proxy needs neither scheme nor port, and has a path in vain") {
   CHECK(proxy_for("https://idp/", {{"https_proxy", "http://[::1]:3128"}}) == "::1:3128");
 }
 
-TEST_CASE("no_proxy lists names with all below them, addresses and networks") {
+TEST_CASE("no_proxy matches domains with their subdomains, addresses and networks") {
   const auto [host, list, is_in] = GENERATE(table<std::string, std::string, bool>({
       {"idp.example", "*", true},
       {"idp.example", "a, *", false},
@@ -93,7 +93,7 @@ TEST_CASE("no_proxy lists names with all below them, addresses and networks") {
   CHECK(net::is_listed(host, list) == is_in);
 }
 
-TEST_CASE("no_proxy counts before NO_PROXY, and for each kind of proxy") {
+TEST_CASE("no_proxy takes precedence over NO_PROXY, and applies to each kind of proxy") {
   CHECK(proxy_for("https://idp/", {{"https_proxy", "http://p"}, {"no_proxy", "idp"}}).empty());
   CHECK(proxy_for("http://idp/", {{"all_proxy", "http://p"}, {"NO_PROXY", "idp"}}).empty());
   CHECK(proxy_for("http://idp/", {{"all_proxy", "http://p"}, {"no_proxy", "x"}, {"NO_PROXY", "idp"}}) == "p:1080");
@@ -107,7 +107,7 @@ TEST_CASE("user and password of a proxy go into its header, and nowhere else") {
   CHECK(proxy_at("http://p:3128").header.empty());
 }
 
-TEST_CASE("a proxy that cannot be used is refused by its kind, without its password") {
+TEST_CASE("an unusable proxy is rejected with the reason, without its password") {
   const auto [value, words] = GENERATE(table<std::string, std::string>({
       {"socks5://me:hunter2@p:1080", "https_proxy specifies a proxy with the scheme socks5"},
       {"https://me:hunter2@p", "https_proxy specifies a proxy with the scheme https"},
@@ -122,7 +122,7 @@ TEST_CASE("a proxy that cannot be used is refused by its kind, without its passw
   CHECK_FALSE(found);
 }
 
-TEST_CASE("a proxy gets the whole URL for http, and opens a way for https") {
+TEST_CASE("a proxy gets the whole URL for http, and opens a tunnel for https") {
   const http_proxy proxy = proxy_at("http://a:b@p");
   const net::http_request request{.url = parse_http_url("http://idp:8080/t?x=1").value(),
                                   .text = "POST /t?x=1 HTTP/1.1\r\nHost: idp:8080\r\n\r\nbody"};

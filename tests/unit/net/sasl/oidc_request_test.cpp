@@ -45,7 +45,7 @@ outcome outcome_of(std::string_view bytes, std::size_t step = 7) {
 
 }  // namespace
 
-TEST_CASE("a token is asked for with id and secret in the header and the scope in a form") {
+TEST_CASE("a token request has the id and secret in the header and the scope in a form") {
   CHECK(net::oidc_request(client).reveal() ==
         "POST /oauth2/token?x=1 HTTP/1.1\r\nHost: idp.example\r\n"
         "Authorization: Basic bXkgY2xpZW50Omh1bnRlcjItJSYr\r\n"
@@ -63,7 +63,7 @@ TEST_CASE("a token is asked for with id and secret in the header and the scope i
   CHECK(request.reveal().ends_with("\r\n\r\ngrant_type=client_credentials"));
 }
 
-TEST_CASE("a token is read whichever way its answer ends, in whatever pieces it comes") {
+TEST_CASE("a token is read however the response is delimited or fragmented") {
   const std::string body = R"({"access_token":"a.b\u002dc","token_type":"Bearer","expires_in":3600})";
   const std::string chunked =
       "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\ntransfer-encoding: Chunked\r\n\r\n5;x=y\r\n" +
@@ -80,7 +80,7 @@ TEST_CASE("a token is read whichever way its answer ends, in whatever pieces it 
   }
 }
 
-TEST_CASE("a lifetime may be a string or missing, but not nonsense") {
+TEST_CASE("expires_in may be a string or missing, but an invalid value is rejected") {
   const auto lifetime = [](std::string_view member) {
     const outcome found = outcome_of(sized("200 OK", R"({"access_token":"t")" + std::string(member) + "}"));
     return found.why ? -1s : found.token.expires - now;
@@ -94,7 +94,7 @@ TEST_CASE("a lifetime may be a string or missing, but not nonsense") {
   CHECK(lifetime(R"(,"expires_in":1e300)") == 1'000'000'000s);
 }
 
-TEST_CASE("the claim of a token says when it expires, whatever its provider says beside it") {
+TEST_CASE("the expiry claim of a token takes precedence over the provider's expires_in") {
   // {"exp":1797930547}
   constexpr std::string_view token = R"("access_token":"e30.eyJleHAiOjE3OTc5MzA1NDd9.c2ln")";
   for (const char* beside : {"", R"(,"expires_in":3600)", R"(,"expires_in":null)"}) {
@@ -104,14 +104,14 @@ TEST_CASE("the claim of a token says when it expires, whatever its provider says
   }
 }
 
-TEST_CASE("a token that has expired by the clock of this machine is left to the broker") {
+TEST_CASE("a token that has expired according to the local clock is left for the broker to validate") {
   // {"exp":1797930487}
   const outcome found = outcome_of(sized("200 OK", R"({"access_token":"e30.eyJleHAiOjE3OTc5MzA0ODd9.c2ln"})"));
   CHECK_FALSE(found.why);
   CHECK(found.token.expires == std::chrono::system_clock::time_point());
 }
 
-TEST_CASE("a busy provider says when it is asked again, within ten minutes") {
+TEST_CASE("a busy provider's Retry-After is honoured, up to ten minutes") {
   const auto pause = [](const std::string& header, const char* status = "429 Too Many Requests") {
     net::http_answer answer(net::oidc_peer(client), true);
     (void)answer.received("HTTP/1.1 " + std::string(status) + "\r\n" + header + "\r\nContent-Length: 0\r\n\r\n");
@@ -132,7 +132,7 @@ TEST_CASE("a busy provider says when it is asked again, within ten minutes") {
   CHECK(pause("Retry-After: 5", "500 Oops") == 0s);
 }
 
-TEST_CASE("a provider that is busy or broken may be asked again, a refusal is final and tells its reason") {
+TEST_CASE("a busy or failing provider is retriable, and a rejection is final and includes its reason") {
   for (const char* status : {"408 Request Timeout", "429 Too Many Requests", "500 Oops", "503 Later"}) {
     const outcome found = outcome_of(sized(status, "<html>hunter2</html>"));
     CHECK(found.why.retriable());
@@ -152,7 +152,7 @@ TEST_CASE("a provider that is busy or broken may be asked again, a refusal is fi
   CHECK(found.why.cause().find("redirects are not followed") != std::string::npos);
 }
 
-TEST_CASE("a provider that repeats the credentials of the request does not get them into an error") {
+TEST_CASE("credentials that a provider echoes do not appear in the error") {
   const oidc_client who{.url = {.host = "idp.example"}, .client_id = "me", .client_secret = "hunter2"};
   constexpr std::string_view credentials = "bWU6aHVudGVyMg==";
   REQUIRE(net::oidc_request(who).reveal().find(credentials) != std::string_view::npos);
@@ -166,7 +166,7 @@ TEST_CASE("a provider that repeats the credentials of the request does not get t
   }
 }
 
-TEST_CASE("a port for https that gets a request without TLS is told as one") {
+TEST_CASE("a plain http request to an https port fails with a hint to use https") {
   const std::size_t first_read = GENERATE(0U, 1U);
   for (const std::string_view received : {"", "\x15\x03\x03", "\x15\x03\r\n"}) {
     net::http_answer answer("token endpoint idp.example:8443", false);
@@ -179,7 +179,7 @@ TEST_CASE("a port for https that gets a request without TLS is told as one") {
   CHECK_THAT(outcome_of("").why.cause(), !Catch::Matchers::Contains("https"));
 }
 
-TEST_CASE("what is no answer of an OpenID provider is refused by kind") {
+TEST_CASE("an invalid response from an OpenID provider fails with the matching error code") {
   CHECK(outcome_of("").why == client_errc::connection_lost);
   CHECK(outcome_of("HTTP/1.1 200 OK\r\nContent-Length: 50\r\n\r\n{}").why == client_errc::connection_lost);
   CHECK(outcome_of("\x15\x03\x03").why == client_errc::malformed_response);
@@ -195,7 +195,7 @@ TEST_CASE("what is no answer of an OpenID provider is refused by kind") {
         client_errc::malformed_response);
 }
 
-TEST_CASE("an answer has at most 1 MiB, whether it says so or not") {
+TEST_CASE("a response over 1 MiB is rejected, whether or not it declares its size") {
   CHECK(outcome_of("HTTP/1.1 200 OK\r\nContent-Length: 1048577\r\n\r\n").why == client_errc::limit_exceeded);
   CHECK(outcome_of("HTTP/1.1 200 OK\r\nContent-Length: 99999999999999999999999\r\n\r\n").why ==
         client_errc::malformed_response);

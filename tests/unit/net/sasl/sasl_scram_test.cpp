@@ -51,7 +51,7 @@ net::sasl_login::step answer_to(const transcript& one, std::string_view salt) {
 
 }  // namespace
 
-TEST_CASE("SCRAM says byte for byte what the RFC and Kafka's own client say") {
+TEST_CASE("SCRAM messages match the RFC and Kafka's own client byte for byte") {
   for (const transcript& one : transcripts) {
     CAPTURE(one.first);
     const auto login = login_of(user(one.mechanism, one.name, one.password), one.nonce);
@@ -81,7 +81,7 @@ TEST_CASE("a password is salted once for all connections with the same salt") {
   CHECK(step.next.reveal() != one.proof);
 }
 
-TEST_CASE("a broker that does not know the password is found out") {
+TEST_CASE("SCRAM fails if the broker does not know the password") {
   const transcript& one = transcripts[0];
   for (const char* last : {"", "v=", "v=AAAA", "v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G5=", "x=y", "e=other-error",
                            "v=7rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4="}) {
@@ -96,7 +96,7 @@ TEST_CASE("a broker that does not know the password is found out") {
   }
 }
 
-TEST_CASE("a first answer that is to another login, or asks too little or too much, is refused") {
+TEST_CASE("a first SCRAM response with a foreign nonce or out-of-range parameters is rejected") {
   const transcript& one = transcripts[0];
   const auto refused = [](const std::string& salt) {
     const auto step = answer_to(transcripts[0], salt);
@@ -121,7 +121,7 @@ TEST_CASE("a first answer that is to another login, or asks too little or too mu
   CHECK_FALSE(answer_to(one, "r=" + one.nonce + "1,s=W22Z,i=4096,x=later").failure);
 }
 
-TEST_CASE("a refused user name that is not ASCII is told why") {
+TEST_CASE("the error for a rejected non-ASCII user name explains the restriction") {
   const auto login = login_of(user("SCRAM-SHA-256", "andr\xC3\xA9", "pencil"));
   (void)login->start();
   CHECK(login->explain("Authentication failed").ends_with("only ASCII characters in SCRAM user names"));

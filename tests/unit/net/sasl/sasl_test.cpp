@@ -11,7 +11,7 @@ using namespace kafka;
 using namespace kafka::net_test;
 using namespace std::string_literals;
 
-TEST_CASE("PLAIN sends user and password as they are, and ignores what comes with the consent") {
+TEST_CASE("PLAIN sends the user name and password unchanged, and ignores data in the success response") {
   const auto login = login_of(user("PLAIN", "$ConnectionString", "a=b;c,d/\xC3\xA9 "));
   CHECK(login->start().reveal() == "\0$ConnectionString\0a=b;c,d/\xC3\xA9 "s);
   const auto step = login->answered("welcome");
@@ -19,13 +19,13 @@ TEST_CASE("PLAIN sends user and password as they are, and ignores what comes wit
   CHECK_FALSE(step.failure);
 }
 
-TEST_CASE("a user name or password with a NUL, and a missing user, are refused before anything is sent") {
+TEST_CASE("a NUL in the user name or password, or a missing user name, is rejected before anything is sent") {
   CHECK(refusal_of(user("PLAIN", "a\0b"s, "p")) == client_errc::invalid_config);
   CHECK(refusal_of(user("PLAIN", "a", "p\0q"s)) == client_errc::invalid_config);
   CHECK(refusal_of(user("PLAIN", "", "p")) == client_errc::invalid_config);
 }
 
-TEST_CASE("a refusal names mechanism, user and the broker's reason, not what it repeats of a secret") {
+TEST_CASE("an authentication error has the mechanism, user and broker's reason, with secrets redacted") {
   const auto login = login_of(user("PLAIN", "alice", "hunter2-hunter2"));
   CHECK(login->explain("Authentication failed: Invalid username or password") ==
         "PLAIN login of alice: Authentication failed: Invalid username or password");
@@ -36,7 +36,7 @@ TEST_CASE("a refusal names mechanism, user and the broker's reason, not what it 
         "PLAIN login of alice: wrong password");
 }
 
-TEST_CASE("a refused password that has quotes or white space around it is told with them") {
+TEST_CASE("the error for a rejected password mentions surrounding quotes or white space") {
   const auto reported = [](const std::string& password) {
     const std::string text = login_of(user("PLAIN", "alice", password))->explain("no");
     CHECK(text.find("hunter") == std::string::npos);
@@ -50,7 +50,7 @@ TEST_CASE("a refused password that has quotes or white space around it is told w
     CHECK(reported(password) == plain + "; the white space around sasl.password is part of the password");
 }
 
-TEST_CASE("a token goes with its extensions, byte for byte as Java's clients send them") {
+TEST_CASE("a token is sent with its extensions, byte for byte as Java clients send them") {
   net::credentials who = bearer("abc.def-1~+/==");
   who.token.extensions = {{"logicalCluster", "lkc-1"}, {"identityPoolId", "pool 2"}};
   const auto login = login_of(who);
@@ -58,7 +58,7 @@ TEST_CASE("a token goes with its extensions, byte for byte as Java's clients sen
   CHECK(login->answered("").is_done);
 }
 
-TEST_CASE("a refused token is answered with one byte, and the reason that says more is told") {
+TEST_CASE("a token rejection is acknowledged with one byte, and reported with all available detail") {
   const auto login = login_of(bearer("abc"));
   (void)login->start();
   const auto step = login->answered(R"({"status":"invalid_token"})");
@@ -73,7 +73,7 @@ TEST_CASE("a refused token is answered with one byte, and the reason that says m
   CHECK(login->answered("").failure == client_errc::authentication_failed);
 }
 
-TEST_CASE("what is no token, and extensions that cannot be sent, are refused without being repeated") {
+TEST_CASE("invalid tokens and extensions are rejected without being echoed") {
   for (const char* token : {"", "=", "hunter2 x", "hunter2\n", "hunt=er2", "hunter2\x01", "hunter2,"}) {
     CAPTURE(token);
     const error why = refusal_of(bearer(token));
@@ -88,7 +88,7 @@ TEST_CASE("what is no token, and extensions that cannot be sent, are refused wit
   }
 }
 
-TEST_CASE("mechanisms that there are none of are told what to do instead") {
+TEST_CASE("the error for an unsupported mechanism suggests alternatives") {
   const auto advice = [](std::string_view mechanism) { return net::check_mechanism(mechanism).cause(); };
   CHECK(advice("PLAIN").empty());
   CHECK(advice("OAUTHBEARER").empty());

@@ -44,7 +44,7 @@ TEST_CASE("a token expires by its own claim, if it has one") {
   }
 }
 
-TEST_CASE("a token in a file may stand between white space, and serves one login") {
+TEST_CASE("a token from a file is trimmed, and is used for one authentication only") {
   const std::string text = jwt(R"({"exp":1797930488})");
   bearer_token token;
   CHECK_FALSE(read(" " + text + " \r\n", token));
@@ -53,7 +53,7 @@ TEST_CASE("a token in a file may stand between white space, and serves one login
   CHECK_FALSE(read("opaque", token));
 }
 
-TEST_CASE("a file without a token is told by its name, and whether it may have one soon") {
+TEST_CASE("the error for an unusable token file names the file, and is retriable if a token may follow") {
   bearer_token token;
   const error missing = net::read_token_file("/nowhere/token", now, token);
   CHECK(missing == client_errc::authentication_failed);

@@ -36,7 +36,7 @@ net::owned_certificate first_of(const net::made_certificate& made) {
 
 }  // namespace
 
-TEST_CASE("a refused certificate is told with what mends it") {
+TEST_CASE("the error for a rejected certificate includes the fix") {
   const auto year = [](int number) { return std::chrono::sys_days(std::chrono::year(number) / 6 / 1); };
   const security_config config = trusting(authority());
   CHECK_THAT(
@@ -58,7 +58,7 @@ TEST_CASE("a refused certificate is told with what mends it") {
              Contains("issued by \"CN=Other CA\", which is not trusted") && Contains("ssl.truststore.location"));
 }
 
-TEST_CASE("a root that the server sends along is not trusted for that") {
+TEST_CASE("a root certificate is not trusted merely because the server sends it") {
   const auto root = make({.name = "Their CA", .is_authority = true});
   auto own = make({.name = "broker", .hosts = {"b"}}, &root);
   own.chain_pem += root.chain_pem;
@@ -79,7 +79,7 @@ TEST_CASE("any certificate of the chain may be the one that is trusted") {
   }
 }
 
-TEST_CASE("a certificate is shown with the days until its end, or with its beginning if that is to come") {
+TEST_CASE("a certificate is shown with its remaining days, or its start date if that is in the future") {
   const auto day = [](int year) { return std::chrono::sys_days(std::chrono::year(year) / 6 / 1); };
   const auto made = make({.name = "broker", .valid_from = day(2030), .valid_until = day(2031)});
   const auto shown = [&](std::chrono::system_clock::time_point now) {
@@ -91,7 +91,7 @@ TEST_CASE("a certificate is shown with the days until its end, or with its begin
   CHECK(shown(day(2031) + std::chrono::hours(1)).days_left == -1);
 }
 
-TEST_CASE("what a certificate says of itself stays short and in one line") {
+TEST_CASE("text from a certificate is shortened and kept on one line in errors") {
   const auto rude = make({.name = "evil\n\x1B[2J", .hosts = {"a\nb"}});
   const auto certificate = first_of(rude);
   const std::string text = net::explain({X509_V_ERR_HOSTNAME_MISMATCH, certificate.get(), "b", {}}).cause();
@@ -106,7 +106,7 @@ TEST_CASE("what a certificate says of itself stays short and in one line") {
   CHECK_THAT(listed, Contains("host-0, host-1,") && Contains(" and 492 more"));
 }
 
-TEST_CASE("a client's certificate is told without advice for its owner") {
+TEST_CASE("the error for a client's certificate contains no advice") {
   const auto certificate = first_of(make({.name = "user"}));
   CHECK(net::explain({X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT, certificate.get(), "", {}}).cause() ==
         "the client's certificate is self-signed and not trusted");

@@ -196,7 +196,7 @@ TEST_CASE("trusted certificates are read from every kind of file, all of them") 
   CHECK(certificates_in(given(pkcs12({two, {}}, planted), planted)) == 2);
 }
 
-TEST_CASE("a trust store that cannot be used says why, and what to do") {
+TEST_CASE("the error for an unusable trust store gives the reason and the fix") {
   const std::string one = authority().chain_pem;
   CHECK_THAT(why_no_certificates(given("")), Contains("it is empty"));
   CHECK_THAT(why_no_certificates(given("hello")), Contains("not PEM, PKCS#12 or JKS"));
@@ -216,7 +216,7 @@ TEST_CASE("a trust store that cannot be used says why, and what to do") {
              Contains("THE PASSWORD does not decrypt the file") && !Contains("wrong"));
 }
 
-TEST_CASE("a JKS file that only claims to be large costs nothing") {
+TEST_CASE("a JKS file with an inflated size field or truncated content is detected as damaged") {
   const std::string claims = "\xFE\xED\xFE\xED" + number(2, 4) + number(0xFFFFFFFF, 4) + number(2, 4) + text("a") +
                              std::string(8, '\0') + text("X.509") + number(0xFFFFFFFF, 4) + "x";
   CHECK_FALSE(net::read_jks(claims).is_intact);
@@ -229,7 +229,7 @@ TEST_CASE("a JKS file that only claims to be large costs nothing") {
     CHECK_FALSE(net::read_jks(whole.substr(0, size)).is_intact);
 }
 
-TEST_CASE("key and chain are read from PKCS#12 and PEM, in any order, without strangers") {
+TEST_CASE("key and chain are read from PKCS#12 and PEM in any order, and unrelated certificates are dropped") {
   const auto made = with_intermediate();
   const std::string key(made.key_pem.reveal());
   const std::string stranger = make({.name = "stranger"}).chain_pem;
@@ -249,7 +249,7 @@ TEST_CASE("key and chain are read from PKCS#12 and PEM, in any order, without st
   }
 }
 
-TEST_CASE("a key that cannot be used says why, and never asks on the terminal") {
+TEST_CASE("an unusable key fails with the reason, and never prompts on the terminal") {
   const auto made = with_intermediate();
   const std::string key(made.key_pem.reveal());
   const std::string locked = encrypted(made.key_pem) + made.chain_pem;
@@ -292,7 +292,7 @@ TEST_CASE("a private key may have a password of its own, and the error says whic
   }
 }
 
-TEST_CASE("a JCEKS file is read where only Java can read its keys, or refused by its name") {
+TEST_CASE("a JCEKS file is read unless its keys require Java, in which case the error names the format") {
   const std::string one = der(authority().chain_pem);
   const auto renamed = [](std::string bytes) { return bytes.replace(0, 4, "\xCE\xCE\xCE\xCE"); };
   CHECK(certificates_in(given(renamed(jks({one, one})))) == 2);
@@ -304,7 +304,7 @@ TEST_CASE("a JCEKS file is read where only Java can read its keys, or refused by
 }
 
 #if OPENSSL_VERSION_NUMBER >= 0x30000000L
-TEST_CASE("a PKCS#12 file encrypted as long ago is read where OpenSSL still can") {
+TEST_CASE("a PKCS#12 file with legacy encryption is read if OpenSSL still supports it") {
   const std::unique_ptr<OSSL_LIB_CTX, decltype(&OSSL_LIB_CTX_free)> library(OSSL_LIB_CTX_new(), &OSSL_LIB_CTX_free);
   OSSL_PROVIDER* const common = OSSL_PROVIDER_load(library.get(), "default");
   OSSL_PROVIDER* const old = OSSL_PROVIDER_load(library.get(), "legacy");
@@ -325,7 +325,7 @@ TEST_CASE("a PKCS#12 file encrypted as long ago is read where OpenSSL still can"
 }
 #endif
 
-TEST_CASE("a PEM text in one line is read as the properties of Java's clients have it") {
+TEST_CASE("single-line PEM text, as in Java client properties, is read") {
   const std::string pem = authority().chain_pem + authority().chain_pem;
   const auto with = [&](const std::string& between) {
     std::string out;

@@ -66,7 +66,7 @@ class plain_openssl_server {
 
 }  // namespace
 
-TEST_CASE("two channels agree on TLS 1.3 and carry bytes both ways, cut anywhere") {
+TEST_CASE("two channels negotiate TLS 1.3 and transfer bytes both ways, however they are fragmented") {
   const std::size_t step = GENERATE(1U, 7U, 1000U, 100000U);
   tls_channel client(client_with(trusting(authority())), "broker");
   tls_channel server(server_for({"broker"}));
@@ -84,7 +84,7 @@ TEST_CASE("two channels agree on TLS 1.3 and carry bytes both ways, cut anywhere
   CHECK(all.by_client == answer);
 }
 
-TEST_CASE("pieces of any size arrive in order, whatever the socket takes of them") {
+TEST_CASE("pieces of any size arrive in order, even with partial socket writes") {
   std::mt19937 random(7);
   const auto below = [&](std::size_t limit) {
     return std::uniform_int_distribution<std::size_t>(0, limit - 1)(random);
@@ -116,7 +116,7 @@ TEST_CASE("pieces of any size arrive in order, whatever the socket takes of them
   CHECK(received == sent);
 }
 
-TEST_CASE("small pieces share a record, large ones fill theirs") {
+TEST_CASE("small writes share a TLS record, and large ones fill whole records") {
   tls_channel client(client_with(trusting(authority())), "broker");
   tls_channel server(server_for({"broker"}));
   talk(client, server);
@@ -129,7 +129,7 @@ TEST_CASE("small pieces share a record, large ones fill theirs") {
   CHECK(client.outgoing().size() == 40060 + 3 * 22);
 }
 
-TEST_CASE("a server's name is checked as certificates have it") {
+TEST_CASE("the host name is matched against the certificate's names, wildcards and addresses") {
   const auto server_context = server_for({"broker.example", "*.kafka.example", "127.0.0.1", "::1"});
   const auto client_context = client_with(trusting(authority()));
   const auto is_taken = [&](const std::string& host) {
@@ -151,7 +151,7 @@ TEST_CASE("a server's name is checked as certificates have it") {
   }
 }
 
-TEST_CASE("a client certificate is asked for, and refused with the reason") {
+TEST_CASE("a required client certificate that is missing or invalid is rejected with the reason") {
   const std::string versions = GENERATE("TLSv1.2", "TLSv1.3");
   CAPTURE(versions);
   const auto server_context =
@@ -188,7 +188,7 @@ TEST_CASE("a client certificate is asked for, and refused with the reason") {
   CHECK_THAT(outcome(&old), Contains("rejected our certificate \"CN=old\", which expired on 2021-01-01"));
 }
 
-TEST_CASE("versions and cipher suites that nobody shares are told by the setting") {
+TEST_CASE("without a common TLS version or cipher suite, the error names the setting") {
   const auto server_context = server_for({"b"});
   SSL_CTX_set_min_proto_version(server_context->native(), TLS1_3_VERSION);
   security_config config = trusting(authority());
@@ -209,7 +209,7 @@ TEST_CASE("versions and cipher suites that nobody shares are told by the setting
   CHECK_THAT(other.failure().cause(), Contains("ssl.cipher.suites"));
 }
 
-TEST_CASE("the end is told to the other side, once, and what came before it is read") {
+TEST_CASE("a shutdown is sent to the peer once, and data sent before it is still read") {
   tls_channel client(client_with(trusting(authority())), "b");
   tls_channel server(server_for({"b"}));
   talk(client, server);
@@ -226,7 +226,7 @@ TEST_CASE("the end is told to the other side, once, and what came before it is r
   CHECK(say(server, "too late") == 0);
 }
 
-TEST_CASE("a broken byte ends the connection as a lost one") {
+TEST_CASE("a corrupted byte closes the connection with connection_lost") {
   tls_channel client(client_with(trusting(authority())), "b");
   tls_channel server(server_for({"b"}));
   talk(client, server);
@@ -240,7 +240,7 @@ TEST_CASE("a broken byte ends the connection as a lost one") {
   CHECK(server.failure().retriable());
 }
 
-TEST_CASE("a server is told the name that is meant, without the last dot, and no address") {
+TEST_CASE("SNI carries the host name without a trailing dot, and never an address") {
   for (const auto& [host, reported] :
        {std::pair{"b.example.", "b.example"}, {"b.example", "b.example"}, {"127.0.0.1", ""}}) {
     CAPTURE(host);
@@ -253,7 +253,7 @@ TEST_CASE("a server is told the name that is meant, without the last dot, and no
   }
 }
 
-TEST_CASE("new keys and tickets are neither an end nor an error, and not in the way of what is said") {
+TEST_CASE("key updates and session tickets do not close the connection or disturb application data") {
   tls_channel client(client_with(trusting(authority())), "b");
   plain_openssl_server server(server_for({"b"}));
   server.talk(client);
@@ -272,7 +272,7 @@ TEST_CASE("new keys and tickets are neither an end nor an error, and not in the 
   CHECK(server.read_by_client == "answer");
 }
 
-TEST_CASE("a server of another protocol is told by its first bytes") {
+TEST_CASE("a server that uses another protocol is reported with its first bytes") {
   const auto context = client_with(trusting(authority()));
   const auto failure = [&](std::string_view bytes) {
     tls_channel client(context, "b");
@@ -288,7 +288,7 @@ TEST_CASE("a server of another protocol is told by its first bytes") {
   CHECK_THAT(failure("ol\xC3\xA9"), Contains("first bytes were 6f 6c c3 a9"));
 }
 
-TEST_CASE("a client that speaks no TLS gets the alert that Kafka sends") {
+TEST_CASE("a client that does not use TLS gets the alert that Kafka sends") {
   tls_channel server(server_for({"b"}));
   give(server, std::string_view("\0\0\0\x20\0\x12\0\x04", 8));
   CHECK(read(server).empty());
@@ -298,7 +298,7 @@ TEST_CASE("a client that speaks no TLS gets the alert that Kafka sends") {
         std::string_view("\x15\x03\x03\0\x02\x02\x50", 7));
 }
 
-TEST_CASE("a transport that ends before the first answer points to a plain port") {
+TEST_CASE("a connection closed before the first TLS response suggests a plaintext port") {
   tls_channel client(client_with(trusting(authority())), "b");
   client.start();
   CHECK(client.ended_early() == client_errc::connection_lost);
@@ -307,7 +307,7 @@ TEST_CASE("a transport that ends before the first answer points to a plain port"
   CHECK_THAT(client.ended_early().cause(), Contains("during the TLS handshake") && !Contains("plain"));
 }
 
-TEST_CASE("what the user's own calls left in OpenSSL's queue of errors changes nothing") {
+TEST_CASE("errors that the application left in OpenSSL's error queue have no effect") {
   tls_channel client(client_with(trusting(authority())), "b");
   tls_channel server(server_for({"b"}));
   const auto spoil = [] { ERR_put_error(ERR_LIB_SSL, 0, SSL_R_CERTIFICATE_VERIFY_FAILED, __FILE__, __LINE__); };
@@ -340,7 +340,7 @@ TEST_CASE("reads become large under load, and small again") {
   CHECK(server.prepare().size() == at_first);
 }
 
-TEST_CASE("without a check of certificates anybody is taken, without one of names any host") {
+TEST_CASE("any certificate is accepted without verification, and any host without the host name check") {
   const auto own = make({.name = "x", .hosts = {"x"}});
   security_config config = trusting(own);
   config.check_host_name = false;

@@ -23,7 +23,7 @@ net::connection_options protected_options() {
 
 }  // namespace
 
-TEST_CASE("with TLS, too, a refused connection is told as one") {
+TEST_CASE("with TLS, a refused connection is reported as such") {
   loopback with(protected_options());
   const std::int32_t port = with.port();
   with.acceptor.close();
@@ -33,7 +33,7 @@ TEST_CASE("with TLS, too, a refused connection is told as one") {
   CHECK(with.ends[1].cause().find("Connection refused") != std::string::npos);
 }
 
-TEST_CASE("with TLS, too, the next address is tried when the first refuses, and greeted") {
+TEST_CASE("with TLS, the handshake starts at the next address when the first refuses the connection") {
   net::connection_options options = protected_options();
   options.resolve = [](const std::string&) { return net::resolution{{"127.0.0.2", "127.0.0.1"}, {}}; };
   loopback with(options);

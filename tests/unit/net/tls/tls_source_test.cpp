@@ -61,7 +61,7 @@ std::string why_not(const security_config& config) {
 
 }  // namespace
 
-TEST_CASE("renewed files are used for the next connection, a second later at most") {
+TEST_CASE("renewed files are used for new connections within a second") {
   folder files;
   const auto other = make({.name = "New CA", .is_authority = true});
   const auto old_broker = make({.name = "broker", .hosts = {"b"}}, &authority());
@@ -85,7 +85,7 @@ TEST_CASE("renewed files are used for the next connection, a second later at mos
   CHECK(source.current(start + 5s, failure) == second);
 }
 
-TEST_CASE("files that do not fit each other yet leave the old ones in use, with one warning") {
+TEST_CASE("while the new files do not match each other, the old ones stay in use, with one warning") {
   folder files;
   const auto old_user = make({.name = "user"}, &authority());
   const auto new_user = make({.name = "user"}, &authority());
@@ -114,7 +114,7 @@ TEST_CASE("files that do not fit each other yet leave the old ones in use, with 
   CHECK_THAT(warning.cause(), Contains("ssl.key.location: " + files.at("user.key") + ": No such file"));
 }
 
-TEST_CASE("a folder of authorities is read file by file, whatever else lies in it") {
+TEST_CASE("a CA directory is read file by file, and other content is ignored") {
   folder files;
   const auto other = make({.name = "Other CA", .is_authority = true});
   security_config config;
@@ -128,7 +128,7 @@ TEST_CASE("a folder of authorities is read file by file, whatever else lies in i
   CHECK(is_taken(context, make({.name = "broker", .hosts = {"b"}}, &other)));
 }
 
-TEST_CASE("a configuration that cannot work is refused by its properties") {
+TEST_CASE("an unusable TLS configuration is rejected with the names of its properties") {
   const auto user = make({.name = "user"}, &authority());
   const auto changed = [](auto change) {
     security_config config = trusting(authority());
@@ -176,7 +176,7 @@ TEST_CASE("the key exchange uses the groups that are set, and fails if the broke
   CHECK_FALSE(connects("P-384:P-521"));
 }
 
-TEST_CASE("cipher suites are chosen in the words of Java and of OpenSSL") {
+TEST_CASE("cipher suites can be selected by Java's or OpenSSL's names") {
   const auto server_context = server_for({"b"});
   const auto chosen = [&](const std::string& names) {
     security_config config = trusting(authority());
