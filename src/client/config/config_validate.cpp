@@ -150,9 +150,7 @@ error validate(const security_config& config) {
   if (logs_in && config.mechanism.empty())
     return invalid(
         "sasl.mechanism: security.protocol requires SASL authentication, so set a mechanism: PLAIN, SCRAM-SHA-256, "
-        "SCRAM-SHA-512 "
-        "or "
-        "OAUTHBEARER");
+        "SCRAM-SHA-512 or OAUTHBEARER");
   return {};
 }
 

@@ -45,10 +45,9 @@ error find_module(std::string_view name, login_module& out) {
     return {};
   }
   if (name.ends_with("Krb5LoginModule")) return net::check_mechanism("GSSAPI").with_context("sasl.jaas.config");
-  return wrong_setting(
-      "sasl.jaas.config: unsupported login module " + std::string(name) +
-      "; this client supports Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, and Amazon's "
-      "IAMLoginModule");
+  return wrong_setting("sasl.jaas.config: unsupported login module " + std::string(name) +
+                       "; this client supports Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, "
+                       "and Amazon's IAMLoginModule");
 }
 
 std::string_view mechanisms_of(login_module module) noexcept {
@@ -216,8 +215,7 @@ class login_reader {
     if (!endpoint.client.urlencode_header && endpoint.client.client_id.find(':') != std::string::npos) {
       return wrong_setting(
           "sasl.oauthbearer.client.credentials.client.id contains a colon, which is the separator in the Authorization "
-          "header: set "
-          "sasl.oauthbearer.header.urlencode=true");
+          "header: set sasl.oauthbearer.header.urlencode=true");
     }
     if (error why = read_extensions(endpoint.extensions)) return why;
     if (error why = read_tls(endpoint.tls)) return why;

@@ -94,11 +94,9 @@ constexpr std::array security_rows{
                  0,
                  {},
                  of_librdkafka},
-    security_row{
-        "sasl.mechanism", "mechanism", &security_config::mechanism,
-        "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. Java's "
-        "default, GSSAPI, "
-        "is not supported."},
+    security_row{"sasl.mechanism", "mechanism", &security_config::mechanism,
+                 "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. "
+                 "Java's default, GSSAPI, is not supported."},
     security_row{"sasl.username",
                  "username",
                  &security_config::username,

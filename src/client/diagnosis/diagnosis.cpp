@@ -172,7 +172,7 @@ std::string mend_token(const error& why, const security_config& used) {
                "correct sasl.oauthbearer.client.credentials.client.id or "
                "sasl.oauthbearer.client.credentials.client.secret"},
       mend_row{remedy::token_rights, "ask the OpenID provider's administrator to allow this client to request tokens"},
-      mend_row{remedy::patience, "retry later, or check the token endpoint's log"}};
+      mend_row{remedy::retry_later, "retry later, or check the token endpoint's log"}};
   if (std::string mend = mend_in(mends, error_parts::remedy_of(why)); !mend.empty()) return mend;
   if (!why.retriable()) {
     return "set sasl.oauthbearer.token.endpoint.url to the URL at which the OpenID provider issues tokens";

@@ -202,11 +202,10 @@ aws_login::step aws_login::use_role(const std::string& name, const aws_profile& 
   const role wanted{value_of(profile, "role_arn"), value_of(profile, "role_session_name"),
                     value_of(profile, "external_id"), value_of(profile, "duration_seconds")};
   if (profile.contains("mfa_serial"))
-    return fail(refused(
-        what +
-        " has mfa_serial, but this client cannot prompt for an MFA code: export its keys to the environment with "
-        "`aws configure export-credentials --profile " +
-        name + " --format env`"));
+    return fail(refused(what +
+                        " has mfa_serial, but this client cannot prompt for an MFA code: export its keys to the "
+                        "environment with `aws configure export-credentials --profile " +
+                        name + " --format env`"));
   if (source.empty() == origin.empty())
     return fail(refused(what + " has role_arn with " +
                         (source.empty() ? "neither source_profile nor" : "both source_profile and") +

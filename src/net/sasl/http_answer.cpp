@@ -205,7 +205,8 @@ error http_answer::refusal(std::string_view words, std::chrono::system_clock::ti
   }
   const bool is_passing = status_ == 408 || status_ == 429 || status_ >= 500;
   if (is_passing)
-    return error_parts::mended_by(status_ >= 500 ? remedy::patience : remedy::none, {client_errc::connect_failed, why});
+    return error_parts::mended_by(status_ >= 500 ? remedy::retry_later : remedy::none,
+                                  {client_errc::connect_failed, why});
   if (status_ == 407) why += ": the proxy requires a user name and password, as in http://USER:PASSWORD@HOST:PORT";
   if (status_ >= 300 && status_ < 400) why += ": redirects are not followed, so configure the target URL instead";
   const remedy mend = status_ == 401                     ? remedy::token_credentials

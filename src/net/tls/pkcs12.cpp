@@ -189,8 +189,7 @@ std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out
       return why_key_is_locked(text);
     case outcome::outdated:
       return "the file uses a legacy encryption algorithm that this OpenSSL does not support; convert it: openssl "
-             "pkcs12 -legacy -in "
-             "OLD.p12 -nodes -out KEYS.pem, then openssl pkcs12 -export -in KEYS.pem -out NEW.p12";
+             "pkcs12 -legacy -in OLD.p12 -nodes -out KEYS.pem, then openssl pkcs12 -export -in KEYS.pem -out NEW.p12";
     case outcome::damaged:
       break;
   }

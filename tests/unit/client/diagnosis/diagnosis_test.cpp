@@ -126,7 +126,7 @@ TEST_CASE("the advice for a missing token names the token endpoint settings") {
   CHECK(mend_by(remedy::protocol) == "x -> use the https port in sasl.oauthbearer.token.endpoint.url");
   CHECK_THAT(mend_by(remedy::https), Contains("must begin with https://"));
   CHECK_THAT(mend_by(remedy::token_credentials), Contains("client.secret"));
-  CHECK_THAT(mend_by(remedy::patience), Contains("retry later"));
+  CHECK_THAT(mend_by(remedy::retry_later), Contains("retry later"));
   CHECK_THAT(mend_by(remedy::proxy), Contains("no_proxy"));
   CHECK_THAT(mend_by(remedy::token_file), Contains("a file with a token"));
   CHECK_THAT(mend({client_errc::connect_failed, "Connection refused"}), Contains("reachable from here"));

@@ -28,12 +28,12 @@ TEST_CASE("a NUL in the user name or password, or a missing user name, is reject
 TEST_CASE("an authentication error has the mechanism, user and broker's reason, with secrets redacted") {
   const auto login = login_of(user("PLAIN", "alice", "hunter2-hunter2"));
   CHECK(login->explain("Authentication failed: Invalid username or password") ==
-        "PLAIN login of alice: Authentication failed: Invalid username or password");
-  CHECK(login->explain("no hunter2-hunter2 here") == "PLAIN login of alice: no ... here");
+        "PLAIN authentication as alice: Authentication failed: Invalid username or password");
+  CHECK(login->explain("no hunter2-hunter2 here") == "PLAIN authentication as alice: no ... here");
   CHECK(login->explain("") == "PLAIN authentication as alice: the broker gave no reason");
   // Else the gap would tell what the password is.
   CHECK(login_of(user("PLAIN", "alice", "password"))->explain("wrong password") ==
-        "PLAIN login of alice: wrong password");
+        "PLAIN authentication as alice: wrong password");
 }
 
 TEST_CASE("the error for a rejected password mentions surrounding quotes or white space") {
