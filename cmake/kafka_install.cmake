@@ -84,6 +84,11 @@ foreach(program IN ITEMS kafka-cli kafka-bench)
   endif()
 endforeach()
 
+if(TARGET kafka-cli-manual)
+  install(FILES "$<TARGET_PROPERTY:kafka-cli-manual,PAGE>" DESTINATION "${CMAKE_INSTALL_MANDIR}/man1"
+    COMPONENT asio_kafka_programs OPTIONAL)  # missing if only the target kafka-cli was built
+endif()
+
 if(PROJECT_IS_TOP_LEVEL AND NOT KAFKA_STATIC)  # its libraries are for its own programs only
   include(kafka_packages)
 endif()

@@ -96,6 +96,11 @@ class Files(Case):
         files = [file for file in self.package.rglob("*") if file.is_file()]
         self.assertEqual([file for file in files if bytes(FOLDER) in file.read_bytes()], [])
 
+    def test_the_archive_contains_the_manual_page_with_all_levels_of_commands(self):
+        page = (self.package / "share/man/man1/kafka-cli.1").read_text(encoding="utf-8")
+        self.assertIn(".SS kafka\\-cli groups reset\\-offsets\n", page)
+        self.assertIn("\\-\\-to\\-earliest", page)
+
     def test_each_part_has_its_licence(self):
         sizes = {file.stem: file.stat().st_size for file in self.package.glob("share/doc/asio-kafka/licences/*")}
         self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "snappy", "zlib", "zstd"})
