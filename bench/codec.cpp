@@ -251,14 +251,15 @@ void print_json(const std::vector<comparison>& results, const codec_options& opt
 
 int codec(int argc, char** argv) {
   codec_options options;
-  CLI::App app("Record batches: append and seal, verify and iterate, each against a bare loop", "kafka-bench codec");
-  app.add_option("--value-bytes", options.value_bytes, "Bytes of each record's value")
+  CLI::App app("Benchmark writing and reading record batches, compared with a minimal hand-written loop",
+               "kafka-bench codec");
+  app.add_option("--value-bytes", options.value_bytes, "Size of each value in bytes")
       ->capture_default_str()
       ->check(CLI::Range(1, 100'000));
-  app.add_option("--rounds", options.rounds, "How often each is timed")
+  app.add_option("--rounds", options.rounds, "Number of timed rounds")
       ->capture_default_str()
       ->check(CLI::Range(1, 100'000));
-  app.add_option("--ratio-max", options.ratio_max, "Fail if any ratio is above this (0: never)");
+  app.add_option("--ratio-max", options.ratio_max, "Fail if any ratio exceeds this value (0: never fail)");
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
   if (const auto code = parse(app, argc, argv)) return *code;
 

@@ -46,36 +46,38 @@ struct consume_options {
 };
 
 constexpr const char* check_help =
-    "See that the offsets of each partition rise by one from record to record (where transactions ended or a topic was "
-    "compacted they do not), and add up every byte of all keys and values instead of the last byte of each value";
+    "Verify that the offsets in each partition are consecutive, and include all key and value bytes in the "
+    "checksum (by default, only the last byte of each value). Fails on compacted and transactional topics, "
+    "whose offsets have gaps";
 
 void add_options(CLI::App& app, consume_options& options) {
   const auto positive = CLI::Range(std::uint64_t{1}, std::numeric_limits<std::uint64_t>::max() / 2);
   app.add_option("-b,--brokers", options.brokers, "host:port,...")->envname("KAFKA_BROKERS")->capture_default_str();
-  app.add_option("-t,--topic", options.topic, "What to read, from its beginning")->required();
+  app.add_option("-t,--topic", options.topic, "Topic to read from the beginning")->required();
   app.add_option("-n,--records", options.records,
-                 "How many records are read; default: all that are there when the command begins")
+                 "Number of records to read (default: all records that exist at startup)")
       ->check(positive);
-  app.add_option("-g,--group", options.group,
-                 "Read as members of this group, which goes on where it was; default: partitions assigned by hand");
+  app.add_option(
+      "-g,--group", options.group,
+      "Read as members of this group, starting at its committed offsets (default: assign partitions manually)");
   app.add_option("--isolation", options.isolation, "read_uncommitted or read_committed")
       ->capture_default_str()
       ->check(CLI::IsMember({"read_uncommitted", "read_committed"}));
   app.add_flag("--check", options.check, check_help);
-  app.add_option("--threads", options.threads, "Consumers, each in a thread of its own, that share the partitions")
+  app.add_option("--threads", options.threads, "Number of consumers that share the partitions, each in its own thread")
       ->capture_default_str()
       ->check(CLI::Range(1, 1024));
   app.add_option("--unpack-threads", options.unpack_threads,
-                 "Threads that open compressed batches ahead of the polls, for all consumers; 0: the polls do")
+                 "Number of threads that decompress batches for all consumers (0: decompress during the poll)")
       ->capture_default_str()
       ->check(CLI::Range(0, 1024));
-  app.add_option("--timeout", options.timeout_seconds, "Seconds without any record after which to give up")
+  app.add_option("--timeout", options.timeout_seconds, "Fail if no record arrives for this many seconds")
       ->capture_default_str()
       ->check(CLI::Range(0.001, 1e6));
-  app.add_option("-X", options.properties, "key=value: any property of the consumer (docs/configuration.md)");
+  app.add_option("-X", options.properties, "Set a consumer property, as key=value (see docs/configuration.md)");
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
   app.add_option("--share-group", options.share_group,
-                 "Read as a member of this share group, and accept each record by itself")
+                 "Read as a member of this share group and accept each record individually")
       ->needs("--records")
       ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
 }
@@ -95,7 +97,7 @@ consumer_config make_config(const consume_options& options) {
   config.poll_records_max = 100'000;
   for (const std::string& each : options.properties) {
     const std::size_t equals = each.find('=');
-    if (equals == std::string::npos) throw error(client_errc::invalid_config, "-X: it takes key=value");
+    if (equals == std::string::npos) throw error(client_errc::invalid_config, "-X: expected key=value");
     set(config, std::string_view(each).substr(0, equals), std::string_view(each).substr(equals + 1));
   }
   return config;
@@ -179,7 +181,7 @@ class reader {
         shared_.show(now);
         take(found);
       } else if (now - last > patience) {
-        error_ = failure ? failure.what() : "no record came in time, see --timeout";
+        error_ = failure ? failure.what() : "timed out waiting for records; use --timeout to wait longer";
       }
       if (!shared_.goal.is_counted()) update_positions();
     }
@@ -286,7 +288,7 @@ report run_in_share_group(const consume_options& options, consumer_config config
   for (std::uint64_t left = *options.records; left > 0;) {
     const acquired_records found = from.poll(patience);
     if (found.empty()) {
-      measured.error = "no record came in time, see --timeout";
+      measured.error = "timed out waiting for records; use --timeout to wait longer";
       break;
     }
     if (!measured.first_record_ms)
@@ -310,7 +312,7 @@ report run_in_share_group(const consume_options& options, consumer_config config
 
 int consume(int argc, char** argv) {
   consume_options options;
-  CLI::App app("Reads records as fast as they come, and counts them", "kafka-bench consume");
+  CLI::App app("Consume records as fast as possible and measure the throughput", "kafka-bench consume");
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
   consumer_config config = make_config(options);

@@ -76,11 +76,12 @@ int read_as_group(const growth_options& options) {
 
 int growth(int argc, char** argv) {
   growth_options options;
-  CLI::App app("The cost of many topics or partitions with little to do; see bench/growth", "kafka-bench growth");
+  CLI::App app("Measure the overhead of many mostly idle topics or partitions; see bench/growth", "kafka-bench growth");
   app.add_option("-b,--brokers", options.brokers, "host:port,...")->envname("KAFKA_BROKERS")->capture_default_str();
-  app.add_option("-t,--topic", options.topic, "What to read, or how the names of new topics begin")->required();
-  app.add_option("--topics", options.topics, "Sends one record to each of this many topics instead of reading");
-  app.add_option("--seconds", options.seconds, "How long records are read")->capture_default_str();
+  app.add_option("-t,--topic", options.topic, "Topic to read or, with --topics, the name prefix of the new topics")
+      ->required();
+  app.add_option("--topics", options.topics, "Instead of reading, send one record to each of this many topics");
+  app.add_option("--seconds", options.seconds, "How long to read records, in seconds")->capture_default_str();
   if (const auto code = parse(app, argc, argv)) return *code;
   return options.topics != 0 ? send_to_new_topics(options) : read_as_group(options);
 }

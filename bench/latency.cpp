@@ -55,7 +55,7 @@ report run(const producer_options& options, producer& sender, histogram& latenci
 
 int latency(int argc, char** argv) {
   producer_options options{.records = 10'000, .warm_up = 100, .linger_ms = 0};
-  CLI::App app("One record at a time: how long until each is acknowledged", "kafka-bench latency");
+  CLI::App app("Send one record at a time and measure the latency of each acknowledgement", "kafka-bench latency");
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
 

@@ -18,15 +18,15 @@ struct command {
 };
 
 constexpr std::array commands{
-    command{"codec", "record batches against a bare loop", kafka::bench::codec},
-    command{"produce", "records a second that are sent, and what they cost", kafka::bench::produce},
-    command{"consume", "records a second that are read, and what they cost", kafka::bench::consume},
-    command{"latency", "one record at a time", kafka::bench::latency},
-    command{"growth", "what many topics or partitions cost that have little to do", kafka::bench::growth},
+    command{"codec", "speed of writing and reading record batches", kafka::bench::codec},
+    command{"produce", "producer throughput and CPU usage", kafka::bench::produce},
+    command{"consume", "consumer throughput and CPU usage", kafka::bench::consume},
+    command{"latency", "producer latency, one record at a time", kafka::bench::latency},
+    command{"growth", "overhead of many mostly idle topics or partitions", kafka::bench::growth},
 };
 
 int usage(std::FILE* out, int code) {
-  std::fprintf(out, "usage: kafka-bench COMMAND [OPTIONS]   (kafka-bench COMMAND --help tells the options)\n\n");
+  std::fprintf(out, "usage: kafka-bench COMMAND [OPTIONS]   (see kafka-bench COMMAND --help for the options)\n\n");
   for (const command& each : commands)
     std::fprintf(out, "  %-10.*s %s\n", static_cast<int>(each.name.size()), each.name.data(), each.what);
   return code;
@@ -51,6 +51,6 @@ int main(int argc, char** argv) {
       return 1;
     }
   }
-  std::fprintf(stderr, "kafka-bench: no benchmark is called %s\n", argv[1]);
+  std::fprintf(stderr, "kafka-bench: unknown benchmark %s\n", argv[1]);
   return usage(stderr, 2);
 }

@@ -172,15 +172,16 @@ int produce(int argc, char** argv) {
   produce_options options;
   options.records = 1'000'000;
   options.warm_up = 1000;
-  CLI::App app("Sends records as fast as they are taken, and counts every outcome", "kafka-bench produce");
+  CLI::App app("Produce records as fast as possible and measure the throughput", "kafka-bench produce");
   add_options(app, options);
-  app.add_option("--partitions-key", options.partitions_key, "none, or random: keys spread over the partitions")
+  app.add_option("--partitions-key", options.partitions_key,
+                 "Record keys: none, or random to spread the records over the partitions")
       ->capture_default_str()
       ->check(CLI::IsMember({"none", "random"}));
-  app.add_option("--threads", options.threads, "How many threads share the producer")
+  app.add_option("--threads", options.threads, "Number of threads that share the producer")
       ->capture_default_str()
       ->check(CLI::Range(1, 1024));
-  app.add_option("--span", options.span, "Records handed over in one call")
+  app.add_option("--span", options.span, "Number of records passed to each send call")
       ->capture_default_str()
       ->check(CLI::Range(1, 1'000'000));
   if (const auto code = parse(app, argc, argv)) return *code;

@@ -24,28 +24,34 @@ void set(producer_config& config, std::string_view key, std::string_view value) 
 void add_options(CLI::App& app, producer_options& options) {
   const auto positive = CLI::Range(std::uint64_t{1}, std::numeric_limits<std::uint64_t>::max() / 2);
   app.add_option("-b,--brokers", options.brokers, "host:port,...")->envname("KAFKA_BROKERS")->capture_default_str();
-  app.add_option("-t,--topic", options.topic, "Where to")->required();
-  app.add_option("-n,--records", options.records, "How many records are timed")->capture_default_str()->check(positive);
-  app.add_option("--warm-up", options.warm_up, "How many are sent and acknowledged before that")->capture_default_str();
-  app.add_option("-s,--size", options.size, "Bytes of each value")
+  app.add_option("-t,--topic", options.topic, "Topic to send to")->required();
+  app.add_option("-n,--records", options.records, "Number of records to measure")
+      ->capture_default_str()
+      ->check(positive);
+  app.add_option("--warm-up", options.warm_up, "Number of records to send before the measurement starts")
+      ->capture_default_str();
+  app.add_option("-s,--size", options.size, "Size of each value in bytes")
       ->capture_default_str()
       ->check(CLI::Range(std::size_t{0}, std::size_t{1} << 30U));
-  app.add_option("--payload", options.payload, "random, json, or a file whose bytes are cut into values")
+  app.add_option("--payload", options.payload,
+                 "Content of the values: random, json, or the name of a file to split into values")
       ->capture_default_str();
-  app.add_option("--acks", options.acks, "all, 1 or 0")->check(CLI::IsMember({"all", "-1", "0", "1"}));
-  app.add_option("-z,--compression", options.compression, "none, gzip, snappy, lz4 or zstd")
+  app.add_option("--acks", options.acks, "Required acknowledgements: all, 1 or 0")
+      ->check(CLI::IsMember({"all", "-1", "0", "1"}));
+  app.add_option("-z,--compression", options.compression, "Compression codec: none, gzip, snappy, lz4 or zstd")
       ->check(CLI::IsMember({"none", "gzip", "snappy", "lz4", "zstd"}));
-  app.add_option("--idempotence", options.idempotence, "on or off; default: on where acks allow it")
+  app.add_option("--idempotence", options.idempotence, "Idempotence: on or off (default: on if --acks allows it)")
       ->check(CLI::IsMember({"on", "off"}));
-  app.add_option("--linger-ms", options.linger_ms, "How long a batch waits for more records")
+  app.add_option("--linger-ms", options.linger_ms, "How long a batch waits for more records, in milliseconds")
       ->check(CLI::Range(0.0, 1e9));
-  app.add_option("--batch-bytes", options.batch_bytes, "Uncompressed size at which a batch is closed")
+  app.add_option("--batch-bytes", options.batch_bytes, "Maximum batch size in bytes, before compression")
       ->check(CLI::Range(std::size_t{1}, std::size_t{1} << 30U));
-  app.add_option("--timeout", options.timeout_seconds, "Seconds that a record may wait for room and for its answer")
+  app.add_option("--timeout", options.timeout_seconds,
+                 "How long a record may wait for buffer space and for its acknowledgement, in seconds")
       ->check(CLI::Range(0.001, 1e6));
-  app.add_option("-X", options.properties, "key=value: any property of the producer (docs/configuration.md)");
+  app.add_option("-X", options.properties, "Set a producer property, as key=value (see docs/configuration.md)");
   app.add_flag("--first-ack", options.first_ack,
-               "As soon as one record is acknowledged print \"first_ack\" and the milliseconds since main began");
+               "When the first record is acknowledged, print \"first_ack\" and the milliseconds since startup");
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
 }
 
@@ -64,7 +70,7 @@ producer_config make_config(const producer_options& options) {
   }
   for (const std::string& each : options.properties) {
     const std::size_t equals = each.find('=');
-    if (equals == std::string::npos) throw error(client_errc::invalid_config, "-X: it takes key=value");
+    if (equals == std::string::npos) throw error(client_errc::invalid_config, "-X: expected key=value");
     set(config, std::string_view(each).substr(0, equals), std::string_view(each).substr(equals + 1));
   }
   return config;

@@ -28,9 +28,21 @@ std::string entry(const std::string& name, const std::string& text) {
 
 }  // namespace
 
+help_format::help_format() {
+  label("Positionals", "Arguments");
+  label("POSITIONALS", "Arguments");  // as newer versions of CLI11 spell it
+  label("SUBCOMMAND", "COMMAND");
+  // CLI11 appends the name of the validator (whole_number.hpp) to the type.
+  label("INT:NUMBER", "INT");
+  label("UINT:NUMBER", "UINT");
+}
+
 std::string help_format::make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const {
+  // Unlike CLI11's own layout, this one lists commands before options.
+  const std::string text = make_description(app) + make_usage(app, std::move(name)) + make_positionals(app) +
+                           make_subcommands(app, mode) + make_groups(app, mode) + '\n' + make_footer(app);
   // CLI11 leaves several empty lines between groups of options.
-  return CLI::detail::find_and_replace(CLI::Formatter::make_help(app, std::move(name), mode), "\n\n\n", "\n\n");
+  return CLI::detail::find_and_replace(text, "\n\n\n", "\n\n");
 }
 
 std::string help_format::make_description(const CLI::App* app) const {

@@ -10,6 +10,8 @@ namespace kafka::cli {
 /// The layout of --help: at most help_width columns, whatever line feeds the texts contain.
 class help_format final : public CLI::Formatter {
  public:
+  help_format();
+
   std::string make_help(const CLI::App* app, std::string name, CLI::AppFormatMode mode) const override;
   std::string make_description(const CLI::App* app) const override;
   std::string make_footer(const CLI::App* app) const override;

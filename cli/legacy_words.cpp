@@ -75,14 +75,14 @@ std::string read_words(const std::vector<std::string>& args, old_words& words) {
       words.others.push_back(args[at]);
     } else if (is_one_of(modes, found->word)) {
       if (!words.mode.empty() && words.mode != found->word)
-        return "-" + words.mode + " and -" + std::string(found->word) + " exclude each other";
+        return "-" + words.mode + " and -" + std::string(found->word) + " cannot be used together";
       words.mode = found->word;
     } else if (found->value) {
       words.setting(found->word) = *found->value;
     } else if (at + 1 < args.size()) {
       words.setting(found->word) = args[++at];
     } else {
-      return "-" + std::string(found->word) + " needs a value";
+      return "-" + std::string(found->word) + " requires a value";
     }
   }
   return {};
@@ -157,8 +157,8 @@ translation translate_legacy(const std::vector<std::string>& args) {
   if (std::string refusal = read_words(args, words); !refusal.empty()) return {{}, std::move(refusal)};
   if (std::any_of(words.others.begin(), words.others.end(), [](const auto& each) { return is_one_of(helps, each); }))
     return {help_of(words.mode), {}};
-  if (words.mode != "list" && !words.topic) return {{}, "-" + words.mode + " needs -topic"};
-  if (words.mode == "produce" && !words.value) return {{}, "-produce needs -value"};
+  if (words.mode != "list" && !words.topic) return {{}, "-" + words.mode + " requires -topic"};
+  if (words.mode == "produce" && !words.value) return {{}, "-produce requires -value"};
   return {new_words(words), {}};
 }
 

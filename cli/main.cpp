@@ -39,7 +39,7 @@ int guarded(const std::string& name, const std::function<void()>& step, const in
     return 0;
   } catch (const closed_pipe&) {
     if (interrupted.output_closed())
-      complain((name + ": interrupted: nobody read the end of the output, which is missing").c_str(), 0);
+      complain((name + ": interrupted: the output is incomplete because its reader stopped reading").c_str(), 0);
     return 0;
   } catch (const usage_error& wrong) {
     return complain(wrong.what(), usage);

@@ -20,37 +20,41 @@
 namespace kafka::cli {
 namespace {
 
-constexpr const char* program_doc =
-    "A command line for Apache Kafka.\n"
-    "Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failed,\n"
-    "2 usage, 130 after Ctrl-C, 143 after SIGTERM, 129 after SIGHUP.";
+constexpr const char* program_doc = "A command-line client for Apache Kafka.";
 
 constexpr const char* program_examples =
     "Examples:\n"
-    "  kafka-cli fake &                                  a cluster in memory at 127.0.0.1:9092\n"
+    "  kafka-cli fake &  start an in-memory cluster at 127.0.0.1:9092\n"
     "  kafka-cli topics create orders --partitions 6\n"
     "  kafka-cli produce orders -k customer-7 -v 'three apples'\n"
     "  kafka-cli consume orders -e --json\n"
-    "  kafka-cli demo                                    all of that in one, checked\n"
-    "The options above go before or behind a command. The words of go-kafka work as well:\n"
+    "  kafka-cli demo  run a self-contained demo\n"
+    "Run kafka-cli COMMAND --help for the options of a command. The options above can appear before or "
+    "after the command.\n"
+    "Data goes to standard output and everything else to standard error. The exit code is 0 on success, 1 "
+    "on failure, 2 for a usage error, 129 after SIGHUP, 130 after Ctrl-C and 143 after SIGTERM.\n"
+    "The go-kafka command-line syntax is also supported:\n"
     "  kafka-cli -brokers a:9092,b:9092 -consume -topic orders -offset 1\n";
 
 constexpr const char* brokers_doc =
-    "host:port,... to begin with; wins over bootstrap.servers in a file, which wins over KAFKA_BROKERS\n"
-    "(default 127.0.0.1:9092)";
+    "Comma-separated bootstrap servers (host:port). Without this option, kafka-cli uses bootstrap.servers "
+    "from the configuration file, then KAFKA_BROKERS, then 127.0.0.1:9092.";
 
 constexpr const char* config_file_doc =
-    "A file of properties as Java's clients and librdkafka take them, key=value a line; the place for passwords";
+    "Read client properties from this file, in Java or librdkafka format. Use this for passwords.";
 
 constexpr const char* profile_doc =
-    "The file ~/.config/kafka-cli/NAME.properties, instead of --command-config; wins over KAFKA_PROFILE";
+    "Read client properties from a profile, which is the file ~/.config/kafka-cli/NAME.properties (default: "
+    "KAFKA_PROFILE)";
 
 constexpr const char* property_doc =
-    "A property by its name there, such as -X acks=1; wins over the file. Others on this machine see a password here";
+    "Set a client property, such as -X acks=1, overriding the configuration file. Do not pass passwords "
+    "this way, because other users of this machine can see the command line.";
 
 constexpr const char* timeout_doc =
-    "Seconds, or 500ms, 2m: how long to wait for brokers (default 10); if given, produce and consume also end when\n"
-    "brokers are out of reach for so long, which they wait out otherwise";
+    "How long to wait for brokers, in seconds or with a unit, such as 500ms or 2m (default: 10). Without "
+    "this option, produce and consume keep waiting during an outage. With it, they exit when an outage "
+    "lasts this long.";
 
 /// Seconds, such as 0.5, or a number with its unit, such as 500ms.
 std::chrono::milliseconds timeout_of(const std::string& text) {
@@ -60,12 +64,13 @@ std::chrono::milliseconds timeout_of(const std::string& text) {
   const auto duration = is_number ? std::chrono::milliseconds(std::llround(std::clamp(seconds, 0.0, 1e9) * 1000))
                                   : parse_duration(text).value_or(std::chrono::milliseconds(0));
   if (duration > std::chrono::milliseconds(0) && duration <= std::chrono::seconds(1'000'000)) return duration;
-  throw usage_error("--timeout: \"" + text + "\" is neither seconds, such as 0.5, nor a time such as 500ms or 2m");
+  throw usage_error("--timeout: \"" + text +
+                    "\" is not a number of seconds, such as 0.5, or a duration, such as 500ms or 2m");
 }
 
 /// kcat's -c is a count, and rpk's a setting.
 void check_profile(const std::string& name) {
-  if (name.empty()) throw usage_error("-c: the name of the profile is empty");
+  if (name.empty()) throw usage_error("-c: the profile name is empty");
   const bool is_count = name.find_first_not_of("0123456789") == std::string::npos;
   const std::size_t equals = name.find('=');
   if (!is_count && equals == std::string::npos) return;
@@ -73,7 +78,7 @@ void check_profile(const std::string& name) {
   if (std::find(known.begin(), known.end(), name) != known.end()) return;
   throw usage_error(
       "-c: there is no profile " + name + "; " +
-      (is_count ? "-n " + name + " ends after so many records" : "for a setting of a topic say --config"));
+      (is_count ? "-n " + name + " limits the number of records" : "to set a topic property, use --config"));
 }
 
 /// Parses a command line. Holds the options that all commands share, and the commands.
@@ -105,16 +110,16 @@ command_line::command_line() {
   app_.require_subcommand(1);
   app_.fallthrough();
   app_.footer(program_examples);
-  app_.set_version_flag("-V,--version", std::string("kafka-cli ") + KAFKA_CLI_VERSION);
+  app_.set_version_flag("-V,--version", std::string("kafka-cli ") + KAFKA_CLI_VERSION, "Print the version and exit");
   app_.add_option("-b,--brokers,--bootstrap-server", cluster_.brokers, brokers_doc);
   app_.add_option("-X", cluster_.properties, property_doc)->allow_extra_args(false)->expected(1)->take_all();
   CLI::Option* file = app_.add_option("-F,--command-config,--config-file", cluster_.properties_file, config_file_doc);
   app_.add_option("-c,--profile", cluster_.profile, profile_doc)->excludes(file);
   app_.add_option("--timeout", timeout_, timeout_doc);
-  app_.add_flag("-q,--quiet", quiet_, "Print errors only: no progress, no summary, no notices");
-  app_.add_option("--log", cluster_.log_level, "Report to standard error from this level on")
+  app_.add_flag("-q,--quiet", quiet_, "Suppress progress, summaries and notices");
+  app_.add_option("--log", cluster_.log_level, "Print client log messages of this level and above to standard error")
       ->check(CLI::IsMember({"debug", "info", "warning", "error"}));
-  for (const auto declare : commands) declare(commands_);
+  declare_commands(commands_);
 }
 
 const CLI::App& command_line::named() const {
@@ -143,7 +148,7 @@ std::string command_line::remedy(const std::vector<std::string>& unknown) const 
     return !named().get_subcommands([&](const CLI::App* each) { return each->check_name(word); }).empty();
   };
   for (const std::string& word : unknown) {
-    const std::string quoted = "\"" + word + "\" is not understood: say ";
+    const std::string quoted = "\"" + word + "\" is not recognized; use ";
     for (const std::string& reported : {command, command.substr(0, command.find(' '))}) {
       if (const std::string_view here = word_here(reported, word); !here.empty()) return quoted + std::string(here);
     }
@@ -154,7 +159,7 @@ std::string command_line::remedy(const std::vector<std::string>& unknown) const 
   const std::vector<std::string> known =
       commands_.complete(typed_commands(unknown.front().starts_with('-') ? "-" : "")).words;
   const std::string near = nearest_word(unknown.front(), known);
-  return near.empty() ? "" : "\"" + unknown.front() + "\" is not understood: did you mean " + near + "?";
+  return near.empty() ? "" : "\"" + unknown.front() + "\" is not recognized; did you mean " + near + "?";
 }
 
 std::string command_line::complaint(const CLI::ParseError& wrong, const std::string& last_word) const {
@@ -170,7 +175,7 @@ std::string command_line::complaint(const CLI::ParseError& wrong, const std::str
   const std::vector<std::string> unknown = app_.remaining(true);
   if (!unknown.empty() && (is_missing || dynamic_cast<const CLI::ExtrasError*>(&wrong) != nullptr)) {
     if (const std::string better = remedy(unknown); !better.empty()) return begin + better + "\n";
-    what = "\"" + unknown.front() + "\" is not understood";
+    what = "\"" + unknown.front() + "\" is not recognized";
   } else {
     for (const CLI::App* at = &named(); at; at = at->get_parent()) {
       for (const CLI::Option* each : at->get_options()) {
@@ -178,18 +183,18 @@ std::string command_line::complaint(const CLI::ParseError& wrong, const std::str
         const std::string option = each->get_name(each->get_positional());
         const int most = each->get_items_expected_max();
         if (is_missing && each->get_required() && each->count() == 0 && what.empty()) what = option + " is required";
-        if (lacks_value && most > 0 && each->check_name(last_option)) what = option + " needs a value";
+        if (lacks_value && most > 0 && each->check_name(last_option)) what = option + " requires a value";
         if (most > 0 && std::cmp_greater(each->count(), most)) what = option + " is given more than once";
       }
     }
     const std::vector<std::string> commands = commands_.complete(typed_commands("")).words;
     if (is_missing && !commands.empty()) {
-      what = "one of these is required:";
+      what = "a subcommand is required:";
       for (const std::string& each : commands) what += (&each == &commands.front() ? " " : ", ") + each;
     }
   }
-  return begin + (what.empty() ? wrong.what() : what) + "; kafka-cli " + (command.empty() ? "" : command + " ") +
-         "--help tells more\n";
+  return begin + (what.empty() ? wrong.what() : what) + "; see kafka-cli " + (command.empty() ? "" : command + " ") +
+         "--help\n";
 }
 
 request command_line::read(std::vector<std::string> args) {
@@ -229,7 +234,7 @@ cluster_options command_line::cluster(client_kind makes) const {
   cluster_options options = cluster_;
   // An empty list would silently select another cluster.
   if (app_.count("--brokers") > 0 && with_ports(options.brokers).empty())
-    throw usage_error("-b: \"" + options.brokers + "\" names no broker");
+    throw usage_error("-b: \"" + options.brokers + "\" does not contain a broker address");
   if (app_.count("--profile") > 0) check_profile(options.profile);
   if (const char* profile = std::getenv("KAFKA_PROFILE")) options.default_profile = profile;
   if (const char* brokers = std::getenv("KAFKA_BROKERS")) options.default_brokers = brokers;

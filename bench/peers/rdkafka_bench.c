@@ -286,7 +286,7 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
   }
   if (!options.brokers || !options.topic || options.size < 1 || options.span < 1 || options.partitions < 1 ||
       (!options.payload && !options.consume) || (options.group && options.callback))
-    die("usage", "--brokers and --topic are needed, to produce --payload and --size too");
+    die("usage", "--brokers and --topic are required; producing also requires --payload and --size");
 }
 
 int main(int argc, char** argv) {

@@ -78,8 +78,10 @@ class place {
   std::vector<const CLI::Option*> given_;
 };
 
-CLI::App& add_app(CLI::App& parent, const std::string& name, const char* doc, const char* examples) {
+CLI::App& add_app(CLI::App& parent, const char* heading, const std::string& name, const char* doc,
+                  const char* examples) {
   CLI::App& added = *parent.add_subcommand(name, doc);
+  added.group(heading);
   added.fallthrough();
   added.footer(examples);
   return added;
@@ -163,8 +165,8 @@ template option command::repeatable(const char*, std::vector<std::string>&, cons
 template option command::repeatable(const char*, std::vector<std::int32_t>&, const char*) const;
 
 void declare_watch(const command& of, watch_options& to) {
-  of.flag("-w,--watch", to.watch, "Show it again and again");
-  of.add("--interval", to.interval_text, "How often with --watch (default 2s)");
+  of.flag("-w,--watch", to.watch, "Refresh the output continuously");
+  of.add("--interval", to.interval_text, "Time between refreshes with --watch (default: 2s)");
 }
 
 void command::hidden() const {
@@ -179,12 +181,11 @@ command_work command_parts::choose(const std::function<cluster_options()>& commo
 
 void command::takes_cluster(cluster_options& to) const {
   of_->cluster = &to;
-  of_->app->footer(of_->examples +
-                   "Brokers: -b host:port,... or KAFKA_BROKERS; kafka-cli --help lists the options of all commands.\n");
+  of_->app->footer(of_->examples + "See kafka-cli --help for common options, such as -b to select the brokers.\n");
 }
 
 void command_set::add_family(const char* word, const char* doc, const char* examples) {
-  CLI::App& family = *add_app(program_, word, doc, examples).require_subcommand(1);
+  CLI::App& family = *add_app(program_, heading_, word, doc, examples).require_subcommand(1);
   // `topic list` is how rpk says it.
   if (std::string_view(word).ends_with('s')) family.alias(std::string(word, std::strlen(word) - 1));
 }
@@ -193,7 +194,8 @@ command command_set::add(const std::string& words, const char* doc, const char* 
   const std::size_t space = words.find(' ');
   CLI::App& parent = space == std::string::npos ? program_ : *program_.get_subcommand(words.substr(0, space));
   const std::string own = space == std::string::npos ? words : words.substr(space + 1);
-  return command(commands_.emplace_back(command_parts{&add_app(parent, own, doc, examples), examples}));
+  const char* heading = space == std::string::npos ? heading_ : "Commands";
+  return command(commands_.emplace_back(command_parts{&add_app(parent, heading, own, doc, examples), examples}));
 }
 
 const command_parts* command_set::chosen() const {

@@ -167,6 +167,8 @@ class command_set {
   command_set(const command_set&) = delete;
   command_set& operator=(const command_set&) = delete;
 
+  /// Sets the heading under which the program's --help lists the commands that are added next.
+  void begin_group(const char* heading) { heading_ = heading; }
   /// Adds the first word of several commands, such as `topics`. Must be called before these commands are added.
   void add_family(const char* word, const char* doc, const char* examples);
   /// `words` are all words of the command, such as `topics list`. The result must not outlive this.
@@ -183,6 +185,7 @@ class command_set {
 
  private:
   CLI::App& program_;
+  const char* heading_ = "Commands";
   std::deque<command_parts> commands_;
 };
 

@@ -2,6 +2,8 @@
 // The commands of kafka-cli. Each function is in the file of its command, and declares its options, help and work.
 #pragma once
 
+#include <initializer_list>
+
 #include "cli/commands/command.hpp"
 
 namespace kafka::cli {
@@ -39,38 +41,24 @@ void declare_demo(command_set& program);
 void declare_completion(command_set& program);
 void declare_config_page(command_set& program);
 
-/// In the order in which --help lists them.
-inline constexpr void (*commands[])(command_set&) = {declare_topics_list,
-                                                     declare_topics_describe,
-                                                     declare_topics_create,
-                                                     declare_topics_alter,
-                                                     declare_topics_add_partitions,
-                                                     declare_topics_delete,
-                                                     declare_topics_rate,
-                                                     declare_produce,
-                                                     declare_consume,
-                                                     declare_configs,
-                                                     declare_records_delete,
-                                                     declare_verifiable_producer,
-                                                     declare_verifiable_consumer,
-                                                     declare_verifiable_share_consumer,
-                                                     declare_groups_list,
-                                                     declare_groups_lag,
-                                                     declare_groups_delete,
-                                                     declare_groups_reset,
-                                                     declare_offsets,
-                                                     declare_cluster,
-                                                     declare_cluster_features,
-                                                     declare_reassign,
-                                                     declare_acls,
-                                                     declare_users,
-                                                     declare_quotas,
-                                                     declare_transactions,
-                                                     declare_profiles,
-                                                     declare_doctor,
-                                                     declare_fake,
-                                                     declare_demo,
-                                                     declare_completion,
-                                                     declare_config_page};
+/// Declares all commands, in the order and under the headings that --help shows.
+inline void declare_commands(command_set& program) {
+  const auto declare_group = [&program](const char* heading, std::initializer_list<void (*)(command_set&)> members) {
+    program.begin_group(heading);
+    for (const auto declare : members) declare(program);
+  };
+  declare_group("Everyday commands",
+                {declare_produce, declare_consume, declare_topics_list, declare_topics_describe, declare_topics_create,
+                 declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
+                 declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset, declare_offsets,
+                 declare_configs, declare_doctor});
+  declare_group("Cluster administration",
+                {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete,
+                 declare_transactions, declare_acls, declare_users, declare_quotas});
+  declare_group("Setup and local testing",
+                {declare_profiles, declare_completion, declare_fake, declare_demo, declare_config_page});
+  declare_group("Tools for Kafka's system tests",
+                {declare_verifiable_producer, declare_verifiable_consumer, declare_verifiable_share_consumer});
+}
 
 }  // namespace kafka::cli

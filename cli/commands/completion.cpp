@@ -84,21 +84,21 @@ void print_completions(const complete_options& options, context& work) {
 
 void declare_completion(command_set& program) {
   const shared_options<completion_options> options;
-  const command script =
-      program.add("completion", "Print a script with which a shell completes words",
-                  "Examples:\n"
-                  "  source <(kafka-cli completion bash)                        in ~/.bashrc\n"
-                  "  source <(kafka-cli completion zsh)                         in ~/.zshrc\n"
-                  "  kafka-cli completion fish > ~/.config/fish/completions/kafka-cli.fish\n"
-                  "Names of topics and groups come from the cluster of -b, -c, KAFKA_PROFILE or KAFKA_BROKERS.\n");
-  script.add("SHELL", options->shell, "bash, zsh or fish").required().one_of({"bash", "zsh", "fish"});
+  const command script = program.add(
+      "completion", "Print a shell completion script",
+      "Examples:\n"
+      "  source <(kafka-cli completion bash)  add this to ~/.bashrc\n"
+      "  source <(kafka-cli completion zsh)  add this to ~/.zshrc\n"
+      "  kafka-cli completion fish > ~/.config/fish/completions/kafka-cli.fish\n"
+      "Topic and group names are fetched from the cluster selected by -b, -F, -c, KAFKA_PROFILE or KAFKA_BROKERS.\n");
+  script.add("SHELL", options->shell, "Shell: bash, zsh or fish").required().one_of({"bash", "zsh", "fish"});
   script.runs(print_script, options);
 
   const shared_options<complete_options> asked;
-  const command complete =
-      program.add("complete", "Print what can follow", "Examples:\n  kafka-cli complete -- topics d\n");
+  const command complete = program.add("complete", "Print the possible completions of a command line",
+                                       "Examples:\n  kafka-cli complete -- topics d\n");
   complete.hidden();
-  complete.add("WORDS", asked->words, "The words so far");
+  complete.add("WORDS", asked->words, "The words typed so far");
   complete.runs(print_completions, asked, client_kind::admin, [&program](complete_options& read) {
     take_cluster(read);
     read.found = program.complete(read.words);

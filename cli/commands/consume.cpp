@@ -132,7 +132,7 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   if (too_short.empty()) return made;
   const std::string reported = describe_short(options.range.from.value, too_short);
   if (made.partitions.empty()) throw error(client_errc::no_such_offset, reported);
-  std::fprintf(stderr, "kafka-cli: consume: %s; the others are read\n", reported.c_str());
+  std::fprintf(stderr, "kafka-cli: consume: %s; reading the other partitions\n", reported.c_str());
   return made;
 }
 
@@ -217,7 +217,7 @@ class reading {
 
   broker_watch::subject watched() {
     return {.command = "consume",
-            .consequence = "reading goes on when they are back",
+            .consequence = "waiting to resume reading",
             .patience = answer_patience + fetch_wait_max_,
             .look = [this] { return signs_of(from_.metrics(), polling_ && !idle_); },
             .give_up =
@@ -284,7 +284,7 @@ class reading {
     // The watch reports an outage.
     if (why == client_errc::request_timed_out || breaks_connections(why)) return;
     if (!why.retriable() && why != broker_errc::unknown_topic_or_partition) throw error(why);
-    notice(std::string("kafka-cli: consume: goes on: ") + why.what());
+    notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
   }
 
   void write(const records& batch, progress_meter& meter) {
@@ -332,7 +332,7 @@ void check_member(const consume_options& options) {
   const auto from = options.range.from.what;
   if (options.range.until != range_end{} ||
       (from != starting_point::kind::oldest && from != starting_point::kind::newest))
-    throw usage_error("with --group and without --partition, --from is oldest or newest");
+    throw usage_error("with --group, --from must be oldest or newest unless --partition is also given");
 }
 
 void consume_for_group(const consume_options& options, context& work) {
@@ -377,8 +377,8 @@ consumer_config make_groupless_config(const cluster_options& options) {
   consumer_config given;
   apply_last(options, given);
   if (config.group_id.empty() || !given.group_id.empty()) return config;
-  notice("kafka-cli: consume: group.id=" + config.group_id + " of the properties file is not used; -g " +
-         config.group_id + " uses it");
+  notice("kafka-cli: consume: ignoring group.id=" + config.group_id + " in the properties file; pass -g " +
+         config.group_id + " to use it");
   config.group_id.clear();
   config.group_instance_id.clear();
   return config;
@@ -387,9 +387,9 @@ consumer_config make_groupless_config(const cluster_options& options) {
 }  // namespace
 
 void consume(const consume_options& options, context& work) {
-  if (options.json && options.format) throw usage_error("--json and -f exclude each other");
-  if (options.csv && (options.json || options.format)) throw usage_error("--csv excludes --json and -f");
-  if (options.csv_mark && !options.csv) throw usage_error("--csv-mark needs --csv");
+  if (options.json && options.format) throw usage_error("--json and -f cannot be used together");
+  if (options.csv && (options.json || options.format)) throw usage_error("--csv cannot be used with --json or -f");
+  if (options.csv_mark && !options.csv) throw usage_error("--csv-mark requires --csv");
   if (options.format) (void)record_format(*options.format);
   if (options.count == 0U) return;
   if (options.share_group) {

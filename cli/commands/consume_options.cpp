@@ -14,17 +14,17 @@ namespace {
 
 constexpr const char* consume_examples =
     "Examples:\n"
-    "  kafka-cli consume orders                                 all there is, and what comes\n"
-    "  kafka-cli consume orders -e --json                       all there is\n"
-    "  kafka-cli consume orders --from -10 -e -p 0              the last ten of partition 0\n"
-    "  kafka-cli consume orders -g billing -e                   what the group has not read yet\n"
-    "  kafka-cli consume jobs --share-group workers -n 1        take one record from a queue\n"
-    "  kafka-cli consume orders returns -o @-48h:-24h           of two topics, what came the day before\n"
+    "  kafka-cli consume orders  print all records and wait for more\n"
+    "  kafka-cli consume orders -e --json  print all records and exit\n"
+    "  kafka-cli consume orders --from -10 -e -p 0  the last 10 records of partition 0\n"
+    "  kafka-cli consume orders -g billing -e  records the group has not read yet\n"
+    "  kafka-cli consume jobs --share-group workers -n 1  take one record from a queue\n"
+    "  kafka-cli consume orders returns -o @-48h:-24h  records from 48 to 24 hours ago\n"
     "  kafka-cli consume --pattern 'orders-.*' -o :end --grep apples\n"
-    "  kafka-cli consume --pattern 'orders-.*' --follow-new     also topics that are created later\n"
+    "  kafka-cli consume --pattern 'orders-.*' --follow-new  include topics created later\n"
     "  kafka-cli consume orders --from @2026-11-24T08:00Z -n 5 -f '%p %o %k: %s\\n'\n"
-    "Order holds within a partition. An offset outside the log is an error unless -X auto.offset.reset\n"
-    "says otherwise.\n";
+    "Records are printed in order within each partition. Starting at an offset that is out of range is an "
+    "error, unless you set a reset policy with -X auto.offset.reset.\n";
 
 /// Options whose text is converted after the command line was parsed.
 struct consume_words {
@@ -37,30 +37,36 @@ struct consume_words {
 
 void check_sharing(const consume_options& options, const consume_words& given) {
   if (!options.share_group) {
-    if (options.release || options.reject) throw usage_error("--release and --reject need --share-group");
+    if (options.release || options.reject) throw usage_error("--release and --reject require --share-group");
     return;
   }
   if (options.group || options.pattern || !options.partitions.empty())
-    throw usage_error("--share-group excludes --group, --pattern and --partition");
+    throw usage_error("--share-group cannot be used with --group, --pattern or --partition");
   if (given.from || given.from_beginning)
-    throw usage_error("a share group begins where its own setting says: " + command_for_oldest(*options.share_group));
-  if (options.read_committed) throw usage_error("a share group reads what its own setting share.isolation.level says");
+    throw usage_error("the start position of a share group is a group setting; to start at the earliest offset, run: " +
+                      command_for_oldest(*options.share_group));
+  if (options.read_committed)
+    throw usage_error(
+        "--read-committed does not apply to a share group; set share.isolation.level on the group instead");
   if (!given.grep.empty() || !given.grep_key.empty() || !given.grep_header.empty())
-    throw usage_error("--share-group excludes --grep: records that are not shown would be used up, too");
+    throw usage_error(
+        "--share-group cannot be used with --grep, because records that do not match would be consumed too");
   if (options.release && options.stop_at_end)
-    throw usage_error("--release excludes --end: it would end when all records have used up their attempts");
+    throw usage_error(
+        "--release cannot be used with --end, because the command would run until all records reach their delivery "
+        "limit");
 }
 
 void finish_consume(consume_options& options, const consume_words& given) {
   check_sharing(options, given);
-  if (given.from && given.from_beginning) throw usage_error("--from and --from-beginning exclude each other");
+  if (given.from && given.from_beginning) throw usage_error("--from and --from-beginning cannot be used together");
   options.range = parse_reading_range(given.from.value_or("oldest"), wall_clock_now());
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
-  if (options.topics.empty() == !options.pattern) throw usage_error("consume wants topics or --pattern");
+  if (options.topics.empty() == !options.pattern) throw usage_error("consume requires either topics or --pattern");
   if (options.follow_new) {
-    if (!options.partitions.empty()) throw usage_error("--follow-new and --partition exclude each other");
+    if (!options.partitions.empty()) throw usage_error("--follow-new and --partition cannot be used together");
     if (options.stop_at_end || options.range.until != range_end{})
-      throw usage_error("--follow-new reads on, and excludes --end and ranges with an end");
+      throw usage_error("--follow-new cannot be used with --end or with a range that has an end");
   }
   using part = record_filter::part;
   for (const std::string& each : given.grep) options.filter.add(part::content, each, "--grep");
@@ -70,49 +76,54 @@ void finish_consume(consume_options& options, const consume_words& given) {
 
 /// Which records to read and to show.
 void declare_choice(const command& consume, consume_options& options, consume_words& given) {
-  consume.add("TOPIC,-t,--topic", options.topics, "The topics");
+  consume.add("TOPIC,-t,--topic", options.topics, "Topic names");
   consume.add("--pattern", options.pattern,
-              "The topics whose whole name this regular expression matches, such as 'orders-.*', in place of names;\n"
-              "with --follow-new, and of a group, also those that are created later");
-  consume.add("--include", options.pattern, "As --pattern").hidden();
+              "Read all topics whose full name matches this regular expression, such as 'orders-.*'. With "
+              "--follow-new or --group, this includes topics created later.");
+  consume.add("--include", options.pattern, "Same as --pattern").hidden();
   consume.flag("--follow-new", options.follow_new,
-               "Also read topics and partitions that are created while this runs, from their first record on; a group\n"
-               "always does");
-  consume.add(
-      "-o,--from,--offset", given.from,
-      "Where to begin in each partition, and perhaps to end: oldest (default), newest, N (an offset), -N (the\n"
-      "last N), +N (all but the first N), A:B, :end, @2026-11-24T08:15:00Z, @08:15 (today; without a zone: UTC),\n"
-      "@seconds (9 or 10 digits) or @milliseconds since 1970, -48h (since two days ago), -48h:-24h, @T1:T2, @T:1h;\n"
-      "the end of a range is not read");
-  consume.flag("--from-beginning", given.from_beginning, "As --from oldest").hidden();
-  consume.repeatable("-p,--partition", options.partitions, "A partition, or a list 0,2 (default: all)")
+               "Also read topics and partitions that are created while the command runs, starting at their first "
+               "record. --group always includes new topics and partitions.");
+  consume.add("-o,--from,--offset", given.from,
+              "Where to start in each partition (default: oldest).\n"
+              "Positions: oldest, newest, N (offset N), -N (the last N records), +N (skip the first N records).\n"
+              "Times: @2026-11-24T08:15:00Z, @08:15 (today), -48h (48 hours ago), or @ followed by a Unix timestamp "
+              "in seconds or milliseconds. The default time zone is UTC.\n"
+              "Ranges: 5:9 (offsets 5 to 8), :end (up to the current end), -48h:-24h, @TIME:TIME, @TIME:1h. The end "
+              "of a range is exclusive.");
+  consume.flag("--from-beginning", given.from_beginning, "Same as --from oldest").hidden();
+  consume.repeatable("-p,--partition", options.partitions, "Read only these partitions, such as 0,2 (default: all)")
       .split_at(',')
       .whole_from(0);
   consume.add("-g,--group", options.group,
-              "Read as a member of this group, which divides the partitions among its members and remembers what was "
-              "printed; --from says where a group begins that has read nothing yet (oldest or newest)");
-  consume.add(
-      "--share-group", options.share_group,
-      "Read as a member of this share group, which gives each record to one member, and accept what was printed;\n"
-      "with -e, end when the group has finished all records");
-  const option release =
-      consume.flag("--release", options.release,
-                   "Release what was printed: it comes again until its attempts are used up, then never");
-  consume.flag("--reject", options.reject, "Reject what was printed: it never comes again").excludes(release);
-  consume.add("-n,--count", options.count, "End after this many records").whole_from(0);
-  consume.add("--max-messages", options.count, "As --count").whole_from(0).hidden();
-  consume.flag(
-      "-e,--end", options.stop_at_end,
-      "End where the partitions ended when this began; a member of a group ends with its own partitions, where\n"
-      "they ended when it got them, and leaves the rest to the other members");
+              "Join this consumer group and commit the offsets of the printed records. If the group has no committed "
+              "offset, start at --from (oldest or newest). With --partition, commit offsets without joining the "
+              "group.");
+  consume.add("--share-group", options.share_group,
+              "Join this share group and accept each record after printing it. With -e, exit when the group has no "
+              "records left to process.");
+  const option release = consume.flag(
+      "--release", options.release,
+      "With --share-group, release each record instead of accepting it. The record is redelivered until it "
+      "reaches the delivery limit.");
+  consume
+      .flag("--reject", options.reject,
+            "With --share-group, reject each record instead of accepting it. The record is not redelivered.")
+      .excludes(release);
+  consume.add("-n,--count", options.count, "Exit after printing this many records").whole_from(0);
+  consume.add("--max-messages", options.count, "Same as --count").whole_from(0).hidden();
+  consume.flag("-e,--end", options.stop_at_end,
+               "Exit after reading the records that existed when the command started. With --group, read only the "
+               "partitions assigned to this member, up to their end at the time of assignment.");
   consume.flag("--read-committed", options.read_committed,
-               "Leave out what transactions have not committed (-X isolation.level=read_committed)");
+               "Do not print records of open or aborted transactions (same as -X isolation.level=read_committed)");
   consume.repeatable(
       "--grep", given.grep,
-      "Only records whose value or key this POSIX extended regular expression is found in; may be repeated,\n"
-      "then all have to be; -n counts those that are shown");
-  consume.repeatable("--grep-key", given.grep_key, "The same, of the key alone");
-  consume.repeatable("--grep-header", given.grep_header, "The same, of any header as name=value");
+      "Print only records whose key or value contains a match for this POSIX extended regular expression. If "
+      "the option is repeated, all expressions must match. -n counts only matching records.");
+  consume.repeatable("--grep-key", given.grep_key, "Like --grep, but search only the key");
+  consume.repeatable("--grep-header", given.grep_header,
+                     "Like --grep, but search the headers, each formatted as name=value");
 }
 
 }  // namespace
@@ -126,28 +137,30 @@ bool shows_progress(const consume_options& options, bool is_bounded) {
 void declare_consume(command_set& program) {
   const shared_options<consume_options> options;
   const shared_options<consume_words> given;
-  const command consume = program.add(
-      "consume", "Print records: the value and a line feed, or in the form of -f, --json or --csv", consume_examples);
+  const command consume = program.add("consume", "Read records from topics and print them", consume_examples);
   declare_choice(consume, *options, *given);
   consume.add("-f,--format", options->format,
-              "%t topic, %p partition, %o offset, %T timestamp, %L local time, %k key, %s value, %K %S their sizes\n"
-              "(-1: null), %h headers, %% a percent sign; \\n \\t \\xNN; a terminal shows %L beside %T");
+              "Output format (default: '%s\\n').\n"
+              "Placeholders: %t topic, %p partition, %o offset, %T timestamp, %L local time, %k key, %s value, %K key "
+              "size, %S value size, %R value size as 4 big-endian bytes, %h headers, %% percent sign. The size of "
+              "null is -1.\n"
+              "Escapes: \\n, \\t, \\xNN.");
   consume.flag("--json", options->json,
-               "A JSON object a line: topic, partition, offset, timestamp, key, value, headers as pairs; null is\n"
-               "null, bytes that are not UTF-8 are {\"base64\":\"...\"}");
+               "Print one JSON object per record, with topic, partition, offset, timestamp, key, value and headers. "
+               "Data that is not valid UTF-8 is printed as {\"base64\":\"...\"}.");
   consume.flag("--csv", options->csv,
-               "A heading and a row for each record, for spreadsheets and produce --csv: topic, partition, offset,\n"
-               "timestamp (UTC), key, value, headers as JSON; null is \\N, bytes that are no text are base64:...");
+               "Print CSV with a header row. Columns: topic, partition, offset, timestamp (UTC), key, value, headers "
+               "(as JSON). Null is printed as \\N, and binary data is base64-encoded with the prefix \"base64:\".");
   consume.flag("--csv-mark", options->csv_mark,
-               "Begin --csv with a byte-order mark, which Excel needs to show other letters than A to Z");
-  consume.add(
-      "--decode-with", options->decoder,
-      "Show what this program makes of each value that is not null, such as 'python3 decode.py'. It reads a\n"
-      "length (4 bytes, big-endian) and the value, and answers with a length and the text; --grep sees the text");
-  consume.add("--decode-keys-with", options->key_decoder, "The same for keys");
+               "Start the CSV with a byte-order mark, which Excel needs to display non-ASCII characters");
+  consume.add("--decode-with", options->decoder,
+              "Decode non-null values with this program, such as 'python3 decode.py'. The program reads each value "
+              "from standard input and writes the decoded text to standard output, both prefixed with a 4-byte "
+              "big-endian length. --grep searches the decoded text.");
+  consume.add("--decode-keys-with", options->key_decoder, "Like --decode-with, but for keys");
   consume.flag("--raw", options->raw,
-               "Send to a terminal what files and pipes get: control characters of records, which it shows as \\xNN\n"
-               "otherwise, and timestamps alone");
+               "Print to a terminal exactly as to a file. By default, terminal output shows control characters as "
+               "\\xNN and adds the local time after %T.");
   consume.runs(cli::consume, options, client_kind::consumer,
                [given](consume_options& read) { finish_consume(read, *given); });
 }

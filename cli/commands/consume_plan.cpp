@@ -27,7 +27,7 @@ position begin_of(starting_point from, const offset_bounds& bounds) {
 
 std::string describe_short(std::int64_t begin, const std::map<topic_partition, std::int64_t>& ends) {
   constexpr std::size_t named_max = 5;
-  std::string out = "offset " + std::to_string(begin) + " is not there yet:";
+  std::string out = "offset " + std::to_string(begin) + " does not exist yet:";
   std::size_t named = 0;
   for (const auto& [where, end] : ends) {
     if (named == named_max) break;
@@ -46,7 +46,7 @@ error describe_failed(const std::map<topic_partition, error>& failed) {
     names += (named++ == 0 ? "" : ", ") + to_string(where);
   }
   if (named < failed.size()) names += " and " + std::to_string(failed.size() - named) + " more";
-  return failed.begin()->second.with_context("not read: " + names);
+  return failed.begin()->second.with_context("could not read " + names);
 }
 
 void reading_limits::add(std::int32_t partition, std::int64_t begin, std::int64_t end) {

@@ -102,10 +102,10 @@ void run_demo(const demo_options& options, context& work) {
 
 void declare_demo(command_set& program) {
   const shared_options<demo_options> options;
-  const command demo = program.add("demo", "Start a fake cluster, send records through it and check them all",
+  const command demo = program.add("demo", "Start an in-memory cluster, send records through it and verify them",
                                    "Examples:\n"
                                    "  kafka-cli demo --records 1000000\n");
-  demo.add("--records", options->records, "How many (default 100000)").between(1, 100'000'000);
+  demo.add("--records", options->records, "Number of records to send (default: 100000)").between(1, 100'000'000);
   demo.runs(run_demo, options);
 }
 

@@ -58,14 +58,14 @@ void demo_records::check(const shown_record& record) {
 std::string demo_records::problem_of(std::uint64_t number, const shown_record& record) const {
   const std::string what = "record " + std::to_string(number) + " (" + place_of(record) + ") ";
   if (came_back_[number]) return what + "came back twice";
-  if (record.value != bytes_view(value_of(number))) return what + "has another value than was sent";
-  if (record.key != bytes_view(key_of(number))) return what + "has another key than was sent";
+  if (record.value != bytes_view(value_of(number))) return what + "has a different value from the one sent";
+  if (record.key != bytes_view(key_of(number))) return what + "has a different key from the one sent";
   if (record.partition != murmur2_partition(record.key, partitions_))
-    return what + "is not in the partition that its key's hash demands";
+    return what + "is not in the partition that its key hashes to";
   if (sent_[number].partition != record.partition || sent_[number].offset != record.offset)
-    return what + "is not where its delivery said";
+    return what + "is not at the partition and offset that the producer reported";
   if (last_number_[static_cast<std::size_t>(record.partition)] > static_cast<std::int64_t>(number))
-    return what + "comes behind a record that was sent later";
+    return what + "arrived after a record that was sent later";
   return {};
 }
 

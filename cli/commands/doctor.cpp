@@ -103,7 +103,7 @@ void run_diagnosis(const doctor_options& options, context& work) {
       works = works && found.verdict != verdict::failed;
     }
   }
-  if (!works && !work.interrupted) throw std::runtime_error("a client would not work like this");
+  if (!works && !work.interrupted) throw std::runtime_error("a client would fail with this configuration");
 }
 
 }  // namespace
@@ -111,19 +111,21 @@ void run_diagnosis(const doctor_options& options, context& work) {
 void declare_doctor(command_set& program) {
   const shared_options<doctor_options> options;
   const command doctor = program.add(
-      "doctor", "Say why a client cannot connect, log in or use a topic, and what to do about it",
+      "doctor", "Diagnose connection, authentication and permission problems, and suggest fixes",
       "Examples:\n"
       "  kafka-cli doctor -b broker1:9093 --command-config client.properties\n"
       "  kafka-cli doctor -F client.properties --topic orders --group billing\n"
-      "Connects as a client does, first to each server of -b, then to each address that the brokers name: name, TCP,\n"
-      "TLS, login, metadata. Changes nothing. Tries a refused login only once, since accounts get locked.\n"
-      "Exit code 0 if a client would work, 1 if not. --timeout limits the whole command.\n");
-  doctor.add("-t,--topic", options->topic, "Find out whether this topic can be read and written, too");
+      "The command connects to each bootstrap server, then to each address that the brokers advertise. It "
+      "checks DNS, TCP, TLS, authentication and metadata, and changes nothing in the cluster. It does not "
+      "retry rejected credentials, because that could lock the account.\n"
+      "The exit code is 0 if a client would work and 1 otherwise. --timeout limits the total time of the checks.\n");
+  doctor.add("-t,--topic", options->topic, "Also check that this topic can be read and written");
   doctor.add("-g,--group", options->group,
-             "Find out whether this group can be joined, too; of a share group also whether it skips records, has an\n"
-             "unusable dead-letter topic, or waits for one record");
+             "Also check that this group can be joined. For a share group, also look for skipped records, an "
+             "unusable dead-letter topic and blocked partitions.");
   doctor.flag("--json", options->json,
-              "A JSON object a line: subject, step, verdict (ok, warning, failed, skipped), text, mend, microseconds");
+              "Print one JSON object per check, with subject, step, verdict (ok, warning, failed or skipped), text, "
+              "mend (the suggested fix) and microseconds");
   doctor.runs(run_diagnosis, options);
 }
 

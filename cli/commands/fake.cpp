@@ -53,20 +53,21 @@ fake_security security_of(const fake_options& options) {
       out.protocol == security_protocol::sasl_plaintext || out.protocol == security_protocol::sasl_ssl;
   if (!options.mechanisms.empty()) out.mechanisms = options.mechanisms;
   for (const std::string& each : options.users) {
-    const auto [name, password] = split(each, "--user takes name=password");
+    const auto [name, password] = split(each, "--user: expected name=password");
     out.users.insert_or_assign(name, password);
   }
   if (options.needs_client_certificate) out.client_auth = fake_client_auth::required;
   const bool only_tokens = out.mechanisms == std::vector<std::string>{"OAUTHBEARER"};
   if (out.users.empty() ? has_login && !only_tokens : !has_login) {
-    throw usage_error(has_login ? "--protocol " + options.protocol + " needs a --user name=password"
-                                : "--user needs --protocol SASL_SSL or SASL_PLAINTEXT");
+    throw usage_error(has_login ? "--protocol " + options.protocol + " requires --user name=password"
+                                : "--user requires --protocol SASL_SSL or SASL_PLAINTEXT");
   }
   if (has_tls && options.client_files.empty()) {
     throw usage_error("--protocol " + options.protocol +
-                      " needs --client-files FOLDER, for the certificate that clients have to trust");
+                      " requires --client-files DIRECTORY, so that clients can get the CA certificate");
   }
-  if (!has_tls && options.needs_client_certificate) throw usage_error("--client-auth needs --protocol SSL or SASL_SSL");
+  if (!has_tls && options.needs_client_certificate)
+    throw usage_error("--client-auth requires --protocol SSL or SASL_SSL");
   return out;
 }
 
@@ -97,7 +98,7 @@ void obey(fake_cluster& cluster, const std::string& line) {
   std::int32_t node = 0;
   if (!(words >> what)) return;
   if ((what != "stop" && what != "start") || !(words >> node) || !(words >> std::ws).eof())
-    return notice("\"" + line + "\" is neither stop NODE nor start NODE, such as stop 1");
+    return notice("\"" + line + "\" is not a valid command; expected stop NODE or start NODE, such as stop 1");
   try {
     what == "stop" ? cluster.stop_node(node) : cluster.start_node(node);
     notice("node " + std::to_string(node) + (what == "stop" ? " is stopped" : " is running"));
@@ -129,11 +130,11 @@ void run_fake(const fake_options& options, context& work) {
       options.client_files.empty() ? "" : write_client_files(cluster, security, options.client_files);
   work.out.text += cluster.bootstrap_servers() + '\n';
   work.out.flush();
-  notice("a fake cluster of " + std::to_string(options.nodes) + (options.nodes == 1 ? " node" : " nodes") +
-         ", all in memory; Ctrl-C ends it");
-  if (!properties.empty()) notice("clients are configured by " + properties);
+  notice("started a fake cluster of " + std::to_string(options.nodes) + (options.nodes == 1 ? " node" : " nodes") +
+         " in memory; press Ctrl-C to stop it");
+  if (!properties.empty()) notice("wrote the client configuration to " + properties);
   if (options.takes_commands || has_own_terminal()) {
-    notice("the line \"stop 1\" stops node 1, and \"start 1\" starts it again");
+    notice("enter \"stop 1\" to stop node 1, and \"start 1\" to restart it");
     obey_input(cluster, work.interrupted);
   }
   work.interrupted.wait();
@@ -144,27 +145,31 @@ void run_fake(const fake_options& options, context& work) {
 void declare_fake(command_set& program) {
   const shared_options<fake_options> options;
   const command fake =
-      program.add("fake", "Run a Kafka cluster in memory, for tests; print its addresses",
+      program.add("fake", "Run an in-memory Kafka cluster for testing and print its addresses",
                   "Examples:\n"
                   "  kafka-cli fake --nodes 3 --port 9092\n"
                   "  kafka-cli fake --protocol SASL_SSL --user alice=sesame --client-files /tmp/alice\n"
                   "  kafka-cli topics list -F /tmp/alice/client.properties\n");
-  fake.add("--port", options->port, "Of node 1; the others follow (default 9092; 0: any free ones)");
-  fake.add("--nodes", options->nodes, "How many (default 1)").between(1, 100);
-  fake.repeatable("--config", options->configs, "key=value of the brokers' configuration");
-  fake.add("--protocol", options->protocol,
-           "What clients have to speak: PLAINTEXT (default), SSL, SASL_PLAINTEXT or SASL_SSL")
+  fake.add("--port", options->port,
+           "Port of node 1 (default: 9092). The other nodes use the following ports. Pass 0 to use any free ports.");
+  fake.add("--nodes", options->nodes, "Number of nodes (default: 1)").between(1, 100);
+  fake.repeatable("--config", options->configs, "Set a broker property, as key=value (repeatable)");
+  fake.add("--protocol", options->protocol, "Security protocol: PLAINTEXT (default), SSL, SASL_PLAINTEXT or SASL_SSL")
       .one_of_any_case({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"});
-  fake.repeatable("--user", options->users,
-                  "name=password of who may log in. Only for tests: other users of this machine can see it");
+  fake.repeatable(
+      "--user", options->users,
+      "Add a SASL user, as name=password (repeatable). Use only test passwords, because other users of this "
+      "machine can see the command line.");
   fake.repeatable("--mechanism", options->mechanisms,
-                  "A SASL mechanism to offer (default: all). OAUTHBEARER accepts any token")
+                  "Offer this SASL mechanism (repeatable; default: all). OAUTHBEARER accepts any token.")
       .one_of({"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512", "OAUTHBEARER"});
-  fake.flag("--client-auth", options->needs_client_certificate, "Refuse clients without a certificate");
+  fake.flag("--client-auth", options->needs_client_certificate, "Require a client certificate");
   fake.add("--client-files", options->client_files,
-           "A folder for client.properties, which clients use with -F, and for the certificates that it names");
+           "Write client.properties and the certificates it refers to into this directory. Pass that file to "
+           "clients with -F.");
   fake.flag("--commands", options->takes_commands,
-            "Take the lines \"stop 1\" and \"start 1\" (any node) from standard input, as on a terminal");
+            "Read commands such as \"stop 1\" and \"start 1\" from standard input to stop and restart nodes. This "
+            "is the default on a terminal.");
   fake.runs(run_fake, options);
 }
 

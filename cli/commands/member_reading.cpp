@@ -62,8 +62,8 @@ consumer_config member_reading::listening(consumer_config config) {
   };
   config.on_rebalance.on_revoked = [this](const auto& partitions) { on_going(partitions, true); };
   config.on_rebalance.on_lost_with_reason = [](const auto& partitions, const error& why) {
-    notice("kafka-cli: consume: warning: lost " + std::to_string(partitions.size()) + " partition(s), from " +
-           to_string(partitions.front()) + " on, goes on: " + why.what());
+    notice("kafka-cli: consume: warning: lost " + std::to_string(partitions.size()) + " partition(s), including " +
+           to_string(partitions.front()) + "; continuing: " + why.what());
   };
   config.on_rebalance.on_lost = [this](const auto& partitions) { on_going(partitions, false); };
   return config;
@@ -71,7 +71,7 @@ consumer_config member_reading::listening(consumer_config config) {
 
 broker_watch::subject member_reading::watched() {
   return {.command = "consume",
-          .consequence = "reading goes on when they are back",
+          .consequence = "waiting to resume reading",
           .patience = answer_patience + fetch_wait_max_,
           .look =
               [this] {
@@ -250,7 +250,7 @@ void member_reading::get_over(const error& why) {
     (void)look_up_wanted_(admin);
   }
   if (!watch_.sees_outage() && why.code() != poll_failure_.code())
-    notice(std::string("kafka-cli: consume: goes on: ") + why.what());
+    notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
   poll_failure_ = why;
   work_.interrupted.wait_until(clock::now() + interval_);
 }
@@ -344,7 +344,7 @@ void member_reading::store() {
   if (!is_passing(failure)) throw error(failure);
   // During an outage, the watch reports the problem.
   if (failure.code() != failure_.code() && !watch_.sees_outage()) {
-    notice(std::string("kafka-cli: consume: not stored yet, goes on: ") + failure.what());
+    notice(std::string("kafka-cli: consume: commit failed, will retry: ") + failure.what());
   }
   failure_ = failure;
 }

@@ -30,7 +30,7 @@ using namespace std::chrono_literals;
 
 void check(const produce_options& options) {
   const auto exclude = [](bool both, const char* words) {
-    if (both) throw usage_error(std::string(words) + " exclude each other");
+    if (both) throw usage_error(std::string(words) + " cannot be used together");
   };
   exclude(options.value && !options.files.empty(), "-v and files");
   exclude(options.value && options.json, "-v and --json");
@@ -42,17 +42,19 @@ void check(const produce_options& options) {
   exclude(options.csv && options.json, "--csv and --json");
   exclude(options.keep_partition && options.partition, "--keep-partition and -p");
   if (options.keep_partition && !options.json && !options.csv)
-    throw usage_error("--keep-partition needs --json or --csv");
-  if (options.topic.empty()) throw usage_error("produce wants the name of a topic");
+    throw usage_error("--keep-partition requires --json or --csv");
+  if (options.topic.empty()) throw usage_error("produce requires a topic name");
 }
 
 /// What to change if a record is too large, or too few replicas are in sync. Empty for any other error.
 std::string remedy_for(const error& failure, const std::string& topic) {
   if (failure == broker_errc::message_too_large)
-    return "kafka-cli configs set " + topic + " max.message.bytes=... allows more";
-  if (failure == client_errc::record_too_large) return "-X max.request.size=... and -X buffer.memory=... allow more";
+    return "kafka-cli configs set " + topic + " max.message.bytes=... raises the limit";
+  if (failure == client_errc::record_too_large)
+    return "use -X max.request.size=... and -X buffer.memory=... to raise the limit";
   if (failure == broker_errc::not_enough_replicas || failure == broker_errc::not_enough_replicas_after_append)
-    return "start the missing brokers, or kafka-cli configs set " + topic + " min.insync.replicas=... asks for fewer";
+    return "start the missing brokers, or lower the minimum with kafka-cli configs set " + topic +
+           " min.insync.replicas=...";
   return {};
 }
 
@@ -79,10 +81,11 @@ std::int32_t check_partition(const produce_options& options, std::int32_t wanted
     const auto count = static_cast<std::int32_t>(topics[0].partitions.size());
     if (wanted < count) return count;
     if (std::chrono::steady_clock::now() >= until) {
-      throw error(client_errc::invalid_argument,
-                  "topic " + options.topic + " has " + std::to_string(count) +
-                      (count == 1 ? " partition" : " partitions") + ", none with number " + std::to_string(wanted) +
-                      "; kafka-cli topics add-partitions " + options.topic + " ... adds more");
+      throw error(client_errc::invalid_argument, "topic " + options.topic + " has " + std::to_string(count) +
+                                                     (count == 1 ? " partition" : " partitions") +
+                                                     ", so there is no partition " + std::to_string(wanted) +
+                                                     "; to add partitions, use kafka-cli topics add-partitions " +
+                                                     options.topic + " COUNT");
     }
     interrupted.wait_until(std::chrono::steady_clock::now() + 100ms);
   }
@@ -196,7 +199,7 @@ class production {
   /// The callbacks run on the watch's thread, which ends before the producer does.
   broker_watch::subject watched() {
     return {.command = "produce",
-            .consequence = "records wait",
+            .consequence = "records are waiting to be sent",
             .patience = answer_patience + 500ms + config_.linger,
             .look =
                 [this] {
@@ -408,9 +411,9 @@ class production {
     // This needs no guard, because a second Ctrl-C ends the program.
     error failure;
     to_.abort(failure, work_.interrupted.closing_time());
-    ending_ = failure
-                  ? std::string("the transaction could not be aborted, the coordinator will do it: ") + failure.what()
-                  : "the transaction was aborted";
+    ending_ = failure ? std::string("the transaction could not be aborted, so the coordinator will abort it: ") +
+                            failure.what()
+                      : "the transaction was aborted";
   }
 
   void show_summary(const progress_meter& meter) const {
@@ -430,7 +433,7 @@ class production {
     const std::uint64_t failed = count_.failed();
     const std::uint64_t open = accepted_ - std::min<std::uint64_t>(accepted_, delivered + failed);
     std::string text = "records delivered: " + std::to_string(delivered) + ", failed: " + std::to_string(failed);
-    if (open > 0) text += ", of unknown fate: " + std::to_string(open);
+    if (open > 0) text += ", outcome unknown: " + std::to_string(open);
     return text;
   }
 
@@ -438,7 +441,7 @@ class production {
   void distinguish() const {
     std::string text = counts() + ", read but not sent: " + std::to_string(lines_read_ - accepted_);
     if (count_.failed() > 0) {
-      text += std::string("; the first failure: ") + count_.first_failure().with_context(failed_at_).what();
+      text += std::string("; first failure: ") + count_.first_failure().with_context(failed_at_).what();
     }
     std::fprintf(stderr, "kafka-cli: produce: interrupted: %s\n", visible(text).c_str());
   }

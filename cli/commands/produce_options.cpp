@@ -18,13 +18,12 @@ constexpr const char* produce_examples =
     "Examples:\n"
     "  kafka-cli produce orders -k customer-7 -v 'three apples' -H shop=3\n"
     "  kafka-cli produce orders -K '\\t' -z zstd < orders.tsv\n"
-    "  kafka-cli produce orders -k customer-7 -v '' -Z          a tombstone\n"
+    "  kafka-cli produce orders -k customer-7 -v '' -Z  send a tombstone\n"
     "  kafka-cli produce orders --rate 500 monday.log.gz tuesday.log.zst\n"
     "  kafka-cli consume orders -e --json | kafka-cli produce copy --json --keep-partition\n"
-    "  kafka-cli produce orders --csv orders.csv                           from a spreadsheet\n"
-    "  kafka-cli produce orders --transactional-id load-7 orders.txt       all of it or nothing\n"
-    "DELIM knows \\t, \\n and \\xNN. A line without it is a value with the key of -k, or none. Ends with\n"
-    "exit code 1 if any record was not delivered.\n";
+    "  kafka-cli produce orders --csv orders.csv  import a spreadsheet\n"
+    "  kafka-cli produce orders --transactional-id load-7 orders.txt  send all records or none\n"
+    "The exit code is 1 if any record was not delivered.\n";
 
 /// Options whose text is converted after the command line was parsed.
 struct produce_words {
@@ -57,7 +56,8 @@ std::vector<std::string> settings_of(const produce_words& given) {
       throw usage_error("--idempotence: \"" + *given.idempotence + "\" is neither on nor off");
     set("--idempotence", "enable.idempotence", *given.idempotence == "on" ? "true" : "false");
   }
-  if (given.transactional_id && given.transactional_id->empty()) throw usage_error("--transactional-id: names nothing");
+  if (given.transactional_id && given.transactional_id->empty())
+    throw usage_error("--transactional-id: the ID is empty");
   set("--transactional-id", "transactional.id", given.transactional_id);
   return settings;
 }
@@ -81,21 +81,24 @@ void finish_produce(produce_options& options, const produce_words& given) {
 
 /// Declares options of their own for properties that are often needed.
 void declare_delivery(const command& produce, produce_words& given) {
-  constexpr const char* heading = "Delivery (-X has all other properties, and wins)";
-  produce.add("--acks", given.acks, "all, 1 (the leader alone) or 0 (no acknowledgement)").under(heading);
-  produce.add("--linger", given.linger, "Milliseconds that a batch waits for more records").under(heading);
-  produce.add("--batch-bytes", given.batch_bytes, "Size at which a batch is closed").under(heading);
+  constexpr const char* heading = "Delivery options (-X overrides these)";
+  produce
+      .add("--acks", given.acks,
+           "Required acknowledgements: all (all in-sync replicas, the default), 1 (the leader only) or 0 (none)")
+      .under(heading);
+  produce.add("--linger", given.linger, "How long a batch waits for more records, in milliseconds").under(heading);
+  produce.add("--batch-bytes", given.batch_bytes, "Maximum batch size in bytes, before compression").under(heading);
   produce
       .add("--partitioner", given.partitioner,
-           "murmur2_random (default, as Java's), consistent_random, consistent, uniform, round_robin, random or\n"
-           "manual")
+           "Partitioner: murmur2_random (default, compatible with the Java client), consistent_random, consistent, "
+           "uniform, round_robin, random or manual")
       .under(heading);
-  produce.add("--idempotence", given.idempotence, "on or off: whether a retry may neither write twice nor out of order")
+  produce.add("--idempotence", given.idempotence, "Prevent retries from duplicating or reordering records: on or off")
       .under(heading);
   produce
       .add("--transactional-id", given.transactional_id,
-           "Send everything in one transaction of this id: committed at the end of the input, aborted on any\n"
-           "error and on Ctrl-C")
+           "Send all records in one transaction with this transactional ID. The transaction is committed at the "
+           "end of the input, and aborted on any error or on Ctrl-C.")
       .under(heading);
 }
 
@@ -112,33 +115,38 @@ void lift_size_limit(producer_config& config) {
 void declare_produce(command_set& program) {
   const shared_options<produce_options> options;
   const shared_options<produce_words> given;
-  const command produce = program.add(
-      "produce", "Send the lines of files or of standard input, a record each, or one record (-v)", produce_examples);
-  produce.add("TOPIC,-t,--topic", options->topic, "The topic").required();
+  const command produce = program.add("produce", "Send records to a topic, one per line of input", produce_examples);
+  produce.add("TOPIC,-t,--topic", options->topic, "Topic name").required();
   produce.add("FILE", options->files,
-              "Files to read one after the other, - for standard input (default); gzip and zstd are unpacked");
-  produce.add("-v,--value", options->value, "Send one record with this value, print its partition and offset");
-  produce.add("-k,--key", options->key, "The key of every record without one of its own (default: null)");
-  produce.add("-K,--key-delimiter", given->key_delimiter, "Split lines into key and value at the first DELIM");
-  produce.repeatable("-H,--header", given->headers,
-                     "name=value, 'name: value', or name for a null value; may be repeated");
-  produce.add("-z,--compression", given->codec, "none, gzip, snappy, lz4 or zstd");
-  produce.add("-p,--partition", options->partition, "The partition (default: by the key's hash, as Java's)")
+              "Files to read in order, or - for standard input (the default). gzip and zstd input is decompressed "
+              "automatically.");
+  produce.add("-v,--value", options->value,
+              "Send a single record with this value instead of reading input, and print its partition and offset");
+  produce.add("-k,--key", options->key, "Key for records that have no key in the input (default: null)");
+  produce.add("-K,--key-delimiter", given->key_delimiter,
+              "Split each line into key and value at the first occurrence of this delimiter, which may contain \\t, "
+              "\\n and \\xNN. A line without the delimiter is sent as the value.");
+  produce.repeatable(
+      "-H,--header", given->headers,
+      "Add a header to every record, as name=value or 'name: value' (repeatable). A name alone adds a header "
+      "with a null value.");
+  produce.add("-z,--compression", given->codec, "Compression codec: none, gzip, snappy, lz4 or zstd");
+  produce.add("-p,--partition", options->partition, "Send to this partition (default: chosen by the partitioner)")
       .whole_from(0);
   produce.flag("-Z,--null", options->empty_is_null, "Send empty keys and values as null (tombstones)");
   produce.flag("--json", options->json,
-               "Lines are JSON objects as consume --json writes them: value, and perhaps key, headers, timestamp and\n"
-               "partition; null is null, {\"base64\":\"...\"} are bytes; other members are ignored");
-  produce.flag(
-      "--csv", options->csv,
-      "The input is what consume --csv writes, or what a spreadsheet saves: a row that names the columns value\n"
-      "and perhaps key, headers, timestamp and partition, and a row for each record; \\N is null");
-  produce.flag("--keep-partition", options->keep_partition, "Send to the partition that the JSON or CSV names");
-  produce.add(
-      "--encode-with", options->encoder,
-      "Send what this program makes of each value that is not null. It reads a length (4 bytes, big-endian) and\n"
-      "the value, and answers in the same form");
-  produce.add("--rate", options->rate, "Send so many records a second, evenly").between(1e-3, 1e9);
+               "Read one JSON object per line, in the format of consume --json. The field value is required; key, "
+               "headers, timestamp and partition are optional, and other fields are ignored. Write binary data as "
+               "{\"base64\":\"...\"}.");
+  produce.flag("--csv", options->csv,
+               "Read CSV, as written by consume --csv or a spreadsheet. The first row names the columns: value is "
+               "required; key, headers, timestamp and partition are optional. Write null as \\N.");
+  produce.flag("--keep-partition", options->keep_partition,
+               "Send each record to the partition given in the JSON or CSV input");
+  produce.add("--encode-with", options->encoder,
+              "Encode non-null values with this program. The program reads each value from standard input and writes "
+              "the encoded value to standard output, both prefixed with a 4-byte big-endian length.");
+  produce.add("--rate", options->rate, "Send at a steady rate of this many records per second").between(1e-3, 1e9);
   declare_delivery(produce, *given);
   produce.runs(cli::produce, options, client_kind::producer,
                [given](produce_options& read) { finish_produce(read, *given); });

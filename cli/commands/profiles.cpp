@@ -28,7 +28,8 @@ struct profile_options {
 };
 
 constexpr const char* profile_examples =
-    "A profile is a file of properties, ~/.config/kafka-cli/NAME.properties. Every command takes one.\n"
+    "A profile is a properties file stored as ~/.config/kafka-cli/NAME.properties. Select a profile with -c "
+    "NAME or KAFKA_PROFILE.\n"
     "Examples:\n"
     "  kafka-cli profile list\n"
     "  kafka-cli profile check production\n"
@@ -117,7 +118,8 @@ void list_profiles(const profile_options& options, context& work) {
 
 void show_profile(const profile_options& options, context& work) {
   const std::string name = chosen_profile(options);
-  if (name.empty()) throw usage_error("profile show: which one? kafka-cli profile list prints their names");
+  if (name.empty())
+    throw usage_error("profile show requires a profile name; use kafka-cli profile list to see the names");
   const std::vector<property> properties = read_profile(existing_profile(name));
   for (const property& each : properties) {
     if (is_section(each)) {
@@ -192,7 +194,9 @@ bool check_profile(const std::string& name, std::string& out) {
   if (problems.empty()) out += visible(name) + ": ok\n";
   for (const std::string& each : skipped) out += visible(name + ": warning: skipped " + each) + '\n';
   if (problems.empty() && is_exposed(path)) {
-    out += visible(name + ": warning: others can read this file, which holds a password: chmod go= " + path) + '\n';
+    out +=
+        visible(name + ": warning: this file contains a password and other users can read it; run chmod go= " + path) +
+        '\n';
   }
   return problems.empty();
 }
@@ -205,32 +209,32 @@ void check_profiles(const profile_options& options, context& work) {
       std::count_if(names.begin(), names.end(), [&](const auto& each) { return !check_profile(each, work.out.text); });
   if (wrong == 0) return;
   work.out.flush();
-  throw std::runtime_error(std::to_string(wrong) + " of " + std::to_string(names.size()) + " cannot be used");
+  throw std::runtime_error(std::to_string(wrong) + " of " + std::to_string(names.size()) +
+                           " profile(s) cannot be used");
 }
 
 }  // namespace
 
 void declare_profiles(command_set& program) {
-  program.add_family("profile", "List, check and show profiles: files of properties that -c chooses by name",
-                     profile_examples);
+  program.add_family("profile", "List, check and show profiles (named configuration files)", profile_examples);
   const shared_options<profile_options> listed;
-  const command list = program.add("profile list", "Print a profile a line, and its brokers", profile_examples);
-  list.flag("--json", listed->json, "A JSON object a line");
+  const command list = program.add("profile list", "List the profiles and their brokers", profile_examples);
+  list.flag("--json", listed->json, "Print one JSON object per line");
   list.runs(list_profiles, listed);
 
   const shared_options<profile_options> checked;
-  const command check =
-      program.add("profile check",
-                  "Say what is wrong with a profile, with the lines, and whether others can read its\n"
-                  "passwords; connects to nothing",
-                  profile_examples);
-  check.add("PROFILE", checked->name, "Its name (default: that of -c or KAFKA_PROFILE, else all)");
+  const command check = program.add(
+      "profile check",
+      "Check a profile for errors and for passwords that other users can read, without connecting to the cluster",
+      profile_examples);
+  check.add("PROFILE", checked->name,
+            "Profile name (default: the profile selected by -c or KAFKA_PROFILE, otherwise all profiles)");
   check.runs(check_profiles, checked);
 
   const shared_options<profile_options> shown;
   const command show =
-      program.add("profile show", "Print the properties of a profile, without its secrets", profile_examples);
-  show.add("PROFILE", shown->name, "Its name (default: that of -c or KAFKA_PROFILE)");
+      program.add("profile show", "Print the properties of a profile, with secrets hidden", profile_examples);
+  show.add("PROFILE", shown->name, "Profile name (default: the profile selected by -c or KAFKA_PROFILE)");
   show.runs(show_profile, shown);
 }
 

@@ -164,16 +164,17 @@ const message* record_input::next_line() {
   while (std::optional<std::string_view> line = current_->next()) {
     ++line_number_;
     if (line_number_ == 1 && begins_tar(*line))
-      throw std::runtime_error(current_->name() + ": is a tar archive, which is not read: unpack it first (tar -xO)");
+      throw std::runtime_error(current_->name() + ": tar archives are not supported; extract the file first (tar -xO)");
     if (line_number_ == 1) ends_with_return_ = line->ends_with('\r');
     if (line->ends_with('\r')) {
       if (ends_with_return_) {
         line->remove_suffix(1);
       } else {
-        warn_of_return("ends with a carriage return, which is sent, because the first line has none");
+        warn_of_return(
+            "ends with a carriage return, which is sent as data because the first line does not end with one");
       }
     } else if (line_number_ == 1 && line->find('\r') != std::string_view::npos) {
-      warn_of_return("contains carriage returns, which are sent; lines end with line feeds");
+      warn_of_return("contains carriage returns, which are sent as data because only line feeds separate records");
     }
     if (!json_) check_text(*line);
     if (!records_.skips(*line)) return &read(*line);
@@ -197,9 +198,9 @@ void record_input::check_text(std::string_view line) {
       remarks_.push_back(current_->name() + ": line " + std::to_string(line_number_) + what);
   };
   if (line.empty()) {
-    note(warned_of_blank_, " is blank, and was sent as an empty record");
+    note(warned_of_blank_, " is blank and was sent as an empty record");
   } else if (line_number_ <= checked_lines && !warned_of_bytes_ && !is_utf8(line)) {
-    note(warned_of_bytes_, " is not UTF-8, and was sent as it is");
+    note(warned_of_bytes_, " is not valid UTF-8 and was sent unchanged");
   }
 }
 

@@ -47,7 +47,7 @@ class share_examination {
         !all.empty() && std::ranges::all_of(all, [](const share_offset& one) { return one.start_offset >= 0; });
     if (has_begun || setting_in(own_, share_reset_key) != "latest") return;
     add(verdict::warning,
-        "this share group starts at latest: it skips what was written before it first reads a partition",
+        "this share group starts at the latest offset, so it skips records written before it first reads a partition",
         command_for_oldest(group_));
   }
 
@@ -56,18 +56,17 @@ class share_examination {
     if (topic.empty()) return;
     const auto unusable = [&](const std::string& why, std::string mend) {
       add(verdict::failed,
-          "the dead-letter topic " + topic + " " + why + ": records that fail are dropped without a copy",
+          "the dead-letter topic " + topic + " " + why + ", so failed records are dropped without a copy",
           std::move(mend));
     };
     constexpr std::string_view prefix_key = "errors.deadletterqueue.topic.name.prefix";
     const bool has_prefix = std::ranges::count(of_brokers_.entries, prefix_key, &config_entry::name) > 0;
     const std::string prefix = has_prefix ? setting_in(of_brokers_, prefix_key) : "dlq.";
     if (!topic.starts_with(prefix))
-      return unusable("lacks the prefix " + prefix, "name a topic that begins with " + prefix);
+      return unusable("does not have the required prefix " + prefix, "use a topic whose name starts with " + prefix);
     const auto features = admin_->describe_features().features;
     if (std::ranges::none_of(features, [](const auto& one) { return one.name == "share.version" && one.level >= 2; }))
-      return unusable("is not used while share.version is below 2",
-                      "raise the feature share.version of the cluster to 2");
+      return unusable("is not used while share.version is below 2", "upgrade the cluster feature share.version to 2");
     const std::string key = "errors.deadletterqueue.group.enable";
     const config_description settings = admin_->describe_configs({{config_resource::kind::topic, topic}}).at(0);
     if (settings.failure == broker_errc::unknown_topic_or_partition) {
@@ -76,9 +75,9 @@ class share_examination {
     } else if (settings.failure) {
       return add(verdict::skipped, "the dead-letter topic " + topic + ": " + settings.failure.message());
     } else if (setting_in(settings, key) != "true") {
-      return unusable("lacks " + key + "=true", "kafka-cli configs set topic:" + topic + " " + key + "=true");
+      return unusable("does not have " + key + "=true", "kafka-cli configs set topic:" + topic + " " + key + "=true");
     }
-    add(verdict::ok, "dead letters go to " + topic);
+    add(verdict::ok, "failed records go to the dead-letter topic " + topic);
   }
 
   /// Brokers do not show single records. But if most of the window behind the start offset is finished, few hold it.
@@ -101,9 +100,9 @@ class share_examination {
       if (before == all.end() || before->start_offset != now.start_offset || now.lag < before->lag) continue;
       add(verdict::warning,
           to_string(now.partition) + " is blocked: the record at offset " + std::to_string(now.start_offset) +
-              ", or one soon after it, is stuck without a decision, and nothing is delivered more than " + limit +
-              " offsets behind it",
-          "let a member decide it, or stop the one that holds it; share.partition.max.record.locks sets the distance");
+              ", or one shortly after it, has not been acknowledged, and the broker delivers at most " + limit +
+              " offsets past it",
+          "acknowledge the record or stop the member that holds it; share.partition.max.record.locks sets this limit");
     }
   }
 

@@ -60,7 +60,7 @@ void get_over_problem(const error& problem, const consume_options& options, admi
   const bool concerns_records = problem == client_errc::lock_expired || problem == broker_errc::invalid_record_state ||
                                 problem == client_errc::topic_recreated || problem == broker_errc::unknown_server_error;
   if (!problem.retriable() && !concerns_records) throw error(problem);
-  notice("kafka-cli: consume: warning: goes on: " + problem.message());
+  notice("kafka-cli: consume: warning: continuing after an error: " + problem.message());
   if (options.cluster.timeout_given && breaks_connections(problem))
     (void)admin->describe_cluster();  // throws after --timeout
 }
@@ -85,8 +85,8 @@ void consume_for_share_group(const consume_options& options, context& work) {
   const std::string reset = setting_in(settings_of_group(admin, config.group_id), share_reset_key);
   if (is_new && reset == "latest")
     notice(
-        "kafka-cli: consume: this new share group gets only records that are written from now on; groups reset-offsets "
-        "moves it back");
+        "kafka-cli: consume: this new share group receives only records written from now on; use groups "
+        "reset-offsets to read earlier records");
   std::vector<topic_partition> partitions;
   if (options.stop_at_end) partitions = partitions_of(admin, parse_topic_choices(options.topics));
 

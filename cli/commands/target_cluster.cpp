@@ -8,7 +8,7 @@ namespace kafka::cli {
 
 std::string describe_target(admin_session& admin) {
   const cluster_description cluster = admin->describe_cluster();
-  std::string text = "cluster " + (cluster.cluster_id.empty() ? "without an id" : cluster.cluster_id);
+  std::string text = "cluster " + (cluster.cluster_id.empty() ? "without an ID" : cluster.cluster_id);
   std::string_view before = " at ";
   for (const node& each : cluster.brokers) {
     text += before;
@@ -27,7 +27,8 @@ void run_on_named_cluster(const cluster_options& options, context& work, const s
     run(work);
   } catch (const error& failure) {
     if (work.interrupted && failure == client_errc::closed) {
-      std::fprintf(stderr, "kafka-cli: %s: interrupted: it is not known whether it was done\n", work.command.c_str());
+      std::fprintf(stderr, "kafka-cli: %s: interrupted: it is not known whether the change was applied\n",
+                   work.command.c_str());
     }
     throw;
   }

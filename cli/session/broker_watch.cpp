@@ -89,9 +89,10 @@ void broker_watch::look(const std::stop_token& stop) {
   seen.failures = warnings_.count();
   const outage::news news = outage_.look(seen, outage::clock::now());
   lasts_ = outage_.lasts();
-  const std::string cause = outage_.has_failure() ? warnings_.last() : "they do not answer";
+  const std::string cause = outage_.has_failure() ? warnings_.last() : "no response";
   if (news == outage::news::ended && std::exchange(reported_, false)) {
-    notice(std::string("kafka-cli: ") + of_.command + ": brokers are back after " + seconds_text(outage_.length()));
+    notice(std::string("kafka-cli: ") + of_.command + ": brokers are available again after " +
+           seconds_text(outage_.length()));
   }
   const auto obstacle = [this] { return of_.obstacle ? of_.obstacle() : error(); };
   // The command's own error usually reports a refused login soon, and an outage if the timeout is short.
@@ -104,25 +105,25 @@ void broker_watch::look(const std::stop_token& stop) {
     // Meanwhile the command may have ended, and said its last words.
     if (stop.stop_requested()) return;
     reported_ = true;
-    notice(std::string("kafka-cli: ") + of_.command + ": brokers are out of reach, " + of_.consequence + ": " +
+    notice(std::string("kafka-cli: ") + of_.command + ": brokers are unreachable; " + of_.consequence + ": " +
            (why ? why.what() : cause));
   }
   if (!timeout_ || verdict()) return;
   const std::string length = seconds_text(*timeout_);
   const auto out_of_reach = [&length](const std::string& why) {
-    return error(client_errc::timed_out, "brokers are out of reach for " + length + ": " + why);
+    return error(client_errc::timed_out, "brokers were unreachable for " + length + ": " + why);
   };
   if (!outage_.lasts()) {
     const stall found = of_.stalled ? of_.stalled() : stall{};
     if (found.lasts < *timeout_) return;
     // A stall may last for the whole time before the outage that causes it does.
     end_with(breaks_connections(found.last_error) ? out_of_reach(found.last_error.message())
-                                                  : found.last_error.with_context("nothing went on for " + length));
+                                                  : found.last_error.with_context("no progress for " + length));
     return;
   }
   if (outage_.length() < *timeout_) return;
   const error why = obstacle();
-  end_with(why ? why.with_context("nothing went on for " + length) : out_of_reach(cause));
+  end_with(why ? why.with_context("no progress for " + length) : out_of_reach(cause));
 }
 
 void broker_watch::end_with(error why) {

@@ -26,9 +26,10 @@ constexpr std::chrono::milliseconds starting_time{500};
 std::pair<std::string_view, std::string_view> split_property(std::string_view text) {
   const std::size_t equals = text.find('=');
   if (equals == std::string_view::npos) {
-    throw usage_error("-X: wants key=value" + (is_known_key(text) ? ": " + std::string(text) + "=..." : std::string()));
+    throw usage_error("-X: expected key=value" +
+                      (is_known_key(text) ? ": " + std::string(text) + "=..." : std::string()));
   }
-  if (equals == 0) throw usage_error("-X: wants key=value, and there is nothing before the \"=\"");
+  if (equals == 0) throw usage_error("-X: expected key=value, but the key is empty");
   return {text.substr(0, equals), text.substr(equals + 1)};
 }
 
@@ -106,8 +107,9 @@ Config make(const cluster_options& options, Config config) {
         options.log_level == "debug" || options.log_level == "info" || options.log_level == "warning";
     const std::lock_guard lock(options.texts->mutex);
     if (config.compression == compression::lz4 && config.compression_level == 9 && !shows_warnings)
-      warn_once(options,
-                "compression.level 9 selects the slow high-compression mode of lz4; remove it for the fast one");
+      warn_once(
+          options,
+          "compression.level 9 selects lz4's slow high-compression mode; remove the setting to use the fast mode");
   }
   return config;
 }

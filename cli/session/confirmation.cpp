@@ -21,7 +21,7 @@ void confirm(const std::string& question, const std::string& consequence, const 
   if (answer && (*answer == "y" || *answer == "Y" || *answer == "yes")) return;
   // Without an answer, the cursor is still on the line of the question.
   if (!answer) std::fputc('\n', stderr);
-  throw usage_error("nothing was done, as the answer was not yes");
+  throw usage_error("not confirmed; nothing was changed");
 }
 
 }  // namespace kafka::cli

@@ -145,7 +145,7 @@ void interrupts::leave() {
     const std::lock_guard lock(words_mutex_);
     if (last_words_) words = last_words_();
   }
-  if (words.empty()) words = "interrupted: what was under way did not end in time";
+  if (words.empty()) words = "interrupted: timed out waiting for pending operations to finish";
   words = "kafka-cli: " + words + "\n";
   ::pollfd ready{STDERR_FILENO, POLLOUT, 0};
   // Standard error may have no reader either. If it is ready, it accepts up to PIPE_BUF bytes without blocking.

@@ -9,7 +9,7 @@ namespace kafka::cli {
 void watch_options::finish() {
   const auto read = parse_duration(interval_text);
   if (!read || *read < std::chrono::milliseconds(100))
-    throw usage_error("--interval: \"" + interval_text + "\" is not a time of at least 100ms, such as 2s");
+    throw usage_error("--interval: \"" + interval_text + "\" is not a duration of at least 100ms, such as 2s");
   interval = *read;
 }
 

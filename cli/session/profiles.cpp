@@ -47,17 +47,18 @@ std::vector<std::string> profile_names() {
 std::string existing_profile(const std::string& name) {
   const std::string folder = profile_folder();
   if (folder.empty())
-    throw usage_error("profile " + name + ": neither HOME nor XDG_CONFIG_HOME says where profiles are");
+    throw usage_error("profile " + name +
+                      ": cannot locate the profile directory because neither HOME nor XDG_CONFIG_HOME is set");
   if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
-    throw usage_error("profile \"" + name + "\": a profile is named without its folder and ending; " +
-                      "--command-config takes any file");
+    throw usage_error("profile \"" + name + "\": a profile name must not be a path or start with a dot; " +
+                      "use --command-config to read a file by its path");
   }
   std::string path = folder + "/" + name + std::string(profile_ending);
   std::error_code failure;
   if (std::filesystem::exists(path, failure) || failure) return path;
   const std::vector<std::string> names = profile_names();
   throw usage_error("there is no profile " + name + ": " + path + " does not exist" +
-                    (names.empty() ? "" : "; there are " + listed(names)));
+                    (names.empty() ? "" : "; available profiles: " + listed(names)));
 }
 
 }  // namespace kafka::cli

@@ -51,7 +51,7 @@ std::vector<topic_partition> partitions_of(admin_session& admin, const std::vect
 }
 
 void check_names_or_pattern(const std::vector<std::string>& names, const std::optional<std::string>& pattern) {
-  if (names.empty() == !pattern.has_value()) throw usage_error("either names of topics or --pattern must be given");
+  if (names.empty() == !pattern.has_value()) throw usage_error("specify either topic names or --pattern");
   (void)name_filter("--pattern", pattern);
 }
 
@@ -63,8 +63,9 @@ std::vector<std::string> named_or_matching(admin_session& admin, const std::vect
   std::erase_if(out, [&](const std::string& name) { return !filter.passes(name); });
   if (!out.empty()) return out;
   const bool are_internal = !matching_topics(*admin, filter).empty();
-  throw error(client_errc::invalid_argument,
-              "no topic matches " + *pattern + (are_internal ? " but internal ones, which have to be named" : ""));
+  throw error(
+      client_errc::invalid_argument,
+      "no topic matches " + *pattern + (are_internal ? " except internal topics, which must be named explicitly" : ""));
 }
 
 std::string text_of_topics(const std::vector<std::string>& names) {

@@ -29,7 +29,8 @@ error why_incomplete(admin_session& admin, const std::string& topic, const std::
     }
   }
   if (unled.empty()) return {};
-  return {broker_errc::coordinator_not_available, what + " in " + text_of(unled) + " are missing, which has no leader"};
+  return {broker_errc::coordinator_not_available,
+          what + " in " + text_of(unled) + " are missing because no leader is available"};
 }
 
 std::map<topic_partition, offset_bounds> look_up_bounds(admin_session& admin,

@@ -39,8 +39,8 @@ error why_not_stored(const cluster_options& options, const std::string& topic, s
     const std::size_t needed = std::min(least, each.replicas.size());
     if (each.in_sync_replicas.size() >= needed) continue;
     return {broker_errc::not_enough_replicas, to_string(topic_partition{topic, each.partition}) + " has " +
-                                                  std::to_string(each.in_sync_replicas.size()) + " in sync and needs " +
-                                                  std::to_string(needed)};
+                                                  std::to_string(each.in_sync_replicas.size()) +
+                                                  " in-sync replica(s) but needs " + std::to_string(needed)};
   }
   return {};
 }

@@ -39,7 +39,7 @@ lag_filter parse_lag_filter(const std::string& text) {
     if (!text.starts_with(sign)) continue;
     if (const auto number = parse_integer(text.substr(sign.size()))) return {meaning, *number};
   }
-  throw usage_error("--lag: \"" + text + "\" is not such as '>0', '>=10' or '=0'");
+  throw usage_error("--lag: \"" + text + "\" is not a condition such as '>0', '>=10' or '=0'");
 }
 
 }  // namespace kafka::cli

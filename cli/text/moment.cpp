@@ -114,7 +114,7 @@ std::string hint_for_moment(std::string_view text) {
   for (std::size_t begin = 0; (begin = text.find_first_of(digits, begin)) != std::string_view::npos;) {
     const std::size_t end = std::min(text.find_first_not_of(digits, begin), text.size());
     const std::string date = spelt_out(text.substr(begin, end - begin));
-    if (!date.empty()) return "; write " + date;
+    if (!date.empty()) return "; for a date, write " + date;
     begin = end;
   }
   return {};
@@ -128,8 +128,8 @@ timestamp_ms wall_clock_now() {
 timestamp_ms moment_of(const char* option, std::string_view text) {
   if (text.starts_with('@')) text.remove_prefix(1);
   if (const auto moment = parse_moment(text, wall_clock_now())) return *moment;
-  throw usage_error(std::string(option) + ": \"" + std::string(text) + "\" is not such as " + moment_forms +
-                    ", or -48h" + hint_for_moment(text));
+  throw usage_error(std::string(option) + ": \"" + std::string(text) + "\" is not a valid time; expected " +
+                    moment_forms + ", or -48h" + hint_for_moment(text));
 }
 
 }  // namespace kafka::cli

@@ -23,7 +23,7 @@ namespace kafka::cli {
 
 /// The forms that parse_moment accepts, for messages.
 inline constexpr const char* moment_forms =
-    "2026-11-24T08:15:00Z, 08:15 for today in UTC, seconds (10 digits) or milliseconds since 1970";
+    "2026-11-24T08:15:00Z, 08:15 (today, UTC), a Unix timestamp in seconds or milliseconds";
 /// If the text contains a date such as 20261217, returns `; write 2026-12-17`, else nothing.
 [[nodiscard]] std::string hint_for_moment(std::string_view text);
 

@@ -13,7 +13,7 @@ name_filter::name_filter(const char* option, const std::optional<std::string>& p
     matches_ = [compiled = std::regex(*pattern, std::regex::ECMAScript | std::regex::optimize)](
                    const std::string& name) { return std::regex_match(name, compiled); };
   } catch (const std::regex_error&) {
-    throw usage_error(std::string(option) + ": \"" + *pattern + "\" is no regular expression");
+    throw usage_error(std::string(option) + ": \"" + *pattern + "\" is not a valid regular expression");
   }
 }
 

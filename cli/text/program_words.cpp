@@ -25,8 +25,8 @@ std::vector<std::string> program_words(std::string_view text, std::string_view o
     }
   }
   const std::string reported = std::string(option) + ": \"" + std::string(text) + "\" ";
-  if (quote != 0) throw usage_error(reported + "has a quote that is not closed");
-  if (words.empty() || words.front().empty()) throw usage_error(reported + "names no program");
+  if (quote != 0) throw usage_error(reported + "has an unclosed quote");
+  if (words.empty() || words.front().empty()) throw usage_error(reported + "does not name a program");
   return words;
 }
 

@@ -22,8 +22,10 @@ starting_point parse_starting_point(std::string_view text) {
     if (*number != std::numeric_limits<std::int64_t>::min()) return {kind::last, -*number};
   }
   throw usage_error("--from: \"" + std::string(text) +
-                    "\" is not oldest, newest, an offset N, -N (the last N), +N, @ and a time (" + moment_forms +
-                    "), -48h, or a range of offsets (5:9, :end) or times (@-48h:-24h)" + hint_for_moment(text));
+                    "\" is not a valid position; expected oldest, newest, an offset N, -N (the last N records), +N, @ "
+                    "followed by a time (" +
+                    moment_forms + "), -48h, or a range of offsets (5:9, :end) or times (@-48h:-24h)" +
+                    hint_for_moment(text));
 }
 
 }  // namespace kafka::cli

@@ -19,8 +19,8 @@ namespace {
 constexpr std::size_t piece = 128U << 10U;
 
 [[noreturn]] [[maybe_unused]] void not_built(const char* codec, const char* option) {
-  throw std::runtime_error(std::string("is packed with ") + codec + ", which this program was built without (" +
-                           option + ")");
+  throw std::runtime_error(std::string("is compressed with ") + codec +
+                           ", which this build does not support (rebuild with " + option + "=ON)");
 }
 
 #if KAFKA_CLI_GZIP
@@ -44,8 +44,8 @@ class gzip_unpacker final : public unpacking_source::unpacker {
     ended_ = result == Z_STREAM_END;
     if (result == Z_MEM_ERROR) throw std::bad_alloc();
     if (result != Z_OK && result != Z_STREAM_END && result != Z_BUF_ERROR) {
-      throw std::runtime_error(std::string("is damaged: gzip: ") +
-                               (stream_.msg != nullptr ? stream_.msg : "no stream"));
+      throw std::runtime_error(std::string("is corrupt: gzip: ") +
+                               (stream_.msg != nullptr ? stream_.msg : "invalid stream"));
     }
     return room - stream_.avail_out;
   }
@@ -82,7 +82,7 @@ class zstd_unpacker final : public unpacking_source::unpacker {
     ::ZSTD_outBuffer out{to, size, 0};
     const std::size_t result = ::ZSTD_decompressStream(context_, &out, &in);
     if (::ZSTD_isError(result) != 0)
-      throw std::runtime_error(std::string("cannot be unpacked: zstd: ") + ::ZSTD_getErrorName(result));
+      throw std::runtime_error(std::string("cannot be decompressed: zstd: ") + ::ZSTD_getErrorName(result));
     packed.remove_prefix(in.pos);
     complete_ = result == 0;
     pending_ = !complete_ && out.pos == size;
@@ -103,15 +103,15 @@ class zstd_unpacker final : public unpacking_source::unpacker {
 const char* way_out_of(packing kind) {
   switch (kind) {
     case packing::xz:
-      return "packed with xz, which is not read: unpack it first (xz -dc)";
+      return "compressed with xz, which is not supported; decompress it first (xz -dc)";
     case packing::bzip2:
-      return "packed with bzip2, which is not read: unpack it first (bzip2 -dc)";
+      return "compressed with bzip2, which is not supported; decompress it first (bzip2 -dc)";
     case packing::lz4:
-      return "packed with lz4, which is not read: unpack it first (lz4 -dc)";
+      return "compressed with lz4, which is not supported; decompress it first (lz4 -dc)";
     case packing::zip:
-      return "a zip file, which is not read: unpack it first (unzip -p), or save a spreadsheet as CSV";
+      return "a zip file, which is not supported; extract it first (unzip -p), or save the spreadsheet as CSV";
     case packing::seven_zip:
-      return "packed with 7-Zip, which is not read: unpack it first (7z x -so)";
+      return "compressed with 7-Zip, which is not supported; decompress it first (7z x -so)";
     case packing::none:
     case packing::gzip:
     case packing::zstd:
@@ -202,7 +202,7 @@ std::size_t unpacking_source::read(char* to, std::size_t size) {
       if (!packed_.empty()) continue;
       if (finished_ || !read_more()) {
         if (unpacker_->complete() || stopped()) return 0;
-        throw std::runtime_error("is cut off: its packed data ends too early");
+        throw std::runtime_error("is truncated: the compressed data ends unexpectedly");
       }
     }
   } catch (const std::runtime_error& wrong) {

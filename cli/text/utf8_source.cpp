@@ -115,7 +115,7 @@ char32_t utf8_source::unit_at(std::size_t at) const {
 }
 
 void utf8_source::refuse() const {
-  throw std::runtime_error(name_ + ": begins as UTF-16 does and is none: save it as UTF-8");
+  throw std::runtime_error(name_ + ": has a UTF-16 byte-order mark but is not valid UTF-16; save it as UTF-8");
 }
 
 }  // namespace kafka::cli

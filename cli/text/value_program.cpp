@@ -113,10 +113,10 @@ void value_program::start(std::vector<std::string> words) {
 
 std::optional<std::string_view> value_program::answer_to(std::string_view value) {
   read_.clear();
-  if (value.size() > answer_max) fail("gets no value of " + std::to_string(value.size()) + " bytes");
+  if (value.size() > answer_max) fail("cannot be given a value as large as " + std::to_string(value.size()) + " bytes");
   if (read_some() && !read_.empty()) {
     (void)has_answer();  // tells text from an answer
-    fail("wrote something before it got the value");
+    fail("wrote output before it received the value");
   }
   request_.clear();
   append_length(request_, value.size());
@@ -130,15 +130,15 @@ std::optional<std::string_view> value_program::answer_to(std::string_view value)
     const int count = ::poll(ready, 3, static_cast<int>(std::clamp<std::int64_t>(time_left.count(), 0, 1'000'000)));
     if (count < 0 && errno != EINTR) throw std::system_error(errno, std::generic_category(), name_);
     if (count == 0 && steady_clock::now() >= deadline) {
-      fail("did not answer within " + std::to_string(patience_.count()) +
-           " ms; a program has to flush its output after each answer (--timeout gives it more time)");
+      fail("did not respond within " + std::to_string(patience_.count()) +
+           " ms; make sure it flushes its output after each response, or increase --timeout");
     }
     if (count <= 0) continue;
     if (ready[1].revents != 0) return std::nullopt;
     if (ready[2].revents != 0) write_some(left);
-    if (ready[0].revents != 0 && !read_some() && !has_answer()) fail(ending() + " before it answered");
+    if (ready[0].revents != 0 && !read_some() && !has_answer()) fail(ending() + " before it responded");
   }
-  if (!left.empty()) fail("answered before it had read the whole value");
+  if (!left.empty()) fail("responded before it had read the whole value");
   return std::string_view(read_).substr(length_size);
 }
 
@@ -168,8 +168,8 @@ bool value_program::has_answer() const {
   if (read_.size() < length_size) return false;
   const std::size_t length = length_at(read_);
   if (length > answer_max)
-    fail("wrote something else than a length of four bytes to its standard output; messages belong to standard error");
-  if (read_.size() > length_size + length) fail("wrote more than its answer");
+    fail("wrote something other than a 4-byte length to standard output; it must write messages to standard error");
+  if (read_.size() > length_size + length) fail("wrote extra data after its response");
   return read_.size() == length_size + length;
 }
 
@@ -181,8 +181,8 @@ std::string value_program::ending() {
   to_.close();
   if (status_.wait_for(farewell_patience) != std::future_status::ready) return "closed its output";
   const int status = status_.get();
-  if (WIFSIGNALED(status)) return "was ended by signal " + std::to_string(WTERMSIG(status));
-  return "ended with exit code " + std::to_string(WEXITSTATUS(status));
+  if (WIFSIGNALED(status)) return "was killed by signal " + std::to_string(WTERMSIG(status));
+  return "exited with code " + std::to_string(WEXITSTATUS(status));
 }
 
 }  // namespace kafka::cli

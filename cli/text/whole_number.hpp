@@ -22,7 +22,7 @@ inline CLI::Validator whole_number_from(std::int64_t least) {
             if (read && !octal) return std::string();
             const bool any = least == std::numeric_limits<std::int64_t>::min();
             return "\"" + text + "\" is not a whole number" + (any ? "" : " of at least " + std::to_string(least)) +
-                   (octal ? ", written without zeros in front" : "");
+                   (octal ? ", written without leading zeros" : "");
           },
           "NUMBER"};
 }

@@ -15,7 +15,7 @@ from cli_test import CliTest
 
 
 class Configs(CliTest):
-    def test_what_is_set_is_shown_and_can_be_taken_back(self):
+    def test_configs_get_shows_a_key_after_set_and_omits_it_after_unset(self):
         name = self.topic()
         self.assertEqual(self.out("configs", "get", name), b"")
         _, told = self.run_cli("configs", "set", name, "retention.ms=3600000", "--append", "cleanup.policy=compact")
@@ -32,7 +32,7 @@ class Configs(CliTest):
         self.assertEqual(len(lines), 1)
         self.assertGreater(len(self.out("configs", "get", name, "--all").splitlines()), 20)
 
-    def test_a_dry_run_and_a_refusal_change_nothing(self):
+    def test_a_dry_run_or_a_rejected_value_leaves_the_configuration_unchanged(self):
         name = self.topic()
         _, told = self.run_cli("configs", "set", name, "retention.ms=1", "--dry-run")
         self.assertIn("nothing was changed", told)
@@ -43,7 +43,7 @@ class Configs(CliTest):
         self.run_cli("configs", "set", name, code=2)
         self.run_cli("configs", "get", "table:x", code=2)
 
-    def test_two_resources_are_compared(self):
+    def test_configs_diff_prints_the_keys_that_differ_between_two_topics(self):
         name = self.topic()
         self.run_cli("topics", "create", "other", "--config", "max.message.bytes=5000")
         lines = self.out("configs", "diff", name, "other").decode().splitlines()
@@ -53,7 +53,7 @@ class Configs(CliTest):
 
 
 class Records(CliTest):
-    def test_partitions_are_added(self):
+    def test_add_partitions_increases_the_partition_count_and_cannot_reduce_it(self):
         name = self.topic(partitions=2)
         self.run_cli("topics", "add-partitions", name, "5", "--dry-run")
         self.assertEqual(len(self.out("topics", "describe", name).splitlines()), 2)
@@ -62,13 +62,13 @@ class Records(CliTest):
         _, told = self.run_cli("topics", "add-partitions", name, "3", code=1)
         self.assertIn("INVALID_PARTITIONS", told)
 
-    def test_the_oldest_records_are_deleted(self):
+    def test_records_delete_removes_the_records_before_an_offset_or_time(self):
         name = self.topic(partitions=2)
         for partition in ("0", "1"):
             self.run_cli("produce", name, "-p", partition, stdin=b"a\nb\nc\n")
         self.run_cli("records", "delete", name, "--before", "2", code=2)
         out, told = self.run_cli("records", "delete", name, "--before", "2", "--dry-run")
-        self.assertIn("nothing was deleted", told)
+        self.assertIn("dry run: these would be the new earliest offsets", told)
         self.assertEqual(out, f"{name}\t0\t2\n{name}\t1\t2\n".encode())
         self.assertEqual(self.out("records", "delete", f"{name}:1", "--before", "2", "--yes"), f"{name}\t1\t2\n".encode())
         self.assertEqual([each["value"] for each in self.records(name, "-p", "1")], ["c"])
@@ -90,7 +90,7 @@ class Records(CliTest):
         self.assertEqual(self.records(name), [])
         self.run_cli("records", "delete", name, code=2)
 
-    def test_the_question_tells_all_records_from_the_oldest_ones(self):
+    def test_the_confirmation_of_records_delete_distinguishes_all_records_from_the_oldest(self):
         name = self.topic()
         self.run_cli("produce", name, stdin=b"a\nb\n")
         self.assertIn("all records of 1 partition(s)", self.run_cli("records", "delete", name, "--all", code=2)[1])
@@ -138,7 +138,7 @@ class Completion(CliTest):
             self.assertIn(b"kafka-cli complete --", self.out("completion", shell))
         self.run_cli("completion", "tcsh", code=2)
 
-    def test_bash_completes(self):
+    def test_the_bash_script_completes_a_partial_command(self):
         script = f'PATH="{os.path.dirname(cli_test.CLI)}:$PATH"; source <(kafka-cli completion bash)\n' + \
             'COMP_WORDS=(kafka-cli topics li); COMP_CWORD=2; _kafka_cli; echo "${COMPREPLY[@]}"'
         done = subprocess.run(["bash", "-c", script], capture_output=True, text=True, check=True, env=self.environment())

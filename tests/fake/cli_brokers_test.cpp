@@ -103,7 +103,7 @@ struct with_logins : two_brokers {
                      .session_lifetime = std::chrono::milliseconds(500)}) {}
 };
 
-TEST_CASE_METHOD(with_logins, "a login that is refused while a group is read is not told as an outage") {
+TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a group is not reported as an outage") {
   cluster.set_coordinator("g", 1);
   cluster.control(api_key::fetch, [&](fake_request& one) {
     cluster.set_password("alice", secret("two"));
@@ -117,7 +117,7 @@ TEST_CASE_METHOD(with_logins, "a login that is refused while a group is read is 
        "sasl.username=alice", "-X", "sasl.password=one", "-X", "max.poll.interval.ms=2000"});
   CHECK(cluster.login_count() > logins);
   CHECK(failure == client_errc::authentication_failed);
-  CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("out of reach"));
+  CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
 }
 
 TEST_CASE_METHOD(read_by_group, "a sum of lags is not known while one of them is not") {
@@ -169,8 +169,7 @@ TEST_CASE_METHOD(two_brokers, "a partition without a leader does not hide the of
   CHECK_THAT(failure.what(), Catch::Matchers::Contains("topic t, partition 1"));
 }
 
-TEST_CASE_METHOD(two_brokers,
-                 "reading to the ends prints what there is, and then names the partition without a leader") {
+TEST_CASE_METHOD(two_brokers, "consume -e prints the available records and then names the partition without a leader") {
   cluster.stop_node(2);
   const bool as_member = GENERATE(false, true);
   std::vector<std::string> words = {"consume", "t", "-e", "--timeout", "2"};
@@ -195,19 +194,19 @@ TEST_CASE_METHOD(two_brokers, "a partition that gets a leader while the others a
   CHECK_FALSE(failure);
 }
 
-TEST_CASE_METHOD(two_brokers, "a command that gets nowhere ends after --timeout and says why") {
+TEST_CASE_METHOD(two_brokers, "a command that makes no progress fails after --timeout and reports the cause") {
   SECTION("reading") {
     cluster.control(api_key::fetch, [](fake_request& one) { return one.fail(broker_errc::fenced_leader_epoch); });
     CHECK(run({"consume", "t", "--timeout", "2"}).empty());
     CHECK(failure == broker_errc::fenced_leader_epoch);
-    CHECK_THAT(failure.what(), Catch::Matchers::Contains("nothing went on for 2.0 s: t-"));
+    CHECK_THAT(failure.what(), Catch::Matchers::Contains("no progress for 2.0 s: t-"));
   }
   SECTION("joining a group") {
     cluster.control(api_key::join_group,
                     [](fake_request& one) { return one.fail(broker_errc::rebalance_in_progress); });
     CHECK(run({"consume", "t", "-g", "billing", "--timeout", "2"}).empty());
     CHECK(failure == broker_errc::rebalance_in_progress);
-    CHECK_THAT(failure.what(), Catch::Matchers::Contains("nothing went on for 2.0 s: group billing"));
+    CHECK_THAT(failure.what(), Catch::Matchers::Contains("no progress for 2.0 s: group billing"));
   }
 }
 
@@ -231,14 +230,14 @@ TEST_CASE_METHOD(read_by_group, "an internal topic that lacks a replica is found
   }
 }
 
-TEST_CASE_METHOD(two_brokers, "the controller is the one that leads the quorum, and unknown to who may not ask it") {
+TEST_CASE_METHOD(two_brokers, "cluster describe shows the quorum leader as controller, or unknown without permission") {
   const captured_errors reported;
   CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains("\"controller\":1,\"brokers\""));
   cluster.control(api_key::describe_quorum,
                   [](fake_request& one) { return one.fail(broker_errc::cluster_authorization_failed); });
   CHECK_THAT(run({"cluster", "describe"}), Catch::Matchers::StartsWith("1\t127.0.0.1:"));
   CHECK_FALSE(failure);
-  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("controller unknown: this user may not"));
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("controller unknown: this user is not authorized"));
   CHECK_THAT(run({"cluster", "describe", "--json"}),
              Catch::Matchers::Contains("\"controller\":null,\"controller_failure\":\"CLUSTER_AUTHORIZATION_FAILED"));
   // With ZooKeeper, there is no quorum, and brokers know the controller.
@@ -246,7 +245,7 @@ TEST_CASE_METHOD(two_brokers, "the controller is the one that leads the quorum, 
   CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains("\"controller\":1,\"brokers\""));
 }
 
-TEST_CASE_METHOD(two_brokers, "a topic that lacks a leader or replicas in sync is called no use by its diagnosis") {
+TEST_CASE_METHOD(two_brokers, "diagnosis fails for a topic without a leader or enough in-sync replicas") {
   const auto examine = [&](const char* topic) {
     finding reported;
     const bool works = diagnose({.bootstrap_servers = cluster.bootstrap_servers()}, {.topic = topic}, [&](auto& found) {
@@ -280,9 +279,9 @@ TEST_CASE_METHOD(two_brokers, "an unclean election names the partitions that it 
   cluster.stop_node(2);
   const captured_errors reported;
   CHECK_THROWS_WITH(run({"cluster", "elect-leaders", "--unclean"}),
-                    Catch::Matchers::Contains("of t:1 u:0; their missing"));
+                    Catch::Matchers::Contains("of t:1 u:0 and lose the records"));
   CHECK_THROWS_WITH(run({"cluster", "elect-leaders", "t", "--unclean"}),
-                    Catch::Matchers::Contains("of t:1; their missing"));
+                    Catch::Matchers::Contains("of t:1 and lose the records"));
 }
 
 TEST_CASE_METHOD(two_brokers, "the records of a topic are not known while one of its partitions has no leader") {
@@ -294,12 +293,12 @@ TEST_CASE_METHOD(two_brokers, "the records of a topic are not known while one of
   CHECK(failure == broker_errc::leader_not_available);
 }
 
-TEST_CASE_METHOD(read_by_group, "a group is not moved in part while a partition has no leader") {
+TEST_CASE_METHOD(read_by_group, "reset-offsets commits nothing while a partition has no leader") {
   cluster.stop_node(2);
   const std::vector<std::string> reset{"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"};
   const captured_errors reported;
   CHECK(run(reset) == "g\tt\t0\t0\t3\n");
-  CHECK_THAT(failure.what(), Catch::Matchers::Contains("nothing is stored"));
+  CHECK_THAT(failure.what(), Catch::Matchers::Contains("no offsets were committed"));
   CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("LEADER_NOT_AVAILABLE"));
   CHECK(run({"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes", "--json"}) ==
         "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"before\":0,\"after\":3,\"stored\":false}\n");
@@ -312,11 +311,11 @@ TEST_CASE_METHOD(two_brokers, "produce reports too few replicas in sync, and wha
   cluster.set_in_sync("u", 0, {});
   run({"produce", "u", "-v", "x", "--timeout", "1"});
   CHECK(failure == broker_errc::not_enough_replicas);
-  CHECK_THAT(failure.what(), Catch::Matchers::Contains("u-0 has 1 in sync and needs 2"));
+  CHECK_THAT(failure.what(), Catch::Matchers::Contains("u-0 has 1 in-sync replica(s) but needs 2"));
   CHECK_THAT(failure.what(), Catch::Matchers::Contains("kafka-cli configs set u min.insync.replicas="));
 }
 
-TEST_CASE_METHOD(two_brokers, "the rates of topics are shown again and again while a broker is stopped") {
+TEST_CASE_METHOD(two_brokers, "topics rate --watch keeps refreshing while a broker is stopped") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {1});
   int asked = 0;
@@ -341,7 +340,7 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
   // The command asks for records twice a second, and is ended once it has told something.
   int asked = 0;
   cluster.control(api_key::fetch, [&](fake_request& one) {
-    const bool has_reported = reported.file.text().find("goes on") != std::string::npos;
+    const bool has_reported = reported.file.text().find("continuing") != std::string::npos;
     if (asked < 60 && (has_reported || ++asked == 60)) {
       asked = 60;
       ::kill(::getpid(), SIGTERM);
@@ -351,7 +350,8 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
   std::vector<std::string> words{"consume", "t"};
   words.insert(words.end(), more.begin(), more.end());
   CHECK(run(words) == "a\nb\nc\n");
-  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("kafka-cli: consume: goes on: LEADER_NOT_AVAILABLE"));
+  CHECK_THAT(reported.file.text(),
+             Catch::Matchers::Contains("kafka-cli: consume: continuing after an error: LEADER_NOT_AVAILABLE"));
   CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("t-1"));
 }
 

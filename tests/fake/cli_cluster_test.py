@@ -41,7 +41,7 @@ class Access(CliTest):
         self.run_cli("acls", "delete", code=2)
         self.run_cli("acls", "delete", "--principal", "alice", code=2)
         _, told = self.run_cli("acls", "delete", "--principal", "alice", "--dry-run")
-        self.assertIn("nothing was deleted", told)
+        self.assertIn("dry run: these rules would be deleted", told)
         out, told = self.run_cli("acls", "delete", "--principal", "alice", "--yes")
         self.assertEqual(len(rows(out)), 4)
         self.assertIn("deleted 4 rule(s)", told)
@@ -49,7 +49,7 @@ class Access(CliTest):
         for wrong in (("alice", "fly", "t"), ("alice", "read", "table:t"), ("alice", "read", "group:")):
             self.run_cli("acls", "add", *wrong, code=2)
 
-    def test_quotas_are_set_and_taken_back(self):
+    def test_quotas_are_listed_after_set_and_removed_by_unset(self):
         self.run_cli("quotas", "set", "user:alice", "producer_byte_rate=1048576", "request_percentage=12.5")
         self.run_cli("quotas", "set", "user:", "consumer_byte_rate=5")
         self.assertEqual(rows(self.out("quotas", "list")),
@@ -64,7 +64,7 @@ class Access(CliTest):
 
 
 class LiveTables(CliTest):
-    def test_lag_and_rates_are_shown_again_and_again(self):
+    def test_watch_refreshes_lag_and_rates_repeatedly(self):
         name = self.topic(partitions=2)
         self.run_cli("produce", name, stdin=b"a\nb\nc\n")
         self.run_cli("groups", "reset-offsets", "readers", "-t", name, "--to-earliest", "--yes")
@@ -90,7 +90,7 @@ class LiveTables(CliTest):
         self.assertEqual({row[0] for row in rows(self.out("topics", "describe", "--pattern", f"{name}.*"))},
                          {name, f"{name}-more"})
         _, told = self.run_cli("topics", "delete", "--pattern", f"{name}-.*", "--dry-run")
-        self.assertIn(f"this would be: topic {name}-more", told)
+        self.assertIn(f"dry run: this would delete topic {name}-more", told)
         self.run_cli("topics", "delete", "--pattern", f"{name}-.*", "--yes")
         self.assertEqual(self.out("topics", "list", "--filter", f"{name}.*"), f"{name}\n".encode())
         for words in (("delete",), ("delete", "a", "--pattern", "a"), ("alter", "--pattern", "(", "--partitions", "2")):
@@ -100,7 +100,7 @@ class LiveTables(CliTest):
         self.assertEqual([row[0] for row in rows(self.out("groups", "list", "--filter", "on.*"))], ["one"])
 
 
-    def test_internal_topics_are_looked_at_by_their_underscores_and_changed_by_name(self):
+    def test_internal_topics_match_only_patterns_with_underscores_and_must_be_named_to_be_changed(self):
         name = self.topic()
         self.run_cli("produce", name, stdin=b"a\n")
         self.run_cli("groups", "reset-offsets", "lookers", "-t", name, "--to-earliest", "--yes")
@@ -114,28 +114,28 @@ class LiveTables(CliTest):
         self.out("consume", "-e", "--pattern", "__.*")  # an error if no topic matched
         for command in (("delete", "--yes"), ("alter", "--config", "retention.ms=1")):
             _, told = self.run_cli("topics", *command, "--pattern", "__.*", code=1)
-            self.assertIn("internal ones, which have to be named", told)
+            self.assertIn("internal topics, which must be named explicitly", told)
         self.assertIn(internal.encode(), self.out("topics", "list", "--internal"))
 
-    def test_a_change_by_a_pattern_shows_its_topics(self):
+    def test_topics_alter_with_a_pattern_lists_the_affected_topics(self):
         for each in ("team-1", "team-2", "other"):
             self.run_cli("topics", "create", each)
         change = ("topics", "alter", "--pattern", "team-.*", "--config", "retention.ms=5000")
         _, told = self.run_cli(*change, "--dry-run")
-        self.assertEqual(told, "the cluster would take this for topics team-1, team-2; nothing was changed\n")
+        self.assertEqual(told, "the cluster would accept this change for topics team-1, team-2; nothing was changed\n")
         self.assertEqual(self.out("configs", "get", "team-1"), b"")
         _, told = self.run_cli(*change)
-        self.assertEqual(told.splitlines()[1:], ["this changes topics team-1, team-2", "changed topics team-1, team-2"])
+        self.assertEqual(told.splitlines()[1:], ["changing topics team-1, team-2", "changed topics team-1, team-2"])
         self.assertIn(b"5000", self.out("configs", "get", "team-2"))
         # What took the change is told although another did not.
         _, told = self.run_cli("topics", "alter", "team-1", "absent", "--partitions", "3", code=1)
         self.assertEqual(told.splitlines()[1], "changed topic team-1")
         self.assertIn("absent", told.splitlines()[2])
         _, told = self.run_cli("topics", "alter", "team-1", "--replication-factor", "9", "--config", "retention.ms=7", code=2)
-        self.assertIn("there are 3", told)
+        self.assertIn("the number of brokers, which is 3", told)
         self.assertIn(b"5000", self.out("configs", "get", "team-1"))
 
-    def test_offsets_are_called_records_only_where_each_has_one(self):
+    def test_topic_sizes_omit_the_records_field_for_compacted_and_transactional_topics(self):
         def sized(topic):
             return json.loads(self.out("topics", "list", "--sizes", "--json", "--filter", topic))
 
@@ -151,7 +151,7 @@ class LiveTables(CliTest):
 
 
 class Brokers(CliTest):
-    def test_rules_are_not_shown_where_none_can_be_added(self):
+    def test_acl_commands_fail_on_a_cluster_without_an_authorizer(self):
         out, told = self.run_cli("acls", "add", "alice", "read", "orders", code=1)
         self.assertEqual(out, b"")
         self.assertIn("SECURITY_DISABLED", told)
@@ -189,7 +189,7 @@ class Brokers(CliTest):
     def test_partitions_move_by_a_plan_and_get_more_replicas(self):
         name = self.topic(partitions=3)
         plan, told = self.run_cli("reassign", "plan", name, "--replication-factor", "2", "--to", "1,2")
-        self.assertIn("of 3 partitions change", told)
+        self.assertIn("of 3 partitions would change", told)
         self.assertEqual({tuple(sorted(each["replicas"])) for each in json.loads(plan)["partitions"]}, {(1, 2)})
         self.run_cli("reassign", "start", "-", stdin=plan, code=2)
         with tempfile.NamedTemporaryFile() as file:
@@ -203,15 +203,15 @@ class Brokers(CliTest):
         self.run_cli("reassign", "throttle", "0", code=2)
         self.run_cli("reassign", "unthrottle")
         _, told = self.run_cli("reassign", "throttle", "2000000", code=1)
-        self.assertIn("no broker has a limit", told)
+        self.assertIn("no broker is throttled", told)
         self.assertEqual(self.out("configs", "get", name), b"")
         described = rows(self.out("topics", "describe", name))
         self.assertEqual({tuple(sorted(row[2].split(","))) for row in described}, {("1", "2")})
         out, told = self.run_cli("reassign", "status")
-        self.assertEqual((out, told), (b"", "nothing is moving\n"))
+        self.assertEqual((out, told), (b"", "no reassignments in progress\n"))
         self.run_cli("reassign", "cancel", "--yes")
         _, told = self.run_cli("reassign", "plan", name, "--to", "1,2", code=1)
-        self.assertIn("nothing has to move", told)
+        self.assertIn("no replicas need to move", told)
         self.run_cli("reassign", "plan", name, "--to", "1,9", code=2)
         self.run_cli("reassign", "start", "-", "--yes", stdin=b"{}", code=2)
 
@@ -251,12 +251,12 @@ class OpenTransactions(CliTest):
         self.assertEqual(active[0][6], "0")
         self.run_cli("transactions", "abort", "load", code=2)
         _, told = self.run_cli("transactions", "abort", "load", "--yes")
-        self.assertIn("aborted and shut out load", told)
+        self.assertIn("aborted the transaction and fenced the producer of load", told)
         self.assertEqual(self.out("transactions", "list", "--state", "Ongoing"), b"")
         _, told = self.run_cli("transactions", "abort", "absent", "--yes", code=1)
         self.assertIn("absent", told)
         _, told = self.run_cli("transactions", "abort", "--partition", f"{name}:0", "--start", "0", "--yes", code=1)
-        self.assertIn("no open transaction begins at offset 0", told)
+        self.assertIn("no open transaction starts at offset 0", told)
         self.run_cli("transactions", "abort", "--partition", name, "--yes", code=2)
 
 

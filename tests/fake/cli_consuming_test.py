@@ -68,7 +68,7 @@ class Ranges(ConsumingTest):
         for way in (("--from", "11", "-e"), ("-o", "11:end"), ("-o", "11:99", "-e")):
             out, told = self.run_cli("consume", topic, "-p", "0", *way, code=1)
             self.assertEqual(out, b"")
-            self.assertIn(f"offset 11 is not there yet: {topic}-0 ends at 10", told)
+            self.assertIn(f"offset 11 does not exist yet: {topic}-0 ends at 10", told)
         # A policy says where to go on instead.
         self.assertEqual(self.offsets(topic, "-o", "11", "-e", "-X", "auto.offset.reset=earliest"), list(range(10)))
         self.assertEqual(self.offsets(topic, "-o", "11", "-e", "-X", "auto.offset.reset=latest"), [])

@@ -35,7 +35,7 @@ class Doctor(CliTest):
     def of_step(self, step, *arguments, **more):
         return [each for each in self.findings(*arguments, **more) if each["step"] == step]
 
-    def test_a_healthy_cluster_is_followed_to_each_address_that_it_tells(self):
+    def test_doctor_checks_every_advertised_address_of_a_healthy_cluster(self):
         topic, servers = self.topic(partitions=3), self.fake.brokers.split(",")
         found = self.findings("-b", servers[0], "--topic", topic, "--group", "billing")
         self.assertEqual({each["verdict"] for each in found}, {"ok"})
@@ -43,7 +43,7 @@ class Doctor(CliTest):
         self.assertEqual([each["subject"] for each in found if each["step"] in ("topic", "group")], [topic, "billing"])
         self.assertIn(", ".join(servers), next(each["text"] for each in found if each["step"] == "metadata"))
 
-    def test_one_dead_server_of_several_is_told_and_no_failure(self):
+    def test_doctor_reports_one_dead_bootstrap_server_of_several_but_succeeds(self):
         dead = f"127.0.0.1:{unused_port()}"
         lines = self.out("doctor", "-b", f"{dead},{self.fake.brokers}").decode().splitlines()
         self.assertTrue(lines[0].startswith(dead) and "FAILED: Connection refused" in lines[0], lines[0])
@@ -53,12 +53,12 @@ class Doctor(CliTest):
         self.assertEqual(out.decode().splitlines()[1:], [lines[1]])
         self.assertEqual(told.count("\n"), 1)
 
-    def test_tls_at_a_plain_port_names_the_property(self):
+    def test_doctor_names_the_property_to_change_if_tls_meets_a_plaintext_port(self):
         found = self.of_step("tls", "-X", "security.protocol=SSL", code=1)
         self.assertEqual([each["verdict"] for each in found], ["failed"] * 3)
         self.assertIn("set security.protocol to PLAINTEXT", found[0]["mend"])
 
-    def test_a_plain_port_that_closes_while_tls_begins_is_told_as_one(self):
+    def test_doctor_reports_a_port_that_closes_during_the_tls_handshake_as_plaintext(self):
         def serve(listener):
             for _ in range(10 * 8):  # each run tries eight connections
                 with listener.accept()[0] as client:
@@ -75,7 +75,7 @@ class Doctor(CliTest):
             server.join(PATIENCE)
             self.assertFalse(server.is_alive())
 
-    def test_a_login_that_fails_is_tried_once(self):
+    def test_doctor_tries_rejected_credentials_only_once(self):
         properties = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", "sasl.username=me", "sasl.password=hidden")
         out = self.out("doctor", "--json", *(word for each in properties for word in ("-X", each)), code=1)
         self.assertNotIn(b"hidden", out)
@@ -83,12 +83,12 @@ class Doctor(CliTest):
         self.assertEqual([each["verdict"] for each in found], ["failed", "skipped", "skipped"])
         self.assertIn(self.fake.brokers.split(",")[0], found[1]["text"])
 
-    def test_a_topic_that_is_not_there_is_a_failure_and_is_not_created(self):
+    def test_doctor_fails_for_a_missing_topic_and_does_not_create_it(self):
         found = self.of_step("topic", "--topic", "absent", code=1)
         self.assertEqual([each["verdict"] for each in found], ["failed"])
         self.assertNotIn("absent", self.out("topics", "list").decode().splitlines())
 
-    def test_a_server_that_says_nothing_is_left_in_time_and_on_a_signal(self):
+    def test_doctor_stops_waiting_for_a_silent_server_on_timeout_or_signal(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             server = f"127.0.0.1:{silent.getsockname()[1]}"
             found = self.findings("-b", server, "--timeout", "0.2", code=1)
@@ -101,7 +101,7 @@ class Doctor(CliTest):
                 self.assertEqual(process.wait(PATIENCE), 130)
                 self.assertLess(time.monotonic() - begun, 4)  # sooner than a process that has to be ended
 
-    def test_a_token_endpoint_that_never_answers_is_named_in_time(self):
+    def test_doctor_names_a_silent_token_endpoint_before_the_timeout(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             endpoint = f"127.0.0.1:{silent.getsockname()[1]}"
             settings = with_tokens_from(f"http://{endpoint}/token")
@@ -119,7 +119,7 @@ class Doctor(CliTest):
                 self.assertIn(f"{endpoint} has not answered", told)
                 self.assertNotIn("hidden", told)
 
-    def test_a_token_that_is_refused_is_a_matter_of_the_token_endpoint(self):
+    def test_doctor_attributes_a_failed_token_request_to_the_token_endpoint(self):
         endpoint = TokenEndpoint({"me": "another"})
         threading.Thread(target=endpoint.serve_forever, daemon=True).start()
         self.addCleanup(endpoint.server_close)

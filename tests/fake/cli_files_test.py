@@ -35,14 +35,14 @@ class Times(CliTest):
         moved = self.out("groups", "reset-offsets", "g", "-t", name, "--to-datetime", since)
         self.assertEqual(moved, f"g\t{name}\t0\t-\t1\n".encode())
 
-    def test_a_date_without_its_signs_is_refused_with_the_right_one(self):
+    def test_a_date_without_separators_is_rejected_with_the_correct_spelling(self):
         for arguments in (("consume", "t", "-o", "@20261217"), ("consume", "t", "-o", "@20261216:20261217"),
                           ("offsets", "t", "--since", "20261217"),
                           ("groups", "reset-offsets", "g", "-t", "t", "--to-datetime", "20261217")):
             _, told = self.run_cli(*arguments, code=2)
             self.assertRegex(told, r"write 2026-12-1[67]\n$")
 
-    def test_a_time_without_a_date_is_one_of_today(self):
+    def test_a_time_without_a_date_means_today(self):
         name = self.topic()
         self.run_cli("produce", name, "--json", stdin=b'{"value":"old","timestamp":"2026-11-24T08:15:00Z"}\n')
         midnight = int(time.time()) // 86400 * 86400
@@ -73,7 +73,7 @@ class SavedFiles(CliTest):
         for data in (plain, windows, windows[:-2], gzip.compress(windows), wide, gzip.compress(wide)):
             self.assertEqual(self.records_of(data, "-K", ":", "-Z"), expected)
 
-    def test_carriage_returns_that_are_sent_are_told(self):
+    def test_produce_warns_once_about_carriage_returns_that_it_sends(self):
         name = self.topic()
         for data, told in ((b"a\nb\r\nc\r\n", "standard input: line 2 ends with a carriage return"),
                            (b"a\rb\rc", "standard input: line 1 contains carriage returns")):
@@ -82,21 +82,21 @@ class SavedFiles(CliTest):
             self.assertEqual(complaint.count("carriage return"), 1)
         self.assertEqual([each["value"] for each in self.records(name)], ["a", "b\r", "c\r", "a\rb\rc"])
 
-    def test_blank_lines_and_text_in_another_encoding_are_sent_and_told_once(self):
+    def test_produce_sends_blank_and_non_utf_8_lines_and_warns_once(self):
         name = self.topic()
         told = self.run_cli("produce", name, stdin="a\n\nG\u00fcte\n\n".encode("cp1252") + b"\xfc\n")[1]
-        self.assertEqual(told.count("line 2 is blank, and was sent as an empty record"), 1)
-        self.assertEqual(told.count("line 3 is not UTF-8, and was sent as it is"), 1)
-        self.assertEqual((told.count("is blank"), told.count("is not UTF-8")), (1, 1))
+        self.assertEqual(told.count("line 2 is blank and was sent as an empty record"), 1)
+        self.assertEqual(told.count("line 3 is not valid UTF-8 and was sent unchanged"), 1)
+        self.assertEqual((told.count("is blank"), told.count("is not valid UTF-8")), (1, 1))
         self.assertEqual(len(self.records(name)), 5)
         self.assertNotIn("line", self.run_cli("-q", "produce", name, stdin=b"\n")[1])
 
-    def test_json_may_have_a_mark_and_blank_lines_and_keeps_what_the_value_ends_with(self):
+    def test_json_input_may_have_a_byte_order_mark_and_blank_lines_and_keeps_the_end_of_values(self):
         lines = b'{"key":"k","value":"1\\r"}\n{"value":"2"}\n'
         for data in (lines, MARK + lines.replace(b"\n", b"\r\n") + b"\r\n", b"\n" + lines + b"\n\n"):
             self.assertEqual(self.records_of(data, "--json"), [("k", "1\r"), (None, "2")])
 
-    def test_what_cannot_be_read_is_named_instead_of_being_sent(self):
+    def test_produce_rejects_an_unsupported_file_format_by_name_and_sends_nothing(self):
         zipped = io.BytesIO()
         with zipfile.ZipFile(zipped, "w") as to:
             to.writestr("lines.txt", "a\n")
@@ -131,7 +131,7 @@ class SavedOffsets(CliTest):
             with self.subTest(data):
                 self.assertEqual(self.moved(data)[0], {"0": "5"})
 
-    def test_what_the_command_prints_is_read_back(self):
+    def test_from_file_accepts_the_output_of_the_offset_commands(self):
         self.assertEqual(self.moved(b"t,0,3\nt,1,7\n", "--yes")[0], {"0": "3", "1": "7"})
         for arguments in (("groups", "lag", "g"), ("groups", "lag", "g", "--json"),
                           ("groups", "reset-offsets", "g", "--all-topics", "--to-current"),
@@ -145,11 +145,11 @@ class SavedOffsets(CliTest):
                     told = self.out("offsets", "t", *arguments, *form)
                     self.assertEqual(self.moved(told)[0], {"0": offset, "1": offset})
 
-    def test_what_is_no_offset_is_named_with_its_line(self):
+    def test_from_file_reports_the_line_of_an_invalid_offset(self):
         _, told = self.moved(b"t,0,5\nt,0,5e3\n", code=2)
         self.assertIn('line 2, "t,0,5e3"', told)
         _, told = self.moved(lzma.compress(b"t,0,5\n"), code=1)
-        self.assertIn("standard input: is packed with xz", told)
+        self.assertIn("standard input: is compressed with xz", told)
 
     def test_offsets_of_one_other_group_are_copied(self):
         out, told = self.moved(b"other,t,0,5\n")
@@ -161,7 +161,7 @@ class SavedOffsets(CliTest):
         for data in (b"", b"topic,partition,offset\n", b"other\tt\t0\t-\t9\t-\t-\t-\t-\n"):
             with self.subTest(data):
                 _, told = self.moved(data, "--yes", code=1)
-                self.assertIn("no offset in standard input", told)
+                self.assertIn("no offsets found in standard input", told)
         _, told = self.moved(b"one,t,0,5\nother,t,0,5\n", "--yes", code=1)
         self.assertIn("none of group g", told)
 
@@ -175,7 +175,7 @@ class ShownText(CliTest):
         self.assertEqual(code, 0)
         return shown.replace("\r\n", "\n")
 
-    def test_a_terminal_shows_control_characters_of_records_and_does_not_get_them(self):
+    def test_control_characters_of_records_are_escaped_on_a_terminal(self):
         name = self.topic()
         self.out("produce", name, "-k", self.TEXT, "-v", "two\n\tlines " + self.TEXT, "-H", "h=" + self.TEXT)
         self.assertEqual(self.on_terminal("consume", name, "-e"), f"two\n\tlines {self.SHOWN}\n")
@@ -188,7 +188,7 @@ class ShownText(CliTest):
         member = self.on_terminal("consume", name, "-g", "g", "-n", "1", "-f", r"%k\n")
         self.assertEqual(member, self.SHOWN + "\n")
 
-    def test_files_and_pipes_get_the_bytes(self):
+    def test_records_are_written_unescaped_to_files_and_pipes(self):
         name = self.topic()
         self.out("produce", name, "-v", self.TEXT)
         self.assertEqual(self.out("consume", name, "-e").decode(), self.TEXT + "\n")

@@ -114,7 +114,7 @@ class Groups(GroupsTest):
             self.assertEqual(row[6], member[1])
             self.assertEqual(row[8], "reader")
         _, told = self.run_cli("groups", "reset-offsets", "busy", "-t", topic, "--to-earliest", code=1)
-        self.assertIn("has members", told)
+        self.assertIn("has active members", told)
         _, told = self.run_cli("groups", "delete", "busy", "--yes", code=1)
         self.assertIn("NON_EMPTY_GROUP", told)
         process.send_signal(signal.SIGINT)
@@ -208,8 +208,8 @@ class Groups(GroupsTest):
         rest, told = process.communicate(timeout=PATIENCE)
         self.assertEqual(process.returncode, 130)
         self.assertEqual(set((got + rest).splitlines()), set(lines))
-        self.assertIn("not stored", told.decode())
-        self.assertIn(f"lost 1 partition(s), from {topic}-0 on", told.decode())
+        self.assertIn("commit failed, will retry", told.decode())
+        self.assertIn(f"lost 1 partition(s), including {topic}-0;", told.decode())
         self.assertIn("max.poll.interval.ms", told.decode())
 
     def test_a_consumer_has_no_lag_when_it_has_printed_everything(self):
@@ -291,13 +291,13 @@ class Resets(GroupsTest):
         self.reset("forgetful", "-t", old, "-t", kept, "--to-earliest", "--yes")
         words = ("groups", "delete-offsets", "forgetful")
         _, told = self.run_cli(*words, "-t", old, code=2)
-        self.assertIn(f"{old}:0,1 would be deleted: say --yes", told)
+        self.assertIn(f"{old}:0,1 would be deleted: pass --yes", told)
         self.run_cli(*words, "-t", f"{old}:1", "--yes")
         self.assertEqual([row[1:4] for row in self.rows("groups", "lag", "forgetful")], [[kept, "0", "0"], [old, "0", "0"], [old, "1", "-"]])
         self.run_cli(*words, "-t", old, "--yes")
         self.assertEqual([row[1] for row in self.rows("groups", "lag", "forgetful")], [kept])
         _, told = self.run_cli(*words, "-t", old, "--yes")
-        self.assertIn("has stored no such offsets", told)
+        self.assertIn("has no committed offsets for these partitions", told)
         self.run_cli(*words, "--yes", code=2)
 
     def test_nothing_is_stored_without_a_yes(self):
@@ -331,7 +331,7 @@ class Resets(GroupsTest):
         for offset, after in (("99", "10"), ("-5", "0")):
             out, told = self.run_cli("groups", "reset-offsets", "wild", "-t", topic, "--to-offset", offset, "--yes")
             self.assertEqual(out.decode().split()[-1], after)
-            self.assertIn("outside the log", told)
+            self.assertIn("the offset is out of range", told)
 
     def test_what_was_exported_is_stored_again(self):
         topic = self.filled()
@@ -359,7 +359,7 @@ class Resets(GroupsTest):
         self.assertIn(f"{topic}-7", told)
         self.assertEqual(self.lag("half"), [["5", "10", "5"]])
         _, told = self.run_cli("groups", "reset-offsets", "new", "-t", topic, "--shift-by", "1", code=1)
-        self.assertIn("nothing is stored that could be shifted", told)
+        self.assertIn("there is no committed offset to shift", told)
         _, told = self.run_cli("groups", "reset-offsets", "new", "-t", f"{topic}:5", "--to-latest", code=1)
         self.assertIn("no partition 5", told)
 

@@ -46,7 +46,7 @@ class Habits(CliTest):
             self.run_cli("topics", "delete", "twice", "--if-exists", "--yes")
         self.run_cli("topics", "delete", "twice", "--yes", code=1)
 
-    def test_the_readers_of_a_topic_are_shown(self):
+    def test_groups_lag_with_a_topic_shows_the_groups_that_read_it(self):
         read, other = self.topic(), "other"
         self.run_cli("topics", "create", other, "--partitions", "1")
         for group, topic in (("one", read), ("two", other), ("both", read), ("both", other)):

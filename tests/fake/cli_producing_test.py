@@ -105,7 +105,7 @@ class Json(ProducingTest):
         began = time.monotonic()
         _, told = self.run_cli("produce", name, "--json", "--keep-partition", stdin=lines, code=1)
         self.assertLess(time.monotonic() - began, 5)
-        self.assertIn(f"standard input: line 2: topic {name} has 2 partitions, none with number 5", told)
+        self.assertIn(f"standard input: line 2: topic {name} has 2 partitions, so there is no partition 5", told)
         self.assertIn(f"kafka-cli topics add-partitions {name}", told)
         self.run_cli("topics", "add-partitions", name, "6")
         self.run_cli("produce", name, "--json", "--keep-partition", stdin=lines)
@@ -122,11 +122,11 @@ class Json(ProducingTest):
         name = self.topic()
         lines = b"".join(LINE % number for number in range(1000))
         _, told = self.run_cli("produce", name, "--json", stdin=lines + b"oops\n" + LINE % 1000, code=1)
-        self.assertRegex(told.splitlines()[-1], r"^kafka-cli: produce: standard input: line 1001: is no JSON")
+        self.assertRegex(told.splitlines()[-1], r"^kafka-cli: produce: standard input: line 1001: invalid JSON")
         self.assertEqual(len(self.values(name)), 1000)
         path = self.file(LINE % 1 + b'{"key":"k"}\n')
         _, told = self.run_cli("produce", name, path, "--json", code=1)
-        self.assertIn(f"{path}: line 2: there is no \"value\"", told)
+        self.assertIn(f"{path}: line 2: the field \"value\" is missing", told)
 
     def test_what_excludes_each_other_is_refused(self):
         for arguments in (("--json", "-K", ":"), ("--keep-partition",), ("--json", "--keep-partition", "-p", "1"),
@@ -169,7 +169,7 @@ class Files(ProducingTest):
         lines = b"".join(b"%d\n" % zlib.crc32(b"%d" % number) for number in range(200_000))
         cut = self.file(gzip.compress(lines)[:-100_000])
         _, told = self.run_cli("produce", name, cut, code=1)
-        self.assertRegex(told.splitlines()[-1], rf"^kafka-cli: produce: {cut}: is cut off")
+        self.assertRegex(told.splitlines()[-1], rf"^kafka-cli: produce: {cut}: is truncated")
         sent = self.out("consume", name, "-e")
         self.assertTrue(lines.startswith(sent) and sent, "what came before, whole lines only")
         there = self.file(b"x\n")
@@ -277,7 +277,7 @@ class Delivery(ProducingTest):
         _, process = self.start_and_silence_the_cluster()
         self.assertEqual(process.wait(PATIENCE), 130)
         told = process.stderr.read().decode().splitlines()[-1]
-        self.assertIn("delivered: 1, failed: 1, read but not sent: 0; the first failure: ", told)
+        self.assertIn("delivered: 1, failed: 1, read but not sent: 0; first failure: ", told)
 
     def start_and_silence_the_cluster(self):
         fake = Fake()
@@ -323,7 +323,7 @@ class Outages(ProducingTest):
         process.stdin.write(b"second\n")
         told = process.stderr.readline().decode()
         self.assertLess(time.monotonic() - began, 2)
-        self.assertIn("brokers are out of reach, records wait: ", told)
+        self.assertIn("brokers are unreachable; records are waiting to be sent: ", told)
         self.assertIn(fake.brokers, told)
         # The line that was waited for is still taken, the next one is not.
         self.feed(process, b"third\n")
@@ -355,10 +355,10 @@ class Outages(ProducingTest):
         self.addCleanup(fake.process.send_signal, signal.SIGCONT)
         producing.stdin.write(b"meanwhile\n")
         for process in (producing, consuming, member):
-            self.assertIn(b"brokers are out of reach", process.stderr.readline())
+            self.assertIn(b"brokers are unreachable", process.stderr.readline())
         fake.process.send_signal(signal.SIGCONT)
         for process in (producing, consuming, member):
-            self.assertRegex(process.stderr.readline(), rb"brokers are back after \d+\.\d s")
+            self.assertRegex(process.stderr.readline(), rb"brokers are available again after \d+\.\d s")
         for reader in (consuming, member):
             self.assertEqual(reader.stdout.read(10), b"meanwhile\n")
 
@@ -386,7 +386,7 @@ class Outages(ProducingTest):
             with self.subTest(process.args):
                 _, told = process.communicate(timeout=PATIENCE)
                 self.assertEqual(process.returncode, 1, told)
-                self.assertIn(b"brokers are out of reach for 4.0 s", told)
+                self.assertIn(b"brokers were unreachable for 4.0 s", told)
 
     def test_a_timeout_that_was_given_ends_a_commit(self):
         fake = Fake()
@@ -399,7 +399,7 @@ class Outages(ProducingTest):
         fake.end()
         _, told = process.communicate(timeout=PATIENCE / 2)
         self.assertEqual(process.returncode, 1, told)
-        self.assertIn(b"brokers are out of reach for 4.0 s", told)
+        self.assertIn(b"brokers were unreachable for 4.0 s", told)
 
 
 class Transactions(ProducingTest):

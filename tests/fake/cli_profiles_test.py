@@ -35,14 +35,14 @@ class Profiles(CliTest):
         # Without a profile, commands must fail: no broker is there.
         return dict(os.environ, KAFKA_BROKERS=brokers or f"127.0.0.1:{unused_port()}", **self.more)
 
-    def test_every_command_takes_a_profile_before_and_behind_it(self):
+    def test_the_profile_option_works_before_and_after_the_command(self):
         for arguments in (("-c", "here", "topics", "list"), ("topics", "list", "--profile", "here"),
                           ("groups", "list", "-chere"), ("-c", "here", "-list"),
                           ("verifiable-producer", "-c", "here", "--topic", "t", "--max-messages", "1")):
             with self.subTest(arguments=arguments):
                 self.run_cli(*arguments)
 
-    def test_the_command_line_wins_over_the_variable(self):
+    def test_the_command_line_overrides_kafka_profile(self):
         self.more["KAFKA_PROFILE"] = "here"
         self.run_cli("topics", "list")
         self.run_cli("topics", "list", "-c", "nowhere", "--timeout", "300ms", code=1)
@@ -51,15 +51,15 @@ class Profiles(CliTest):
         self.run_cli("topics", "list", "-b", self.fake.brokers)
         self.run_cli("topics", "list", "-F", os.path.join(self.folder, "here.properties"))
 
-    def test_a_wrong_choice_is_a_misprint(self):
+    def test_an_unknown_empty_or_conflicting_profile_is_a_usage_error(self):
         _, told = self.run_cli("topics", "list", "-c", "hree", code=2)
-        self.assertIn("there are here, nowhere", told)
+        self.assertIn("available profiles: here, nowhere", told)
         _, told = self.run_cli("topics", "list", "-c", "", code=2)
         self.assertIn("-c", told)
         _, told = self.run_cli("topics", "list", "-c", "here", "-F", "x", code=2)
         self.assertIn("--profile", told)
 
-    def test_consume_leaves_the_group_of_a_file_alone(self):
+    def test_consume_ignores_the_group_id_of_a_file(self):
         path = self.save("app", f"bootstrap.servers={self.fake.brokers}\ngroup.id=billing\ngroup.instance.id=till\n")
         self.more["KAFKA_PROFILE"] = "app"
         topic = self.topic()
@@ -68,7 +68,7 @@ class Profiles(CliTest):
             out, told = self.run_cli("consume", topic, "-e", *chosen)
             self.assertEqual(out, b"x\ny\n")
             self.assertEqual([line for line in told.splitlines() if "group.id" in line],
-                             ["kafka-cli: consume: group.id=billing of the properties file is not used; -g billing uses it"])
+                             ["kafka-cli: consume: ignoring group.id=billing in the properties file; pass -g billing to use it"])
         self.assertEqual(self.out("groups", "list"), b"")
         _, told = self.run_cli("consume", topic, "-e", "-X", "group.id=named")
         self.assertNotIn("group.id", told)
@@ -100,13 +100,13 @@ class Profiles(CliTest):
         self.assertEqual(self.out("profile", "show", "python").decode().splitlines(),
                          ["[default]", "sasl.username=alice", "sasl.password=", "[hidden]="])
 
-    def test_the_properties_of_an_application_are_a_profile(self):
+    def test_a_spring_application_file_works_as_a_profile(self):
         module = "org.apache.kafka.common.security.plain.PlainLoginModule"
         self.save("spring", f"server.port=80\nspring.kafka.bootstrap-servers={self.fake.brokers}\n"
                             f"spring.kafka.properties.sasl.jaas.config={module} required username='a' password='hunter2';\n", 0o644)
         self.assertIn(f"spring\t{self.fake.brokers}", self.out("profile", "list").decode().splitlines())
         self.assertNotIn("hunter2", self.out("profile", "show", "spring").decode())
-        self.assertIn(b"others can read this file", self.out("profile", "check", "spring"))
+        self.assertIn(b"contains a password and other users can read it", self.out("profile", "check", "spring"))
         self.run_cli("topics", "list", "-c", "spring")
 
     def test_a_check_names_each_error_with_its_line(self):

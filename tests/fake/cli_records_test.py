@@ -27,7 +27,7 @@ class Csv(CliTest):
              b'{"key":"","value":null,"timestamp":1795508130009}\n'
              b'{"key":"\\\\N","value":{"base64":"AAH/"},"timestamp":1795508130010}\n')
 
-    def test_what_consume_prints_is_what_produce_reads(self):
+    def test_csv_printed_by_consume_is_read_back_unchanged_by_produce(self):
         name, copy = self.topic(partitions=2), "copy-of-csv"
         self.run_cli("topics", "create", copy, "--partitions", "2")
         self.run_cli("produce", name, "--json", "-p", "1", stdin=self.LINES)
@@ -48,7 +48,7 @@ class Csv(CliTest):
         member = self.out("consume", name, "-g", "csv", "-n", "4", "--csv")
         self.assertEqual(len(list(csv.reader(io.StringIO(member.decode(), newline="")))), 5)
 
-    def test_excel_gets_the_mark_by_which_it_knows_utf_8(self):
+    def test_csv_mark_starts_the_output_with_a_byte_order_mark(self):
         name = self.topic()
         self.run_cli("produce", name, stdin="Z\u00fcrich\n".encode())
         printed = self.out("consume", name, "-e", "--csv", "--csv-mark")
@@ -70,11 +70,11 @@ class Csv(CliTest):
             self.assertEqual([(each["key"], each["value"]) for each in self.records(name)],
                              [("k1", "two\nlines"), (None, "gr\u00fcn")])
 
-    def test_a_row_that_could_be_misread_is_named_by_its_line(self):
+    def test_an_ambiguous_csv_row_is_rejected_with_its_line_number(self):
         name = self.topic()
         for data, told in ((b"key,value\nk,\"a\nb\"\nk,v,w\n", "standard input: line 4: the row has 3 cells"),
-                           (b"k,v\n", "standard input: line 1: the first row names the columns"),
-                           ("value\ngr\u00fcn\n".encode("cp1252"), "standard input: line 2: the text is not UTF-8")):
+                           (b"k,v\n", "standard input: line 1: the first row must name the columns"),
+                           ("value\ngr\u00fcn\n".encode("cp1252"), "standard input: line 2: the text is not valid UTF-8")):
             self.assertIn(told, self.run_cli("produce", name, "--csv", stdin=data, code=1)[1])
         for excluded in (("--json",), ("-K", ":"), ("-v", "x")):
             self.run_cli("produce", name, "--csv", *excluded, code=2)
@@ -127,16 +127,16 @@ for _ in range(2):
         self.run_cli("produce", name, "-v", "c", "--encode-with", program)
         self.assertEqual([each["value"] for each in self.records(name)], ["61", None, "62", "63"])
         _, told = self.run_cli("produce", name, "--encode-with", "head -c 5", stdin=b"a\nb\n", code=1)
-        self.assertIn('standard input: line 2: --encode-with: "head -c 5" ended with exit code 0', told)
+        self.assertIn('standard input: line 2: --encode-with: "head -c 5" exited with code 0', told)
 
-    def test_a_program_that_fails_is_told_with_its_record(self):
+    def test_a_failing_decoder_is_reported_with_the_affected_record(self):
         name = self.topic()
         self.run_cli("produce", name, stdin=b"a\nb\nc\n")
         out, told = self.run_cli("consume", name, "-e", "--decode-with", f"{sys.executable} {self.short_lived}", code=1)
         self.assertEqual(out, b"a\nb\n")
-        self.assertRegex(told, f'{name}-0 offset 2: --decode-with: ".*" ended with exit code 0 before it answered')
+        self.assertRegex(told, f'{name}-0 offset 2: --decode-with: ".*" exited with code 0 before it responded')
         _, told = self.run_cli("consume", name, "-e", "--decode-with", "sleep 60", "--timeout", "500ms", code=1)
-        self.assertIn(f'{name}-0 offset 0: --decode-with: "sleep 60" did not answer within 500 ms', told)
+        self.assertIn(f'{name}-0 offset 0: --decode-with: "sleep 60" did not respond within 500 ms', told)
         _, told = self.run_cli("consume", name, "-e", "--decode-with", "absent-program", code=1)
         self.assertIn("absent-program", told)
         self.run_cli("consume", name, "-e", "--decode-with", "'", code=2)
@@ -173,7 +173,7 @@ class ShownTimes(CliTest):
         # What is shown can be given back.
         self.assertEqual(self.out("consume", name, "-e", "-o", f"@{local}"), b"v\n")
 
-    def test_a_terminal_shows_when_each_controller_had_everything(self):
+    def test_cluster_quorum_on_a_terminal_shows_the_catch_up_time_as_local_time(self):
         code, shown = cli_test.Terminal.on_terminal(self, "cluster", "quorum")
         self.assertEqual(code, 0)
         for line in shown.splitlines()[1:]:

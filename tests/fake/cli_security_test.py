@@ -44,7 +44,7 @@ class FakeSecurity(unittest.TestCase):
         with open(self.path(name), encoding="latin-1") as file:
             return file.read()
 
-    def test_clients_find_what_they_need_in_files_and_passwords_stand_nowhere_else(self):
+    def test_fake_writes_working_client_files_and_never_prints_passwords(self):
         process, address = self.start("--protocol", "sasl_ssl", "--user", f"alice={PASSWORD}", "--client-auth",
                                       "--mechanism", "SCRAM-SHA-256")
         self.assertEqual(sorted(os.listdir(self.folder)), ["ca.pem", "client.pem", "client.properties"])
@@ -119,7 +119,7 @@ class FakeSecurity(unittest.TestCase):
         self.assertEqual(without.returncode, 1)
         self.assertIn("set AWS_ACCESS_KEY_ID", without.stderr)
 
-    def test_what_does_not_fit_together_is_a_misprint_that_repeats_no_password(self):
+    def test_inconsistent_security_options_are_a_usage_error_that_contains_no_password(self):
         for arguments, words in (
                 (("--protocol", "SSL"), "--client-files"),
                 (("--protocol", "SASL_PLAINTEXT"), "--user"),

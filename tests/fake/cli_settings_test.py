@@ -41,7 +41,7 @@ class Settings(CliTest):
         referring = self.save("bootstrap.servers=${file:/dev/stdin}\n")
         self.run_cli("topics", "list", "-F", referring, brokers=elsewhere, stdin=self.fake.brokers.encode())
 
-    def test_a_key_in_the_place_of_a_file_is_not_shown_and_its_property_is_named(self):
+    def test_a_private_key_given_instead_of_a_path_is_hidden_and_its_property_is_named(self):
         self.more["KEY"] = PEM
         self.save("security.protocol=SSL\nssl.key.location=${env:KEY}\n")
         for command in (("topics", "list"), ("produce", "t", "-v", "x"), ("consume", "t", "-e"), ("doctor",)):
@@ -58,7 +58,7 @@ class Settings(CliTest):
         self.assertIn("ssl.truststore.certificates", told)
         self.assertNotIn("SESAME", told)
 
-    def test_what_may_be_a_password_is_not_repeated(self):
+    def test_errors_do_not_repeat_text_that_may_be_a_password(self):
         for text in ("sasl.password=\nhunter2-secret\n", "sasl.password=\nmy.hunter2\n",
                      "bootstrap.servers=kafka://alice:hunter2,secret@127.0.0.1:1\n",
                      "metadata.broker.list=alice:hunter2@127.0.0.1:1\n"):
@@ -71,7 +71,7 @@ class Settings(CliTest):
                 self.assertNotIn("hunter2", told)
                 self.assertNotIn("secret", told)
 
-    def test_the_command_line_wins_over_a_file_that_says_the_same_in_other_words(self):
+    def test_the_command_line_overrides_another_form_of_the_same_setting_in_a_file(self):
         secured = cli_test.Fake("--protocol", "SASL_PLAINTEXT", "--user", "alice=sesame")
         self.addCleanup(secured.end)
         module = "org.apache.kafka.common.security.plain.PlainLoginModule"
@@ -88,13 +88,13 @@ class Settings(CliTest):
             with self.subTest(encoding):
                 self.run_cli("topics", "list", "-F", self.save(text.encode(encoding)), brokers=f"127.0.0.1:{unused_port()}")
 
-    def test_a_missing_file_is_named_with_the_property_that_stands_in_the_file(self):
+    def test_a_missing_file_is_reported_with_the_property_name_used_in_the_configuration(self):
         for written in ("ssl.ca.location", "ssl.truststore.location"):
             path = self.save(f"security.protocol=SSL\n{written}=/no/such/file\n")
             _, told = self.run_cli("topics", "list", "-F", path, code=1)
             self.assertRegex(told, rf"{written}\b.*: /no/such/file")
 
-    def test_a_wrong_setting_is_a_misprint_and_a_missing_file_is_none(self):
+    def test_an_invalid_setting_is_a_usage_error_but_a_missing_file_is_not(self):
         for host in ("localhost", "kafka.ssl.invalid"):
             self.run_cli("topics", "list", "-b", host + ":99999", code=2)
         self.more["SSL_CERT_FILE"] = "/no/such/file"

@@ -7,6 +7,7 @@ Usage: cli_terminal_test.py KAFKA_CLI [unittest's own arguments]
 import fcntl
 import os
 import pty
+import re
 import socket
 import socketserver
 import struct
@@ -83,7 +84,7 @@ class Tables(TerminalTest):
         self.assertIn(hosts, self.shown(*arguments, columns=0))
         self.assertIn(hosts, self.out(*arguments).decode())
 
-    def test_headings_are_bold_where_colours_are_welcome(self):
+    def test_headings_are_bold_only_if_the_terminal_allows_styles(self):
         name = self.topic()
         self.assertTrue(self.shown("offsets", name, TERM="xterm").startswith("\x1b[1mtopic"))
         self.assertNotIn("\x1b", self.shown("offsets", name, TERM="xterm", NO_COLOR="1"))
@@ -105,6 +106,10 @@ class Help(TerminalTest):
                 self.assertEqual([line for line in text.splitlines() if len(line) > 80], [])
                 self.assertIn("\nExamples:\n  ", text)
 
+    def test_only_the_main_help_mentions_the_options_of_go_kafka(self):
+        old_option = r"go-kafka| -(brokers|list|query|produce|consume|create|delete|topic|value|key|partition|offset|replica|group)\b"
+        self.assertEqual([words for words in self.commands() if re.search(old_option, self.out(*words, "--help").decode())], [[]])
+
 
 class Progress(TerminalTest):
     def test_progress_stays_on_one_line_of_a_narrow_terminal(self):
@@ -121,7 +126,7 @@ class Progress(TerminalTest):
             shown = self.shown("consume", name, "-e", columns=40, stdout=file)
         self.assertRegex(shown, r"^(\r[^\r\n]{1,39}\x1b\[K)+\n$")
 
-    def test_a_search_shows_how_far_it_is_and_leaves_what_it_finds_alone(self):
+    def test_grep_shows_progress_without_overwriting_its_matches(self):
         name = self.topic()
         self.run_cli("produce", name, stdin=b"".join(b"%d\n" % number for number in range(3000)))
         for more in ((), ("-g", "searching")):
@@ -153,7 +158,7 @@ class Progress(TerminalTest):
             os.close(follower)
             self.assertIn("\x1b[K", self.shown_by(leader))
 
-    def test_quiet_leaves_errors_alone(self):
+    def test_quiet_suppresses_notices_but_not_errors(self):
         name = self.topic()
         self.assertEqual(self.shown("produce", name, "-q", stdin=b"x\ny\n"), "")
         self.assertEqual(self.run_cli("-q", "topics", "create", name + "-2"), (b"", ""))
@@ -186,7 +191,7 @@ class Refusals(TerminalTest):
             for address in addresses:
                 self.assertEqual(told.count(address), 1, told)
 
-    def test_a_command_ends_soon_where_no_kafka_is(self):
+    def test_a_command_fails_quickly_if_the_server_is_not_kafka(self):
         with socketserver.ThreadingTCPServer(("127.0.0.1", 0), WebServer) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             for arguments in (("topics", "list"), ("produce", "a"), ("consume", "a", "-e")):
@@ -196,7 +201,7 @@ class Refusals(TerminalTest):
                 self.assertIn("this is the port of a web server", told)
                 self.assertEqual(told.count("\n"), 1, told)
 
-    def test_a_command_asks_a_silent_server_once(self):
+    def test_a_command_connects_to_a_silent_server_only_once(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             began = time.monotonic()
             _, told = self.run_cli("produce", "a", "-b", f"127.0.0.1:{silent.getsockname()[1]}", stdin=b"1\n", code=1)
@@ -215,7 +220,7 @@ class Refusals(TerminalTest):
         self.assertIn("see whether sasl.oauthbearer.token.endpoint.url is right", told)
         self.assertEqual(told.count("\n"), 1, told)
 
-    def test_a_given_timeout_is_waited_for(self):
+    def test_a_command_keeps_retrying_until_an_explicit_timeout_expires(self):
         address = f"127.0.0.1:{unused_port()}"
         began = time.monotonic()
         _, told = self.run_cli("topics", "list", "-b", address, "--timeout", "3", code=1)
@@ -225,13 +230,13 @@ class Refusals(TerminalTest):
 
 
 class LargeRecords(TerminalTest):
-    def test_a_record_is_as_large_as_its_topic_allows(self):
+    def test_produce_sends_records_up_to_the_size_limit_of_the_topic(self):
         self.run_cli("topics", "create", "large", "--config", "max.message.bytes=10000000")
         _, told = self.run_cli("produce", "large", stdin=b"x" * 9_000_000 + b"\n")
         self.assertIn("1 record", told)
         self.assertEqual(len(self.out("consume", "large", "-e")), 9_000_001)
 
-    def test_a_record_that_is_too_large_is_told_with_its_line_and_the_setting(self):
+    def test_an_oversized_record_is_reported_with_its_line_and_the_setting_to_change(self):
         name = self.topic()
         lines = b"a\n" + b"x" * 9_000_000 + b"\nb\nc\n"
         _, told = self.run_cli("produce", name, "--linger", "0", stdin=lines, code=1)

@@ -272,7 +272,7 @@ class Produce(CliTest):
         began = time.monotonic()
         for words in (("-v", "x"), ()):
             _, told = self.run_cli("produce", name, "-p", "7", *words, stdin=b"x\n", code=1)
-            self.assertIn(f"topic {name} has 1 partition, none with number 7", told)
+            self.assertIn(f"topic {name} has 1 partition, so there is no partition 7", told)
         self.assertLess(time.monotonic() - began, 9)
 
     def test_ctrl_c_ends_after_what_was_read_is_delivered(self):
@@ -438,7 +438,7 @@ class Interruptions(CliTest):
                 process = self.start("consume", name, *more)
                 self.wait_until_full(process.stdout)
                 self.end(process)
-                self.assertIn("nobody read the end of the output", process.stderr.read().decode())
+                self.assertIn("the output is incomplete because its reader stopped reading", process.stderr.read().decode())
 
     def wait_until_full(self, pipe):
         end = time.monotonic() + PATIENCE
@@ -691,7 +691,7 @@ class Endings(CliTest):
                 told = self.run_cli(*words, code=2)[1]
                 self.assertIn("is not a whole number of at least", told)
                 self.assertLess(len(told), 200)
-        self.assertIn("exclude", self.run_cli("produce", "t", "-v", "a:b", "-K", ":", code=2)[1])
+        self.assertIn("cannot be used together", self.run_cli("produce", "t", "-v", "a:b", "-K", ":", code=2)[1])
         self.assertIn("topic", self.run_cli("produce", "", "-v", "a", code=2)[1])
 
     def test_a_full_disk_is_a_failure(self):
@@ -738,7 +738,7 @@ class Terminal(CliTest):
         code, shown = self.on_terminal("topics", "delete", name, typed=b"n\n")
         self.assertEqual(code, 2)
         self.assertIn(f"Delete topic {name}", shown)
-        self.assertIn("nothing was done", shown)
+        self.assertIn("not confirmed; nothing was changed", shown)
         self.assertNotIn("deleted", shown)
         self.assertIn(name, self.out("topics", "list").decode().splitlines())
         code, _ = self.on_terminal("topics", "delete", name, typed=b"y\n")
@@ -803,7 +803,7 @@ class FakeAndDemo(unittest.TestCase):
 
         tell("stop 2", "node 2 is stopped")
         self.assertEqual([is_open(first), is_open(second)], [True, False])
-        tell("halt 2", "neither stop NODE nor start NODE")
+        tell("halt 2", "expected stop NODE or start NODE")
         tell("stop 3", "node 3")
         tell("start 2", "node 2 is running")
         self.assertEqual([is_open(first), is_open(second)], [True, True])

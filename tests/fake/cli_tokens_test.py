@@ -83,13 +83,13 @@ class Tokens(CliTest):
         self.assertNotIn("p@ss", told)
         return told
 
-    def test_a_file_with_a_token_takes_the_place_of_a_provider(self):
+    def test_a_token_file_can_replace_a_token_endpoint(self):
         path = os.path.join(self.folder, "a token")
         Path(path).write_text(self.serve(TokenEndpoint({})).token("me") + "\n", encoding="ascii")
         self.list_topics("file://" + path.replace(" ", "%20"))
         self.assertIn("/nowhere/token cannot be read", self.list_topics("file:///nowhere/token", code=1))
 
-    def test_an_https_provider_is_asked_through_the_proxy_by_its_name(self):
+    def test_an_https_token_endpoint_is_reached_by_name_through_the_proxy(self):
         own = os.path.join(self.folder, "own.pem")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-days", "2",
                         "-subj", "/CN=idp.test", "-addext", "subjectAltName=DNS:idp.test", "-keyout", own, "-out", own + ".crt"],
@@ -117,12 +117,12 @@ class Tokens(CliTest):
         self.variables = {"https_proxy": nobody}
         self.assertIn(f"the proxy {nobody}", self.list_topics(*provider, code=1))
 
-    def test_no_proxy_leads_to_the_provider_itself(self):
+    def test_no_proxy_bypasses_the_proxy_for_the_token_endpoint(self):
         endpoint = self.serve(TokenEndpoint({"me": "hidden"}))
         self.variables = {"http_proxy": f"http://127.0.0.1:{unused_port()}", "no_proxy": "10.0.0.0/8, 127.0.0.0/8"}
         self.list_topics(endpoint.url)
 
-    def test_a_provider_that_is_busy_is_left_alone_until_the_time_that_it_says(self):
+    def test_a_busy_token_endpoint_is_not_retried_before_its_retry_after_time(self):
         asked = []
 
         class Busy(http.server.BaseHTTPRequestHandler):

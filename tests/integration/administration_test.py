@@ -11,7 +11,7 @@ class Administration(ClusterTest):
     def described(self, name):
         return self.tool("topics", "--bootstrap-server", self.brokers, "--describe", "--topic", name).decode()
 
-    def test_configurations(self):
+    def test_topic_configuration_changes_are_visible_to_kafkas_own_tools(self):
         self.create("settings")
         self.run_cli("configs", "set", "settings", "retention.ms=3600000", "--append", "cleanup.policy=compact")
         self.wait_until(lambda: b"retention.ms" in self.out("configs", "get", "settings"), "the change")
@@ -27,7 +27,7 @@ class Administration(ClusterTest):
         _, told = self.run_cli("configs", "set", "settings", "retention.ms=soon", code=1)
         self.assertIn("INVALID_CONFIG" if self.version > (3, 0) else "INVALID_REQUEST", told)
 
-    def test_configurations_of_brokers_and_groups(self):
+    def test_broker_and_group_configurations_can_be_changed_and_read_back(self):
         shown = [json.loads(line) for line in self.out("configs", "get", "broker:1", "--all", "--json").splitlines()]
         keys = {each["key"]: each for each in shown}
         self.assertGreater(len(keys), 150)
@@ -74,7 +74,7 @@ class Administration(ClusterTest):
     def has_new_tools(self):
         return self.version >= (4, 4)
 
-    def test_quotas(self):
+    def test_quotas_that_are_set_are_visible_to_kafkas_own_tools_and_can_be_unset(self):
         self.run_cli("quotas", "set", "user:alice", "producer_byte_rate=1048576", "request_percentage=12.5")
         self.run_cli("quotas", "set", "user:,client-id:import", "consumer_byte_rate=2048")
         self.wait_until(lambda: len(self.out("quotas", "list").splitlines()) == 3, "the quotas")
@@ -90,7 +90,7 @@ class Administration(ClusterTest):
         _, told = self.run_cli("quotas", "set", "user:alice", "speed=1", code=1)
         self.assertIn("INVALID_REQUEST", told)
 
-    def test_users(self):
+    def test_a_scram_user_that_is_set_is_visible_to_kafkas_own_tools(self):
         if self.version < (3, 5):
             return  # without ZooKeeper, brokers store passwords since then
         self.run_cli("users", "set", "carol", "--password-file", "-", "--iterations", "4096", stdin=b"a new secret\n")
@@ -103,7 +103,7 @@ class Administration(ClusterTest):
         _, told = self.run_cli("users", "delete", "carol", "--yes", code=1)
         self.assertIn("RESOURCE_NOT_FOUND", told)
 
-    def test_the_cluster_and_its_disks(self):
+    def test_cluster_and_disk_descriptions_agree_with_kafkas_own_tools(self):
         self.create("stored", partitions=2)
         self.run_cli("produce", "stored", "-p", "1", stdin=b"line\n" * 1000)
         disks = [json.loads(line) for line in self.out("cluster", "disks", "--json").splitlines()]
@@ -127,18 +127,18 @@ class Administration(ClusterTest):
                                "--status").decode()
             self.assertRegex(quorum, rf"LeaderId:\s+{leader.split()[0].decode()}\b")
 
-    def test_replicas(self):
+    def test_reassign_accepts_the_current_replicas_and_rejects_an_unknown_broker(self):
         self.create("moves", partitions=2)
         _, told = self.run_cli("reassign", "plan", "moves", code=1)
-        self.assertIn("nothing has to move", told)
+        self.assertIn("no replicas need to move", told)
         plan = b'{"version":1,"partitions":[{"topic":"moves","partition":0,"replicas":[1]}]}'
         self.run_cli("reassign", "start", "-", "--yes", stdin=plan)
-        self.assertEqual(self.run_cli("reassign", "status")[1], "nothing is moving\n")
+        self.assertEqual(self.run_cli("reassign", "status")[1], "no reassignments in progress\n")
         _, told = self.run_cli("reassign", "start", "-", "--yes", stdin=plan.replace(b"[1]", b"[7]"), code=1)
         self.assertIn("INVALID_REPLICA_ASSIGNMENT", told)
         self.assertEqual(self.out("cluster", "elect-leaders", "moves"), b"")
 
-    def test_transactions(self):
+    def test_an_open_transaction_is_listed_described_and_aborted(self):
         if self.version < (3, 0):
             return
         self.create("opened")

@@ -73,7 +73,7 @@ class Security(ClusterTest):
 
     # --- what works -----------------------------------------------------------------------------------------------------
 
-    def test_each_protocol_and_login_does_everything_in_both_spellings(self):
+    def test_every_protocol_and_mechanism_works_with_java_and_librdkafka_property_names(self):
         files = sorted([*self.clients.glob("*.*"), *self.clients.glob("odd/*.*")])
         self.assertEqual(len(files), 2 * (2 + 2 * 8))
         with ThreadPoolExecutor(6) as several:
@@ -95,7 +95,7 @@ class Security(ClusterTest):
                 return arguments, done
         return None
 
-    def test_a_new_user_logs_in_and_gets_rights(self):
+    def test_a_new_user_authenticates_and_is_granted_permissions(self):
         """What kafka-cli grants is what the broker then allows, and what Kafka's own tool lists."""
         admin = self.clients / "sasl_ssl-scram-sha-512.properties"
         done = self.run_with(admin, "users", "set", "dave", "--password-file", "-", stdin=b"dave's secret\n")
@@ -136,7 +136,7 @@ class Security(ClusterTest):
             with self.subTest(name):
                 self.assert_refused(file, pattern)
 
-    def test_certificates_that_are_wrong_are_told_by_their_fault(self):
+    def test_invalid_certificates_are_reported_with_their_cause(self):
         wrong = self.clients / "wrong"
         self.assert_all_refused({
             "expired": (wrong / "expired.conf", r"expired.*2021"),
@@ -153,7 +153,7 @@ class Security(ClusterTest):
             "key store's password": (self.changed("mtls.properties", ssl_keystore_password="wrong"), r"ssl\.keystore\.password"),
         })
 
-    def test_logins_that_are_wrong_are_told_by_their_fault(self):
+    def test_failed_authentication_is_reported_with_its_cause(self):
         self.assert_all_refused({
             "password, PLAIN": (self.changed("sasl_ssl-plain.conf", sasl_password="wrong"), r"login of alice.*invalid username or password"),
             "password, SCRAM": (self.changed("sasl_plaintext-scram-sha-256.conf", sasl_password="wrong"), r"login of alice.*invalid credentials"),
@@ -164,7 +164,7 @@ class Security(ClusterTest):
         self.assertEqual((code, complaints.count(b"\n")), (2, 1), "a misprint, which no broker needs to be asked about")
         self.assertRegex(complaints, rb"sasl\.mechanism.*PLAIN.*SCRAM-SHA-512")
 
-    def test_protocols_that_do_not_fit_the_port_are_told(self):
+    def test_a_protocol_that_does_not_match_the_port_is_reported(self):
         def at(listener, **changes):
             return {"bootstrap_servers": settings_in(self.clients / listener)["bootstrap.servers"], **changes}
 
@@ -178,7 +178,7 @@ class Security(ClusterTest):
             "login at TLS": (self.changed("sasl_ssl-plain.conf", **at("ssl.conf")), r"SASL|login"),
         })
 
-    def test_the_doctor_names_the_step_that_fails_and_what_mends_it(self):
+    def test_doctor_names_the_failing_step_and_its_fix(self):
         wrong, mtls = self.clients / "wrong", settings_in(self.clients / "mtls.conf")["bootstrap.servers"]
         for name, file, step, mend in (
                 ("expired", wrong / "expired.conf", "tls", "renewed"),
@@ -200,7 +200,7 @@ class Security(ClusterTest):
         self.assertEqual([each["step"] for each in found], ["name", "tcp", "tls", "certificate", "certificate", "api_versions",
                                                             "login", "metadata", "group"])
 
-    def test_tokens_that_are_not_to_be_had_are_told(self):
+    def test_a_failure_to_get_a_token_is_reported(self):
         def asking(url, **changes):
             return self.changed("sasl_ssl-oauthbearer.conf", sasl_oauthbearer_token_endpoint_url=url, **changes)
 
@@ -219,7 +219,7 @@ class Security(ClusterTest):
 
     # --- what lasts -----------------------------------------------------------------------------------------------------
 
-    def test_logins_are_renewed_under_load_without_another_connection(self):
+    def test_reauthentication_under_load_keeps_the_same_connections(self):
         rate, seconds = 200, 2.5 * LOGIN_SECONDS
         count = int(rate * seconds)
         files = [self.clients / "sasl_plaintext-scram-sha-512.conf", self.clients / "sasl_ssl-oauthbearer.conf"]

@@ -96,14 +96,14 @@ class ShareTest(ChaosTest):
 
 
 class Sharing(ShareTest):
-    def test_decisions_end_records_as_they_say_and_failures_become_dead_letters(self):
+    def test_acknowledgements_take_effect_and_failed_records_reach_the_dead_letter_topic(self):
         has_letters = self.version >= (4, 4)
         letters = ("errors.deadletterqueue.topic.name=dlq.share", "errors.deadletterqueue.copy.record.enable=true") if has_letters else ()
         self.queue("pattern", 8, "share.delivery.count.limit=3", *letters)
         if has_letters:
             self.assertIn("dlq.share does not exist", self.doctor(code=1))
             self.create("dlq.share", "errors.deadletterqueue.group.enable=true")
-            self.assertIn("dead letters go to dlq.share", self.doctor())
+            self.assertIn("failed records go to the dead-letter topic dlq.share", self.doctor())
         worker = self.worker("--acknowledgement-mode", "sync", "--ack-pattern", "renew,accept,release,reject", "--max-messages", "14")
         self.assertEqual(worker.finish()[0], 0)
         self.assertEqual([deliveries(worker)[0, offset] for offset in range(8)], [2, 1, 3, 1] * 2)
@@ -124,9 +124,9 @@ class Sharing(ShareTest):
         self.assertEqual(self.lag(), 2)
         self.run_cli("groups", "delete-offsets", self.name, "-t", f"{self.name}:0", "--yes", code=1)
         self.run_cli("groups", "delete-offsets", self.name, "-t", self.name, "--yes")
-        self.assertIn("its lag is not known", self.run_cli("groups", "lag", self.name)[1])
+        self.assertIn("its lag is unknown", self.run_cli("groups", "lag", self.name)[1])
         self.run_cli("configs", "set", f"group:{self.name}", "share.auto.offset.reset=latest")
-        self.assertIn("starts at latest", self.doctor())
+        self.assertIn("starts at the latest offset", self.doctor())
         self.run_cli("groups", "delete", self.name, "--yes")
         self.run_cli("consume", self.name, "-g", self.name, "-e")
         self.assertIn("is not a share group", self.run_cli("consume", self.name, "--share-group", self.name, code=1)[1])
@@ -144,7 +144,7 @@ class Sharing(ShareTest):
         holder.kill()
         self.wait_until(lambda: len(deliveries(worker)) == 201, "the rest")
 
-    def test_a_member_that_stands_still_loses_its_record_and_hears_of_it(self):
+    def test_a_stalled_member_loses_its_record_and_reports_the_expired_lock(self):
         self.queue("stopped", 0, "share.record.lock.duration.ms=2000")
         holder = self.holder()
         holder.send_signal(signal.SIGSTOP)
@@ -176,7 +176,7 @@ class Sharing(ShareTest):
             workers.append(self.worker("-X", "share.acquire.mode=record_limit", "-X", "max.poll.records=100"))
         self.judge(load, workers)
 
-    def test_workers_go_on_while_their_connections_are_cut(self):
+    def test_workers_continue_while_their_connections_are_cut(self):
         self.queue("cut", 0, "share.record.lock.duration.ms=3000", "share.delivery.count.limit=10", partitions=3)
         load = self.start_verifiable(self.name, 500, repeating_keys=50)
         workers = [self.worker("--acknowledgement-mode", mode) for mode in ("auto", "sync", "async")]
@@ -196,7 +196,7 @@ class SharingOnNodes(ShareTest):
                                                           "default.replication.factor=3"))
         super().setUpClass()
 
-    def test_workers_go_on_while_brokers_are_killed_and_paused_and_partitions_move(self):
+    def test_workers_continue_while_brokers_are_killed_and_paused_and_partitions_move(self):
         self.queue("nodes", 0, "share.record.lock.duration.ms=5000", "share.delivery.count.limit=10", partitions=3)
         load = self.start_verifiable(self.name, 500, repeating_keys=50)
         workers = [self.worker("--acknowledgement-mode", mode) for mode in ("auto", "sync")]

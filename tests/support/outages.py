@@ -3,7 +3,7 @@
 
 import re
 
-_OUTAGE = re.compile(r"kafka-cli: [\w-]+: brokers are (out of reach|back after)\b.*\n")
+_OUTAGE = re.compile(r"kafka-cli: [\w-]+: brokers are (unreachable|available again after)\b.*\n")
 
 
 def complaints(told: bytes) -> str:

@@ -47,7 +47,7 @@ std::vector<std::string_view> split(std::string_view line) {
 std::int16_t parse_int16(std::string_view text, const char* what) {
   std::int16_t value = 0;
   const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc() || end != text.data() + text.size()) throw refused(std::string(what) + " is no int16");
+  if (failure != std::errc() || end != text.data() + text.size()) throw refused(std::string(what) + " is not an int16");
   return value;
 }
 
@@ -83,14 +83,14 @@ subject parse_subject(const std::vector<std::string_view>& columns) {
     out.version_leads = true;
   } else {
     const api_spec* api = find_api(static_cast<api_key>(key));
-    if (!api) throw refused("an API that is not spoken");
-    if (!api->versions.contains(out.version)) throw refused("a version that is not spoken");
+    if (!api) throw refused("unsupported API");
+    if (!api->versions.contains(out.version)) throw refused("unsupported version");
     if (kind == "header") {
       out.type = name == "RequestHeader" || name == "ResponseHeader" ? find_message(name) : nullptr;
       out.version = name == "RequestHeader" ? api->request_header_version(out.version)
                                             : api->response_header_version(out.version);
     } else if (name != to_string(api->key)) {
-      throw refused("the API has another name");
+      throw refused("the name does not match the API key");
     } else if (kind == "request") {
       out.type = find_request(api->key);
     } else if (kind == "response") {

@@ -73,7 +73,7 @@ const json_value* json_reader::enter(const char* name, const protocol::field_spe
 
 const json_value::array* json_reader::elements(const json_value& node) {
   const auto* list = node.get_if<json_value::array>();
-  if (!list) fail("is no array");
+  if (!list) fail("is not an array");
   return list;
 }
 
@@ -82,12 +82,12 @@ std::int64_t json_reader::integer(const json_value& node, std::int64_t min, std:
   std::int64_t value = 0;
   if (!number || !number->is_integer() ||
       std::from_chars(number->text.data(), number->text.data() + number->text.size(), value).ec != std::errc()) {
-    fail("is no integer that fits");
+    fail("is not an integer in range");
     return 0;
   }
   // Kafka's converter reads a byte from 128 to 256 as that less 128, wrapped.
   if (max == INT8_MAX && value > INT8_MAX && value <= 256) return static_cast<std::int8_t>(value - 128);
-  if (value < min || value > max) fail("is no integer that fits");
+  if (value < min || value > max) fail("is not an integer in range");
   return value;
 }
 
@@ -109,27 +109,27 @@ void json_reader::unknown_fields(protocol::tagged_fields& out) {
 
 void json_reader::read(bool& value, const json_value& node) {
   const auto* truth = node.get_if<bool>();
-  if (!truth) return fail("is no boolean");
+  if (!truth) return fail("is not a boolean");
   value = *truth;
 }
 
 void json_reader::read(double& value, const json_value& node) {
   const auto* number = node.get_if<json_value::number>();
   // Kafka's converter takes no integer here.
-  if (!number || number->is_integer()) return fail("is no floating-point number");
+  if (!number || number->is_integer()) return fail("is not a floating-point number");
   value = std::strtod(number->text.c_str(), nullptr);
 }
 
 void json_reader::read(std::string& value, const json_value& node) {
   const auto* text = node.get_if<std::string>();
-  if (!text) return fail("is no string");
+  if (!text) return fail("is not a string");
   value = protocol::replace_malformed_utf8(*text);
 }
 
 void json_reader::read(shared_bytes& value, const json_value& node) {
   const auto* text = node.get_if<std::string>();
   std::string bytes;
-  if (!text || !read_base64(*text, bytes)) return fail("is no base64");
+  if (!text || !read_base64(*text, bytes)) return fail("is not valid base64");
   value = shared_bytes::copy_of(std::string_view(bytes));
 }
 
@@ -138,7 +138,7 @@ void json_reader::read(uuid& value, const json_value& node) {
   std::string_view digits = text ? std::string_view(*text) : std::string_view();
   if (digits.size() == 24 && digits.ends_with("==")) digits.remove_suffix(2);
   const auto parsed = uuid::parse(digits);
-  if (!parsed) return fail("is no uuid");
+  if (!parsed) return fail("is not a UUID");
   value = *parsed;
 }
 

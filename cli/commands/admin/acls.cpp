@@ -16,7 +16,8 @@ namespace kafka::cli {
 namespace {
 
 constexpr const char* acl_resource_doc =
-    "A topic, or group:NAME, transactional-id:NAME, user:NAME, cluster; NAME* for all names that begin so, * for all";
+    "TOPIC, group:NAME, transactional-id:NAME, user:NAME or cluster. Use NAME* to match a prefix and * to "
+    "match all names";
 
 /// The part of a rule, or of a filter, that a word such as `group:billing*` stands for.
 struct acl_place {
@@ -34,10 +35,10 @@ acl_place acl_place_of(const std::string& text) {
   if (colon != std::string::npos) {
     const auto type = parse_acl_resource(text.substr(0, colon));
     if (!type || *type == acl_resource::any || *type == acl_resource::unknown)
-      throw usage_error("\"" + text + "\" is not " + acl_resource_doc);
+      throw usage_error("\"" + text + "\" is not valid; expected " + acl_resource_doc);
     out.type = *type;
   }
-  if (out.name.empty()) throw usage_error("\"" + text + "\" has no name");
+  if (out.name.empty()) throw usage_error("\"" + text + "\" is missing a name");
   if (out.name.size() > 1 && out.name.ends_with('*')) {
     out.pattern = acl_pattern::prefixed;
     out.name.pop_back();
@@ -47,7 +48,7 @@ acl_place acl_place_of(const std::string& text) {
 
 /// `alice` means `User:alice`.
 std::string principal_of(const std::string& text) {
-  if (text.empty()) throw usage_error("a principal without a name");
+  if (text.empty()) throw usage_error("the principal is empty");
   return text.find(':') == std::string::npos ? "User:" + text : text;
 }
 
@@ -60,8 +61,8 @@ std::vector<acl_operation> acl_operations_of(const std::string& words) {
     const auto read = parse_acl_operation(word);
     if (!read || *read == acl_operation::any || *read == acl_operation::unknown) {
       throw usage_error("\"" + word +
-                        "\" is no operation: all, read, write, create, delete, alter, describe, cluster-action, "
-                        "describe-configs, alter-configs, idempotent-write");
+                        "\" is not an operation; expected one of: all, read, write, create, delete, alter, describe, "
+                        "cluster-action, describe-configs, alter-configs, idempotent-write");
     }
     out.push_back(*read);
   }
@@ -139,14 +140,15 @@ void delete_acls(const acls_filter_options& options, context& work) {
   const std::vector<acl_filter> filters = acl_filters_of(options);
   const bool is_general =
       options.resources.empty() && !options.principal && !options.host && options.operations.empty();
-  if (is_general && !options.all) throw usage_error("acls delete wants resources, --principal, --host, or --all");
+  if (is_general && !options.all)
+    throw usage_error("acls delete requires a resource, --principal, --host, --operation or --all");
   const auto remove = [&](context&) {
     admin_session admin(options.cluster, work.interrupted);
     const std::vector<acl_binding> rules = matching_rules(admin, filters);
     show_rules(rules, options.json, work);
     work.out.flush();
     if (options.dry_run || rules.empty()) {
-      notice(rules.empty() ? "no rule matches" : "nothing was deleted: these rules match");
+      notice(rules.empty() ? "no rule matches" : "dry run: these rules would be deleted");
       return;
     }
     const std::string what = std::to_string(rules.size()) + " rule(s)";
@@ -188,7 +190,7 @@ void add_acls(const acls_add_options& options, context& work) {
   }
   if (options.dry_run) {
     show_rules(rules, false, work);
-    notice("nothing was added: these would be the rules");
+    notice("dry run: these rules would be added");
     return;
   }
   admin_session admin(options.cluster, work.interrupted);
@@ -210,39 +212,42 @@ constexpr const char* acls_examples =
 
 void declare_filter(const command& of, const shared_options<acls_filter_options>& options) {
   of.add("RESOURCE", options->resources, acl_resource_doc);
-  of.add("--principal", options->principal, "Only rules for this one: alice, or User:alice");
-  of.add("--host", options->host, "Only rules for this address, or for *");
-  of.add("--operation", options->operations, "Only these, such as read,write");
-  of.flag("--matching", options->matching, "Also rules for patterns that the names match");
-  of.flag("--json", options->json, "A JSON object a line");
+  of.add("--principal", options->principal, "Match only rules for this principal, such as alice or User:alice");
+  of.add("--host", options->host, "Match only rules for this host: an IP address or *");
+  of.add("--operation", options->operations, "Match only rules for these operations, such as read,write");
+  of.flag("--matching", options->matching, "Also match prefix and wildcard rules that apply to the resources");
+  of.flag("--json", options->json, "Print one JSON object per line");
 }
 
 }  // namespace
 
 void declare_acls(command_set& program) {
-  program.add_family("acls", "Show and change who may do what", acls_examples);
+  program.add_family("acls", "List, add and delete access control rules (ACLs)", acls_examples);
   const shared_options<acls_filter_options> shown;
   const command list = program.add(
-      "acls list", "Print a line a rule: permission, principal, host, operation, type, pattern, name", acls_examples);
+      "acls list",
+      "List access control rules. Columns: permission, principal, host, operation, resource type, pattern type, name.",
+      acls_examples);
   declare_filter(list, shown);
   list.runs(list_acls, shown);
 
   const shared_options<acls_add_options> added;
-  const command add = program.add("acls add", "Allow or forbid something", acls_examples);
-  add.add("PRINCIPAL", added->principal, "alice, or User:alice; User:* is everybody").required();
-  add.add("OPERATION", added->operations, "all, read, write, describe, ...; several with commas").required();
+  const command add = program.add("acls add", "Add rules that allow or deny operations", acls_examples);
+  add.add("PRINCIPAL", added->principal, "Principal, such as alice or User:alice. User:* matches all users.")
+      .required();
+  add.add("OPERATION", added->operations, "Comma-separated operations: all, read, write, describe, ...").required();
   add.add("RESOURCE", added->resources, acl_resource_doc).required();
-  add.add("--host", added->host, "Only from this address");
-  add.flag("--deny", added->deny, "Forbid; that wins over every permission");
-  add.flag("--dry-run", added->dry_run, "Only show the rules");
+  add.add("--host", added->host, "Apply the rules only to clients at this IP address");
+  add.flag("--deny", added->deny, "Deny the operations. Deny rules override allow rules.");
+  add.flag("--dry-run", added->dry_run, "Print the rules without adding them");
   add.runs(add_acls, added);
 
   const shared_options<acls_filter_options> deleted;
-  const command remove = program.add("acls delete", "Delete the rules that match, and print them", acls_examples);
+  const command remove = program.add("acls delete", "Delete the matching rules and print them", acls_examples);
   declare_filter(remove, deleted);
-  remove.flag("--all", deleted->all, "All rules there are");
-  remove.flag("--dry-run", deleted->dry_run, "Only show them");
-  remove.flag("--yes", deleted->yes, "Do not ask");
+  remove.flag("--all", deleted->all, "Delete all rules if no filter is given");
+  remove.flag("--dry-run", deleted->dry_run, "Print the matching rules without deleting them");
+  remove.flag("--yes", deleted->yes, "Do not ask for confirmation");
   remove.runs(delete_acls, deleted);
 }
 

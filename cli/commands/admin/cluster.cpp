@@ -30,7 +30,8 @@ error find_controller(admin_session& admin, cluster_description& of) {
   // With ZooKeeper, brokers do know it.
   if (failure == client_errc::unsupported_version) return {};
   of.controller = failure ? -1 : quorum.leader;
-  if (!failure && quorum.leader < 0) failure = {broker_errc::leader_not_available, "the controllers have no leader"};
+  if (!failure && quorum.leader < 0)
+    failure = {broker_errc::leader_not_available, "the controller quorum has no leader"};
   return failure;
 }
 
@@ -64,7 +65,7 @@ void describe_cluster(const cluster_show_options& options, context& work) {
     append_json_cluster(out, cluster, no_controller);
   } else {
     notice("cluster " + cluster.cluster_id + ", controller " +
-           (may_not_ask     ? "unknown: this user may not describe the cluster"
+           (may_not_ask     ? "unknown: this user is not authorized to describe the cluster"
             : no_controller ? "unknown"
                             : std::to_string(cluster.controller)));
     append_heading(out, {"broker", "address", "rack"});
@@ -172,10 +173,10 @@ void elect_unclean(admin_session& admin, const cluster_elect_options& options, c
   const std::vector<topic_partition> partitions = partitions_of(admin, chosen);
   std::vector<topic_partition> unled;
   for (const auto& [where, why] : without_leader(admin, {partitions.begin(), partitions.end()})) unled.push_back(where);
-  const std::string what = "make replicas leaders that are behind" +
-                           (unled.empty() ? ", if a partition had no leader; " : ", of " + text_of(unled) + "; ") +
-                           "their missing records are lost";
-  if (!options.yes) confirm("Really " + what + "?", "this would " + what, work.interrupted);
+  const std::string what = "out-of-sync replicas as leaders of " +
+                           (unled.empty() ? "any partitions without a leader" : text_of(unled)) +
+                           " and lose the records that they are missing";
+  if (!options.yes) confirm("Elect " + what + "?", "this would elect " + what, work.interrupted);
   if (unled.empty()) return notice("every partition has a leader");
   elect(admin, election::unclean, unled, work);
 }
@@ -192,39 +193,44 @@ constexpr const char* cluster_examples =
     "Examples:\n"
     "  kafka-cli cluster describe\n"
     "  kafka-cli cluster disks --json\n"
-    "  kafka-cli cluster quorum                        the controllers, and how far each is\n"
-    "  kafka-cli cluster elect-leaders orders          after a restart: back to the preferred leaders\n";
+    "  kafka-cli cluster quorum  the controllers and their lag\n"
+    "  kafka-cli cluster elect-leaders orders  restore the preferred leaders\n";
 
 }  // namespace
 
 void declare_cluster(command_set& program) {
-  program.add_family("cluster", "Show brokers, controllers, features and disks; elect leaders", cluster_examples);
+  program.add_family("cluster", "Show brokers, controllers, features and disks, and elect leaders", cluster_examples);
   const auto declare = [&](const char* words, const char* doc, void (*work)(const cluster_show_options&, context&)) {
     const shared_options<cluster_show_options> options;
     const command show = program.add(words, doc, cluster_examples);
     show.flag("--json", options->json, "JSON");
     show.runs(work, options);
   };
-  declare("cluster describe", "Print a line a broker: id, address, rack", describe_cluster);
-  declare("cluster quorum", "Print a line a controller or observer: node, role, end of its log, lag, when it had all",
+  declare("cluster describe", "List the brokers. Columns: ID, address, rack.", describe_cluster);
+  declare("cluster quorum",
+          "List the controllers and observers of the metadata quorum. Columns: node, role, log end offset, lag, "
+          "time last caught up.",
           show_quorum);
 
   const shared_options<cluster_disks_options> disks;
   const command list = program.add(
-      "cluster disks", "Print a line a log directory: broker, path, replicas, their bytes, free and total bytes",
+      "cluster disks",
+      "List the log directories. Columns: broker, path, number of replicas, bytes used, bytes free, total bytes.",
       cluster_examples);
-  list.repeatable("--broker", disks->brokers, "Only this one; may be repeated");
-  list.flag("--replicas", disks->replicas, "A line a replica: broker, path, topic, partition, bytes, lag");
-  list.flag("--json", disks->json, "A JSON object a line");
+  list.repeatable("--broker", disks->brokers, "Show only this broker (repeatable)");
+  list.flag("--replicas", disks->replicas, "Print one line per replica: broker, path, topic, partition, bytes, lag");
+  list.flag("--json", disks->json, "Print one JSON object per line");
   list.runs(list_disks, disks);
 
   const shared_options<cluster_elect_options> elected;
   const command elections = program.add(
-      "cluster elect-leaders", "Make preferred replicas leaders again, and print the partitions with a new leader",
+      "cluster elect-leaders", "Elect the preferred replicas as leaders, and print the partitions whose leader changed",
       cluster_examples);
-  elections.add("TOPIC,-t,--topic", elected->topics, "TOPIC, or some partitions of it, TOPIC:0,2 (default: all)");
-  elections.flag("--unclean", elected->unclean, "For partitions without a leader: any replica that is alive");
-  elections.flag("--yes", elected->yes, "Do not ask");
+  elections.add("TOPIC,-t,--topic", elected->topics,
+                "Topics, optionally with partitions, such as orders:0,2 (default: all)");
+  elections.flag("--unclean", elected->unclean,
+                 "For partitions without a leader, elect any available replica. This may lose records.");
+  elections.flag("--yes", elected->yes, "Do not ask for confirmation");
   elections.runs(on_named_cluster<elect_leaders>, elected);
 }
 

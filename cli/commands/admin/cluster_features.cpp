@@ -58,14 +58,14 @@ void set_features(const features_set_options& options, context& work) {
   for (const std::string& each : options.levels) updates.push_back(update_of(each, options));
   const auto update = [&](context& with) {
     if (options.unsafe && !options.dry_run && !options.yes) {
-      confirm("Really downgrade, and lose metadata that the lower level cannot hold?", "this may lose metadata",
+      confirm("Downgrade, and lose any metadata that the lower level does not support?", "this may lose metadata",
               with.interrupted);
     }
     admin_session admin(options.cluster, with.interrupted);
     failures wrong;
     for (const feature_result& one : admin->update_features(updates, options.dry_run)) {
       if (wrong.passes(one.failure))
-        notice(options.dry_run ? "the cluster would take this for " + one.name + "; nothing was changed"
+        notice(options.dry_run ? "the cluster would accept this change for " + one.name + "; nothing was changed"
                                : "changed " + one.name);
     }
     wrong.end(with.out);
@@ -79,26 +79,27 @@ constexpr const char* features_examples =
     "  kafka-cli cluster features\n"
     "  kafka-cli cluster set-features transaction.version=2\n"
     "  kafka-cli cluster set-features group.version=0 --downgrade --dry-run\n"
-    "A level is for all brokers together. 0 switches a feature off.\n";
+    "A feature level applies to the whole cluster. Level 0 disables the feature.\n";
 
 }  // namespace
 
 void declare_cluster_features(command_set& program) {
   const shared_options<features_show_options> shown;
-  const command list = program.add("cluster features",
-                                   "Print a line a feature: name, level in force, lowest and highest supported level",
-                                   features_examples);
+  const command list =
+      program.add("cluster features",
+                  "List the cluster's features. Columns: name, current level, lowest and highest supported level.",
+                  features_examples);
   list.flag("--json", shown->json, "JSON");
   list.runs(list_features, shown);
 
   const shared_options<features_set_options> set;
   const command change =
-      program.add("cluster set-features", "Set the levels of features for the whole cluster", features_examples);
+      program.add("cluster set-features", "Set feature levels for the whole cluster", features_examples);
   change.add("FEATURE", set->levels, "NAME=LEVEL").required();
-  change.flag("--downgrade", set->downgrade, "To lower levels, if that loses nothing");
-  change.flag("--unsafe-downgrade", set->unsafe, "To lower levels, even if that loses metadata");
-  change.flag("--dry-run", set->dry_run, "Only ask whether the cluster would take it");
-  change.flag("--yes", set->yes, "Do not ask");
+  change.flag("--downgrade", set->downgrade, "Allow a downgrade if it loses no metadata");
+  change.flag("--unsafe-downgrade", set->unsafe, "Allow a downgrade even if it loses metadata");
+  change.flag("--dry-run", set->dry_run, "Validate the change without applying it");
+  change.flag("--yes", set->yes, "Do not ask for confirmation");
   change.runs(set_features, set);
 }
 

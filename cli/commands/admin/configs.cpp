@@ -18,7 +18,7 @@ namespace kafka::cli {
 namespace {
 
 constexpr const char* resource_doc =
-    "A topic, or broker:1, broker: (the default of all brokers), logger:1, group:NAME, metrics:NAME";
+    "TOPIC, broker:ID, broker: (defaults for all brokers), logger:ID, group:NAME or metrics:NAME";
 
 /// Topic names have no colon.
 config_resource resource_of(const std::string& text) {
@@ -31,7 +31,7 @@ config_resource resource_of(const std::string& text) {
   for (const auto& [prefix, type] : prefixes) {
     if (text.starts_with(prefix)) return {type, text.substr(prefix.size())};
   }
-  if (text.find(':') != std::string::npos) throw usage_error("\"" + text + "\" is not " + resource_doc);
+  if (text.find(':') != std::string::npos) throw usage_error("\"" + text + "\" is not valid; expected " + resource_doc);
   return {kind::topic, text};
 }
 
@@ -113,7 +113,7 @@ void apply(const configs_change_options& options, std::vector<config_change> cha
   const auto alter = [&](context&) {
     admin_session admin(options.cluster, work.interrupted);
     throw_failure(admin->alter_configs({{resource, changes}}, options.dry_run));
-    notice(options.dry_run ? to_string(resource) + " would take this; nothing was changed"
+    notice(options.dry_run ? to_string(resource) + " would accept this change; nothing was changed"
                            : "changed " + to_string(resource));
   };
   if (options.dry_run) return alter(work);
@@ -127,7 +127,7 @@ void set_configs(const configs_change_options& options, context& work) {
   for (const std::string& each : options.changes) changes.push_back(change_of(each, operation::set));
   for (const std::string& each : options.appended) changes.push_back(change_of(each, operation::append));
   for (const std::string& each : options.subtracted) changes.push_back(change_of(each, operation::subtract));
-  if (changes.empty()) throw usage_error("configs set wants KEY=VALUE, --append or --subtract");
+  if (changes.empty()) throw usage_error("configs set requires KEY=VALUE, --append or --subtract");
   apply(options, std::move(changes), work);
 }
 
@@ -165,11 +165,11 @@ void diff_configs(const configs_diff_options& options, context& work) {
 
 constexpr const char* configs_examples =
     "Examples:\n"
-    "  kafka-cli configs get orders                                what was set for a topic\n"
+    "  kafka-cli configs get orders  settings that were set on the topic\n"
     "  kafka-cli configs get broker:1 --all --json\n"
     "  kafka-cli configs set orders retention.ms=7d cleanup.policy=compact\n"
     "  kafka-cli configs set orders --append cleanup.policy=delete\n"
-    "  kafka-cli configs unset orders retention.ms                 back to the default\n"
+    "  kafka-cli configs unset orders retention.ms  restore the default\n"
     "  kafka-cli configs diff orders payments\n";
 
 void declare_change(command_set& program, const char* words, const char* doc, bool unsets,
@@ -177,39 +177,43 @@ void declare_change(command_set& program, const char* words, const char* doc, bo
   const shared_options<configs_change_options> options;
   const command change = program.add(words, doc, configs_examples);
   change.add("RESOURCE,-t,--topic", options->resource, resource_doc).required();
-  const option changes = change.add(unsets ? "KEY" : "SETTING", options->changes,
-                                    unsets ? "The keys" : "KEY=VALUE; for *.ms also times such as 7d");
+  const option changes = change.add(
+      unsets ? "KEY" : "SETTING", options->changes,
+      unsets ? "Keys to remove" : "Settings, as KEY=VALUE. Keys ending in .ms also accept durations such as 7d.");
   if (unsets) {
     changes.required();
   } else {
-    change.repeatable("--append", options->appended, "KEY=VALUE: adds an element to a list");
-    change.repeatable("--subtract", options->subtracted, "KEY=VALUE: removes an element from a list");
+    change.repeatable("--append", options->appended, "Add an element to a list setting, as KEY=VALUE");
+    change.repeatable("--subtract", options->subtracted, "Remove an element from a list setting, as KEY=VALUE");
   }
-  change.flag("--dry-run", options->dry_run, "Only ask whether the cluster would take it");
+  change.flag("--dry-run", options->dry_run, "Validate the change without applying it");
   change.runs(work, options);
 }
 
 }  // namespace
 
 void declare_configs(command_set& program) {
-  program.add_family("configs", "Show and change configurations of topics, brokers and groups", configs_examples);
+  program.add_family("configs", "Show and change the configuration of topics, brokers and groups", configs_examples);
   const shared_options<configs_get_options> shown;
   const command get = program.add(
-      "configs get", "Print a line a key: resource, key, value and where the value comes from", configs_examples);
+      "configs get", "Show the configuration of resources. Columns: resource, key, value, source of the value.",
+      configs_examples);
   get.add("RESOURCE,-t,--topic", shown->resources, resource_doc).required();
-  get.flag("-a,--all", shown->all, "Also keys that have their default value");
-  get.repeatable("-k,--key", shown->keys, "Only this key; may be repeated");
-  get.flag("--json", shown->json, "A JSON object a line");
+  get.flag("-a,--all", shown->all, "Include inherited and default values");
+  get.repeatable("-k,--key", shown->keys, "Show only this key (repeatable)");
+  get.flag("--json", shown->json, "Print one JSON object per line");
   get.runs(get_configs, shown);
 
-  declare_change(program, "configs set", "Set keys and leave all others as they are", false, set_configs);
-  declare_change(program, "configs unset", "Give keys back their default values", true, unset_configs);
+  declare_change(program, "configs set", "Set configuration keys, leaving all other keys unchanged", false,
+                 set_configs);
+  declare_change(program, "configs unset", "Restore the default values of configuration keys", true, unset_configs);
 
   const shared_options<configs_diff_options> compared;
-  const command diff = program.add("configs diff", "Print the keys in which two resources differ", configs_examples);
+  const command diff =
+      program.add("configs diff", "Show the keys whose values differ between two resources", configs_examples);
   diff.add("LEFT", compared->left, resource_doc).required();
-  diff.add("RIGHT", compared->right, "The other one").required();
-  diff.flag("--json", compared->json, "A JSON object a line");
+  diff.add("RIGHT", compared->right, "The resource to compare it with").required();
+  diff.flag("--json", compared->json, "Print one JSON object per line");
   diff.runs(diff_configs, compared);
 }
 

@@ -16,9 +16,7 @@ namespace kafka::cli {
 namespace {
 
 constexpr const char* entity_doc =
-    "user:NAME, client-id:NAME, both with a comma between, or ip:ADDRESS; without a name all that have no quota of "
-    "their "
-    "own";
+    "user:NAME, client-id:NAME, user:NAME,client-id:NAME or ip:ADDRESS. Omit the name to select the default quota";
 
 quota_entity quota_entity_of(const std::string& text) {
   quota_entity out;
@@ -29,7 +27,7 @@ quota_entity quota_entity_of(const std::string& text) {
     const std::size_t colon = part.find(':');
     const std::string type = part.substr(0, colon);
     if (colon == std::string::npos || (type != "user" && type != "client-id" && type != "ip"))
-      throw usage_error("\"" + text + "\" is not " + entity_doc);
+      throw usage_error("\"" + text + "\" is not valid; expected " + entity_doc);
     const std::string name = part.substr(colon + 1);
     out[type] = name.empty() ? std::nullopt : std::optional(name);
   }
@@ -96,7 +94,7 @@ double quota_value_of(const std::string& change, std::size_t equals) {
   const char* end = change.data() + change.size();
   const auto [last, failure] = std::from_chars(change.data() + equals + 1, end, value);
   if (failure != std::errc{} || last != end || value <= 0)
-    throw usage_error("\"" + change + "\" is not KEY=VALUE with a number above 0");
+    throw usage_error("\"" + change + "\" is not KEY=VALUE with a positive number as the value");
   return value;
 }
 
@@ -105,7 +103,7 @@ void apply_quotas(const quotas_change_options& options, const quota_alteration& 
     admin_session admin(options.cluster, work.interrupted);
     throw_failure(admin->alter_quotas({alteration}, options.dry_run));
     const std::string entity = text_of_entity(alteration.entity);
-    notice(options.dry_run ? "the cluster would take this for " + entity + "; nothing was changed"
+    notice(options.dry_run ? "the cluster would accept this change for " + entity + "; nothing was changed"
                            : "changed " + entity);
   };
   if (options.dry_run) return alter(work);
@@ -132,18 +130,20 @@ constexpr const char* quotas_examples =
     "Examples:\n"
     "  kafka-cli quotas list\n"
     "  kafka-cli quotas set user:alice producer_byte_rate=1048576 consumer_byte_rate=2097152\n"
-    "  kafka-cli quotas set user: request_percentage=50       all users without a quota of their own\n"
+    "  kafka-cli quotas set user: request_percentage=50  the default for all users\n"
     "  kafka-cli quotas unset user:alice,client-id:import producer_byte_rate\n"
-    "Other keys: controller_mutation_rate; for ip: connection_creation_rate.\n";
+    "The other keys are controller_mutation_rate and, for IP addresses, connection_creation_rate.\n";
 
 }  // namespace
 
 void declare_quotas(command_set& program) {
-  program.add_family("quotas", "Show and change how much clients may send, read and ask", quotas_examples);
+  program.add_family("quotas", "Show and change client quotas", quotas_examples);
   const shared_options<quotas_list_options> shown;
-  const command list = program.add("quotas list", "Print a line a quota: entity, key, value", quotas_examples);
-  list.add("ENTITY", shown->entity, "Only quotas for it; without a name (user:) for all of the type");
-  list.flag("--json", shown->json, "A JSON object a line");
+  const command list = program.add("quotas list", "List quotas. Columns: entity, key, value.", quotas_examples);
+  list.add("ENTITY", shown->entity,
+           "Show only the quotas of this entity, such as user:alice. Omit the name (user:) to show all entities of "
+           "that type.");
+  list.flag("--json", shown->json, "Print one JSON object per line");
   list.runs(list_quotas, shown);
 
   const auto declare = [&](const char* words, const char* doc, const char* place, const char* place_doc,
@@ -152,11 +152,11 @@ void declare_quotas(command_set& program) {
     const command change = program.add(words, doc, quotas_examples);
     change.add("ENTITY", options->entity, entity_doc).required();
     change.add(place, options->changes, place_doc).required();
-    change.flag("--dry-run", options->dry_run, "Only ask whether the cluster would take it");
+    change.flag("--dry-run", options->dry_run, "Validate the change without applying it");
     change.runs(work, options);
   };
-  declare("quotas set", "Set quotas and leave the others as they are", "QUOTA", "KEY=VALUE", set_quotas);
-  declare("quotas unset", "Remove quotas", "KEY", "The keys", unset_quotas);
+  declare("quotas set", "Set quotas, leaving all other quotas unchanged", "QUOTA", "KEY=VALUE", set_quotas);
+  declare("quotas unset", "Remove quotas", "KEY", "Keys to remove", unset_quotas);
 }
 
 }  // namespace kafka::cli

@@ -47,15 +47,15 @@ std::vector<node> chosen_brokers(const std::vector<node>& known, const std::vect
 }
 
 void make_plan(const reassign_plan_options& options, context& work) {
-  if (options.topics.empty() != options.all) throw usage_error("reassign plan wants topics, or --all");
+  if (options.topics.empty() != options.all) throw usage_error("reassign plan requires either topics or --all");
   admin_session admin(options.cluster, work.interrupted);
   const auto topics = described(admin, options.all ? admin->list_topics(true) : options.topics);
   const auto brokers = chosen_brokers(admin->describe_cluster().brokers, options.brokers);
   const auto plan = plan_reassignment(topics, brokers, static_cast<std::size_t>(options.replication_factor));
   const auto changes = changes_of(plan, topics);
-  if (changes.empty()) throw error(client_errc::invalid_argument, "nothing has to move");
+  if (changes.empty()) throw error(client_errc::invalid_argument, "no replicas need to move");
   work.out.text += plan_text(changes);
-  notice(std::to_string(changes.size()) + " of " + std::to_string(plan.size()) + " partitions change");
+  notice(std::to_string(changes.size()) + " of " + std::to_string(plan.size()) + " partitions would change");
 }
 
 /// `2 partition(s), orders:0,2`
@@ -81,7 +81,7 @@ std::string whole_text(const std::string& file, const interrupts& interrupted) {
   std::string piece(std::size_t{64} << 10U, '\0');
   while (const std::size_t got = input.read(piece.data(), piece.size())) {
     text.append(piece, 0, got);
-    if (text.size() > most) throw usage_error(shown_name(file) + " is larger than 256 MiB, and so no plan");
+    if (text.size() > most) throw usage_error(shown_name(file) + " is too large for a plan (the limit is 256 MiB)");
   }
   return text;
 }
@@ -100,8 +100,8 @@ void start_moves(const reassign_start_options& options, context& work) {
     }
     if (started > 0) {
       notice((started == plan.size() ? "started" : "started " + std::to_string(started) + " of them") +
-             "; kafka-cli reassign status --watch shows how far it is" +
-             (options.throttle ? ", and reassign unthrottle removes the limit afterwards" : ""));
+             "; use kafka-cli reassign status --watch to follow the progress" +
+             (options.throttle ? ", and reassign unthrottle to remove the throttle afterwards" : ""));
     }
     wrong.end(with.out);
   });
@@ -167,7 +167,7 @@ void show_status(const reassign_status_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   bool is_moving = false;
   watch(options.watch, work.out, work.interrupted, [&] { return is_moving = show_moves(admin, options, work); });
-  if (!is_moving && !work.interrupted) notice("nothing is moving");
+  if (!is_moving && !work.interrupted) notice("no reassignments in progress");
 }
 
 std::string names_of(const std::vector<config_resource>& resources) {
@@ -185,8 +185,9 @@ void change_throttle(const reassign_throttle_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   const std::vector<config_resource> changed = change_replication_limit(admin, options.rate);
   if (changed.empty())
-    throw error(client_errc::invalid_argument, "no broker has a limit; reassign start --throttle sets the first one");
-  notice("changed the limits of " + names_of(changed));
+    throw error(client_errc::invalid_argument,
+                "no broker is throttled; use reassign start --throttle to set a throttle");
+  notice("changed the throttle of " + names_of(changed));
 }
 
 struct reassign_unthrottle_options {
@@ -196,7 +197,7 @@ struct reassign_unthrottle_options {
 void remove_throttle(const reassign_unthrottle_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   const std::vector<config_resource> changed = unlimit_replication(admin);
-  notice(changed.empty() ? "there are no limits" : "removed the limits of " + names_of(changed));
+  notice(changed.empty() ? "no throttles are set" : "removed the throttle from " + names_of(changed));
 }
 
 struct reassign_cancel_options {
@@ -213,10 +214,10 @@ void cancel_moves(const reassign_cancel_options& options, context& work) {
   for (const reassignment& each : admin->list_reassignments(partitions))
     cancelled.push_back({each.partition, std::nullopt});
   if (cancelled.empty()) {
-    notice("nothing is moving");
+    notice("no reassignments in progress");
     return;
   }
-  const std::string what = "the moves of " + described_moves(cancelled);
+  const std::string what = "the reassignment of " + described_moves(cancelled);
   if (!options.yes) confirm("Cancel " + what + "?", "this would cancel " + what, work.interrupted);
   failures wrong;
   std::vector<replica_placement> stopped;
@@ -225,64 +226,68 @@ void cancel_moves(const reassign_cancel_options& options, context& work) {
     if (one.failure == broker_errc::no_reassignment_in_progress) continue;
     if (wrong.passes(one.failure)) stopped.push_back({one.partition, std::nullopt});
   }
-  if (!stopped.empty()) notice("cancelled the moves of " + described_moves(stopped));
+  if (!stopped.empty()) notice("cancelled the reassignment of " + described_moves(stopped));
   wrong.end(work.out);
 }
 
 constexpr const char* reassign_examples =
     "Examples:\n"
-    "  kafka-cli reassign plan orders --to 1,2,3 > plan.json       moves nothing\n"
+    "  kafka-cli reassign plan orders --to 1,2,3 > plan.json  only writes a plan\n"
     "  kafka-cli reassign plan --all --replication-factor 3 > plan.json\n"
     "  kafka-cli reassign start plan.json --throttle 50000000 --yes\n"
     "  kafka-cli reassign status --watch\n"
-    "  kafka-cli reassign throttle 90000000               faster, while it runs\n"
-    "  kafka-cli reassign unthrottle                      once nothing moves any more\n"
-    "Plans have the format of kafka-reassign-partitions.sh.\n";
+    "  kafka-cli reassign throttle 90000000  speed up a running reassignment\n"
+    "  kafka-cli reassign unthrottle  when it has finished\n"
+    "Plans use the same JSON format as kafka-reassign-partitions.sh.\n";
 
 }  // namespace
 
 void declare_reassign(command_set& program) {
-  program.add_family("reassign", "Move partitions to other brokers, and change replication factors", reassign_examples);
+  program.add_family("reassign", "Move partitions between brokers and change replication factors", reassign_examples);
   const shared_options<reassign_plan_options> planned;
   const command plan = program.add(
-      "reassign plan", "Print a plan that spreads replicas evenly and moves as few as that takes", reassign_examples);
-  plan.add("TOPIC,-t,--topic", planned->topics, "The topics");
-  plan.flag("--all", planned->all, "All topics");
-  plan.add("--to", planned->brokers, "The brokers that shall have them, such as 1,2,4 (default: all)").split_at(',');
-  plan.add("--replication-factor", planned->replication_factor, "How many replicas each partition shall have")
-      .whole_from(1);
+      "reassign plan", "Print a plan that spreads replicas evenly with as few moves as possible", reassign_examples);
+  plan.add("TOPIC,-t,--topic", planned->topics, "Topic names");
+  plan.flag("--all", planned->all, "Include all topics");
+  plan.add("--to", planned->brokers, "Brokers to place the replicas on, such as 1,2,4 (default: all)").split_at(',');
+  plan.add("--replication-factor", planned->replication_factor, "Number of replicas per partition").whole_from(1);
   plan.runs(make_plan, planned);
 
   const shared_options<reassign_start_options> started;
-  const command start = program.add("reassign start", "Start the moves of a plan", reassign_examples);
-  start.add("FILE", started->file, "The plan; -: standard input").required();
-  start.add("--throttle", started->throttle, "Bytes a second that each broker may send and take for it").whole_from(1);
-  start.flag("--yes", started->yes, "Do not ask");
+  const command start = program.add("reassign start", "Start the reassignments in a plan", reassign_examples);
+  start.add("FILE", started->file, "Plan file, or - for standard input").required();
+  start
+      .add("--throttle", started->throttle,
+           "Limit the reassignment traffic of each broker to this many bytes per second")
+      .whole_from(1);
+  start.flag("--yes", started->yes, "Do not ask for confirmation");
   start.runs(start_moves, started);
 
   const shared_options<reassign_status_options> shown;
   const command status =
       program.add("reassign status",
-                  "Print a line a partition that is moving: topic, partition, new and old brokers, bytes copied, bytes",
+                  "List the reassignments in progress. Columns: topic, partition, brokers being added, brokers being "
+                  "removed, bytes copied, total bytes.",
                   reassign_examples);
   declare_watch(status, shown->watch);
-  status.flag("--json", shown->json, "A JSON object a line");
+  status.flag("--json", shown->json, "Print one JSON object per line");
   status.runs(show_status, shown, client_kind::admin, [](reassign_status_options& read) { read.watch.finish(); });
 
   const shared_options<reassign_throttle_options> limited;
   const command throttle =
-      program.add("reassign throttle", "Change the limits that reassign start --throttle has set", reassign_examples);
-  throttle.add("RATE", limited->rate, "Bytes a second that each broker may send and take").whole_from(1).required();
+      program.add("reassign throttle", "Change the throttle set by reassign start --throttle", reassign_examples);
+  throttle.add("RATE", limited->rate, "New limit for each broker, in bytes per second").whole_from(1).required();
   throttle.runs(on_named_cluster<change_throttle>, limited);
 
-  program.add("reassign unthrottle", "Remove all limits that reassign start --throttle has set", reassign_examples)
+  program.add("reassign unthrottle", "Remove all replication throttles", reassign_examples)
       .runs(on_named_cluster<remove_throttle>, shared_options<reassign_unthrottle_options>());
 
   const shared_options<reassign_cancel_options> cancelled;
-  const command cancel =
-      program.add("reassign cancel", "Cancel moves; partitions keep their old replicas", reassign_examples);
-  cancel.add("TOPIC,-t,--topic", cancelled->topics, "TOPIC, or some partitions of it, TOPIC:0,2 (default: all)");
-  cancel.flag("--yes", cancelled->yes, "Do not ask");
+  const command cancel = program.add(
+      "reassign cancel", "Cancel reassignments. The partitions keep their original replicas.", reassign_examples);
+  cancel.add("TOPIC,-t,--topic", cancelled->topics,
+             "Topics, optionally with partitions, such as orders:0,2 (default: all)");
+  cancel.flag("--yes", cancelled->yes, "Do not ask for confirmation");
   cancel.runs(on_named_cluster<cancel_moves>, cancelled);
 }
 

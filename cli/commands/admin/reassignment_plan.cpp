@@ -72,7 +72,7 @@ usage_error no_plan(const std::string& why) {
 std::int32_t whole_number_of(const boost::json::value* value, const char* what) {
   if (value == nullptr || !value->is_int64() || value->get_int64() < 0 ||
       value->get_int64() > std::numeric_limits<std::int32_t>::max()) {
-    throw no_plan(std::string(what) + " is missing or no number");
+    throw no_plan(std::string(what) + " is missing or is not a number");
   }
   return static_cast<std::int32_t>(value->get_int64());
 }
@@ -81,14 +81,15 @@ replica_placement placement_of(const boost::json::value& value) {
   const boost::json::object* object = value.if_object();
   const boost::json::value* topic = object != nullptr ? object->if_contains("topic") : nullptr;
   const boost::json::value* replicas = object != nullptr ? object->if_contains("replicas") : nullptr;
-  if (topic == nullptr || !topic->is_string()) throw no_plan("a partition without its topic");
+  if (topic == nullptr || !topic->is_string()) throw no_plan("a partition entry has no topic");
   if (replicas == nullptr || !replicas->is_array() || replicas->get_array().empty())
-    throw no_plan("a partition of " + std::string(topic->get_string()) + " without its replicas");
+    throw no_plan("a partition of " + std::string(topic->get_string()) + " has no replicas");
   replica_placement out;
-  out.partition = {std::string(topic->get_string()), whole_number_of(object->if_contains("partition"), "a partition")};
+  out.partition = {std::string(topic->get_string()),
+                   whole_number_of(object->if_contains("partition"), "a partition number")};
   out.replicas.emplace();
   for (const boost::json::value& each : replicas->get_array())
-    out.replicas->push_back(whole_number_of(&each, "a replica"));
+    out.replicas->push_back(whole_number_of(&each, "a replica ID"));
   return out;
 }
 
@@ -101,8 +102,8 @@ std::vector<replica_placement> plan_reassignment(const std::vector<topic_descrip
     for (const partition_description& each : topic.partitions) {
       const std::size_t wanted = replication_factor != 0 ? replication_factor : each.replicas.size();
       if (wanted > brokers.size()) {
-        throw usage_error("topic " + topic.name + " would need " + std::to_string(wanted) + " brokers, not " +
-                          std::to_string(brokers.size()));
+        throw usage_error("topic " + topic.name + " needs " + std::to_string(wanted) +
+                          " brokers, but the plan can use only " + std::to_string(brokers.size()));
       }
       total += wanted;
     }
@@ -169,11 +170,11 @@ std::vector<replica_placement> parse_plan(std::string_view text) {
   const boost::json::value parsed = boost::json::parse(text, failure);
   const boost::json::object* object = failure ? nullptr : parsed.if_object();
   const boost::json::value* partitions = object != nullptr ? object->if_contains("partitions") : nullptr;
-  if (partitions == nullptr || !partitions->is_array()) throw no_plan("no list of partitions");
+  if (partitions == nullptr || !partitions->is_array()) throw no_plan("the list of partitions is missing");
   std::vector<replica_placement> out;
   out.reserve(partitions->get_array().size());
   for (const boost::json::value& each : partitions->get_array()) out.push_back(placement_of(each));
-  if (out.empty()) throw no_plan("it has no partitions");
+  if (out.empty()) throw no_plan("the list of partitions is empty");
   return out;
 }
 

@@ -38,7 +38,7 @@ struct records_delete_words {
 
 void finish_records_delete(records_delete_options& options, const records_delete_words& given) {
   options.topic = parse_topic_choice(given.topic);
-  if (given.all == given.before.has_value()) throw usage_error("records delete wants either --before or --all");
+  if (given.all == given.before.has_value()) throw usage_error("records delete requires either --before or --all");
   if (!given.before) return;
   options.offset = parse_count(*given.before);
   if (!options.offset) options.time = moment_of("--before", *given.before);
@@ -96,8 +96,8 @@ std::vector<deleted_records> foresee(const std::vector<records_before>& wanted, 
 /// Why brokers delete no records of the topic. They themselves do not name the setting.
 error only_compacted(const std::string& topic) {
   return {broker_errc::policy_violation,
-          "cleanup.policy of topic " + topic + " is compact, and brokers delete records " +
-              "only if it contains delete; that also deletes what is older than " + "retention.ms"};
+          "cleanup.policy of topic " + topic + " is compact, but brokers delete records " +
+              "only if the policy includes delete; adding it also deletes records older than " + "retention.ms"};
 }
 
 /// For a dry run. If the configuration cannot be read, nothing is said.
@@ -131,7 +131,7 @@ void delete_records(const records_delete_options& options, context& work) {
   if (options.dry_run) {
     check_policy(options.topic.topic, admin);
     const std::vector<deleted_records> outcomes = foresee(wanted, admin);
-    notice("nothing was deleted: these would be the oldest offsets");
+    notice("dry run: these would be the new earliest offsets");
     return show(outcomes, failed, work);
   }
   const bool all = !options.offset && !options.time;
@@ -139,7 +139,7 @@ void delete_records(const records_delete_options& options, context& work) {
                            " partition(s) of topic " + options.topic.topic;
   if (!options.yes) {
     confirm("Delete " + what + "?", what + " would be deleted", work.interrupted,
-            "say --yes if you mean it, or --dry-run to look first");
+            "pass --yes to confirm, or --dry-run to preview");
   }
   const std::vector<deleted_records> outcomes = admin->delete_records(wanted);
   // The topic's policy is the same for all partitions.
@@ -151,27 +151,27 @@ void delete_records(const records_delete_options& options, context& work) {
 
 constexpr const char* records_examples =
     "Examples:\n"
-    "  kafka-cli records delete orders --before -48h --dry-run      only shows it\n"
+    "  kafka-cli records delete orders --before -48h --dry-run  preview only\n"
     "  kafka-cli records delete orders:0,2 --before 1000 --yes\n"
     "  kafka-cli records delete orders --all --yes\n";
 
 }  // namespace
 
 void declare_records_delete(command_set& program) {
-  program.add_family("records", "Delete records", records_examples);
+  program.add_family("records", "Delete records from topics", records_examples);
   const shared_options<records_delete_options> options;
   const shared_options<records_delete_words> given;
-  const command remove =
-      program.add("records delete",
-                  "Delete the oldest records of partitions; print topic, partition and the oldest offset that is left",
-                  records_examples);
-  remove.add("TOPIC,-t,--topic", given->topic, "TOPIC, or some partitions of it, TOPIC:0,2").required();
+  const command remove = program.add(
+      "records delete", "Delete the oldest records of a topic. Columns: topic, partition, new earliest offset.",
+      records_examples);
+  remove.add("TOPIC,-t,--topic", given->topic, "Topic, optionally with partitions, such as orders:0,2").required();
   remove.add("--before", given->before,
-             "Records below this offset, or older than this: 2026-11-24T08:15Z, @08:15 (today; without a zone: UTC),\n"
-             "@seconds or @milliseconds since 1970, -48h");
-  remove.flag("--all", given->all, "All records there are");
-  remove.flag("--dry-run", options->dry_run, "Only show what would become the oldest offset");
-  remove.flag("--yes", options->yes, "Do not ask");
+             "Delete the records before this offset or time. A time can be 2026-11-24T08:15Z, @08:15 (today), -48h "
+             "(48 hours ago), or @ followed by a Unix timestamp in seconds or milliseconds. The default time zone is "
+             "UTC.");
+  remove.flag("--all", given->all, "Delete all records");
+  remove.flag("--dry-run", options->dry_run, "Show the new earliest offsets without deleting anything");
+  remove.flag("--yes", options->yes, "Do not ask for confirmation");
   remove.runs(on_named_cluster<delete_records>, options, client_kind::admin,
               [given](records_delete_options& read) { finish_records_delete(read, *given); });
 }

@@ -31,12 +31,12 @@ void finish_transactions_list(transactions_list_options& read) {
   for (const std::string& word : read.states) {
     const auto state = parse_transaction_state(word);
     if (!state || *state == transaction_state::unknown)
-      throw usage_error("--state: \"" + word + "\" is not known to Kafka");
+      throw usage_error("--state: \"" + word + "\" is not a known value");
     read.filter.states.push_back(*state);
   }
   if (!read.open_for) return;
   read.filter.open_for = parse_duration(*read.open_for);
-  if (!read.filter.open_for) throw usage_error("--open-for: \"" + *read.open_for + "\" is not a time such as 10m");
+  if (!read.filter.open_for) throw usage_error("--open-for: \"" + *read.open_for + "\" is not a duration such as 10m");
 }
 
 /// Whether a transaction may be open in this state, also in one that is not known here.
@@ -146,7 +146,7 @@ struct transactions_abort_options {
 /// The open transaction that begins there.
 hanging_transaction find_hanging(admin_session& admin, const transactions_abort_options& options) {
   const topic_choice chosen = parse_topic_choice(*options.partition);
-  if (chosen.partitions.size() != 1) throw usage_error("--partition wants one, such as orders:0");
+  if (chosen.partitions.size() != 1) throw usage_error("--partition requires exactly one partition, such as orders:0");
   const topic_partition where{chosen.topic, chosen.partitions.front()};
   for (const partition_producers& entry : admin->describe_producers({where})) {
     if (entry.failure) throw error(entry.failure);
@@ -156,7 +156,7 @@ hanging_transaction find_hanging(admin_session& admin, const transactions_abort_
     }
   }
   throw error(client_errc::invalid_argument,
-              "no open transaction begins at offset " + std::to_string(*options.start) + " of " + to_string(where));
+              "no open transaction starts at offset " + std::to_string(*options.start) + " of " + to_string(where));
 }
 
 void abort_named(const transactions_abort_options& options, context& work) {
@@ -171,7 +171,8 @@ void abort_named(const transactions_abort_options& options, context& work) {
     // An id that nobody used would be created.
     throw_failure(admin->describe_transactions(options.ids));
     for (const fenced_producer& one : admin->fence_producers(options.ids)) {
-      if (wrong.passes(one.failure)) notice("aborted and shut out " + one.transactional_id);
+      if (wrong.passes(one.failure))
+        notice("aborted the transaction and fenced the producer of " + one.transactional_id);
     }
   }
   wrong.end(work.out);
@@ -179,16 +180,16 @@ void abort_named(const transactions_abort_options& options, context& work) {
 
 void abort_transactions(const transactions_abort_options& options, context& work) {
   if (options.ids.empty() == !options.partition.has_value())
-    throw usage_error("transactions abort wants transactional ids, or --partition with --start");
+    throw usage_error("transactions abort requires either transactional IDs or --partition and --start");
   if (options.partition.has_value() != options.start.has_value())
-    throw usage_error("transactions abort wants --partition and --start together");
+    throw usage_error("--partition and --start must be used together");
   run_on_named_cluster(options.cluster, work, [&](context& with) {
     std::string what = "the transaction";
     if (options.partition) {
       what += " at offset " + std::to_string(*options.start) + " of " + *options.partition;
     } else {
       for (const std::string& id : options.ids) what += (&id == &options.ids.front() ? " of " : ", ") + id;
-      what += " and shut out who uses it";
+      what += " and fence the producer";
     }
     if (!options.yes) confirm("Abort " + what + "?", "this would abort " + what, with.interrupted);
     abort_named(options, with);
@@ -199,7 +200,7 @@ constexpr const char* transactions_examples =
     "Examples:\n"
     "  kafka-cli transactions list --state Ongoing --open-for 10m\n"
     "  kafka-cli transactions describe load-7\n"
-    "  kafka-cli transactions producers orders --open              what holds read_committed readers up\n"
+    "  kafka-cli transactions producers orders --open  find what blocks read_committed consumers\n"
     "  kafka-cli transactions abort load-7 --yes\n"
     "  kafka-cli transactions abort --partition orders:0 --start 1234 --yes\n";
 
@@ -208,41 +209,42 @@ constexpr const char* transactions_examples =
 void declare_transactions(command_set& program) {
   program.add_family("transactions", "Show and abort transactions", transactions_examples);
   const shared_options<transactions_list_options> listed;
-  const command list =
-      program.add("transactions list", "Print a line a transactional id: id, state, producer id, coordinator",
-                  transactions_examples);
-  list.repeatable("--state", listed->states, "Only those in this state, such as Ongoing; may be repeated");
-  list.add("--open-for", listed->open_for, "Only those that have been open for longer, such as 10m");
-  list.flag("--json", listed->json, "A JSON object a line");
+  const command list = program.add(
+      "transactions list", "List transactional IDs. Columns: transactional ID, state, producer ID, coordinator.",
+      transactions_examples);
+  list.repeatable("--state", listed->states, "Show only transactions in this state, such as Ongoing (repeatable)");
+  list.add("--open-for", listed->open_for,
+           "Show only transactions that have been open for longer than this, such as 10m");
+  list.flag("--json", listed->json, "Print one JSON object per line");
   list.runs(list_transactions, listed, client_kind::admin, finish_transactions_list);
 
   const shared_options<transactions_describe_options> described;
-  const command describe =
-      program.add("transactions describe",
-                  "Print a line a transaction: id, state, producer id, epoch, time-out, when it began, partitions",
-                  transactions_examples);
-  describe.add("ID", described->ids, "Transactional ids").required();
-  describe.flag("--json", described->json, "A JSON object a line");
+  const command describe = program.add(
+      "transactions describe",
+      "Describe transactions. Columns: transactional ID, state, producer ID, epoch, timeout, start time, partitions.",
+      transactions_examples);
+  describe.add("ID", described->ids, "Transactional IDs").required();
+  describe.flag("--json", described->json, "Print one JSON object per line");
   describe.runs(describe_transactions, described);
 
   const shared_options<transactions_producers_options> active;
   const command producers =
       program.add("transactions producers",
-                  "Print a line a producer that a partition knows, and where its open transaction "
-                  "begins",
+                  "List the active producers of partitions, with the offset at which each open transaction starts",
                   transactions_examples);
-  producers.add("TOPIC,-t,--topic", active->topics, "TOPIC, or some partitions of it, TOPIC:0,2").required();
-  producers.flag("--open", active->open_only, "Only producers with an open transaction");
-  producers.flag("--json", active->json, "A JSON object a line");
+  producers.add("TOPIC,-t,--topic", active->topics, "Topic, optionally with partitions, such as orders:0,2").required();
+  producers.flag("--open", active->open_only, "Show only producers with an open transaction");
+  producers.flag("--json", active->json, "Print one JSON object per line");
   producers.runs(list_producers, active);
 
   const shared_options<transactions_abort_options> aborted;
   const command abort =
-      program.add("transactions abort", "Abort transactions; their producers are shut out", transactions_examples);
-  abort.add("ID", aborted->ids, "Transactional ids");
-  abort.add("--partition", aborted->partition, "TOPIC:PARTITION with a transaction that no coordinator knows any more");
-  abort.add("--start", aborted->start, "The offset at which it begins").whole_from(0);
-  abort.flag("--yes", aborted->yes, "Do not ask");
+      program.add("transactions abort", "Abort transactions and fence their producers", transactions_examples);
+  abort.add("ID", aborted->ids, "Transactional IDs");
+  abort.add("--partition", aborted->partition,
+            "Abort a hanging transaction in this partition, given as TOPIC:PARTITION. Requires --start.");
+  abort.add("--start", aborted->start, "The offset at which the hanging transaction starts").whole_from(0);
+  abort.flag("--yes", aborted->yes, "Do not ask for confirmation");
   abort.runs(abort_transactions, aborted);
 }
 

@@ -95,7 +95,7 @@ secret typed_password(const interrupts& interrupted) {
     return typed;
   };
   secret password = ask("New password: ");
-  if (ask("Again: ") != password) throw usage_error("the passwords differ; nothing was changed");
+  if (ask("Repeat the password: ") != password) throw usage_error("the passwords do not match; nothing was changed");
   return password;
 }
 
@@ -103,7 +103,8 @@ secret new_password(const users_change_options& options, const interrupts& inter
   if (options.password_file) return first_line(*options.password_file, interrupted);
   if (const char* given = std::getenv(password_variable); given && *given != '\0') return secret(given);
   if (::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0) return typed_password(interrupted);
-  throw usage_error(std::string("users set wants --password-file, ") + password_variable + ", or a terminal to ask at");
+  throw usage_error(std::string("users set requires --password-file, ") + password_variable +
+                    ", or a terminal to prompt for the password");
 }
 
 void set_user(const users_change_options& options, context& work) {
@@ -127,36 +128,41 @@ void delete_user(const users_change_options& options, context& work) {
 constexpr const char* users_examples =
     "Examples:\n"
     "  kafka-cli users list\n"
-    "  kafka-cli users set alice                              asks for the password\n"
+    "  kafka-cli users set alice  prompts for the password\n"
     "  kafka-cli users set alice --password-file secret.txt\n"
     "  kafka-cli users delete alice --yes\n"
-    "The variable KAFKA_NEW_PASSWORD works as well. Only a salted hash of the password is sent.\n";
+    "You can also pass the password in the environment variable KAFKA_NEW_PASSWORD. Only a salted hash of "
+    "it is sent to the cluster.\n";
 
 }  // namespace
 
 void declare_users(command_set& program) {
-  program.add_family("users", "Show and change who can log in with SCRAM", users_examples);
+  program.add_family("users", "Manage SCRAM users and their passwords", users_examples);
   const shared_options<users_list_options> shown;
   const command list =
-      program.add("users list", "Print a line a password: user, mechanism, iterations", users_examples);
-  list.add("NAME", shown->names, "The users (default: all)");
-  list.flag("--json", shown->json, "A JSON object a line");
+      program.add("users list", "List SCRAM credentials. Columns: user, mechanism, iterations.", users_examples);
+  list.add("NAME", shown->names, "User names (default: all)");
+  list.flag("--json", shown->json, "Print one JSON object per line");
   list.runs(list_users, shown);
 
   const auto declare = [&](const char* words, const char* doc, void (*work)(const users_change_options&, context&)) {
     const shared_options<users_change_options> options;
     const command change = program.add(words, doc, users_examples);
-    change.add("NAME", options->name, "The user").required();
-    change.add("--mechanism", options->mechanism, "SCRAM-SHA-512 (the default) or SCRAM-SHA-256")
+    change.add("NAME", options->name, "User name").required();
+    change.add("--mechanism", options->mechanism, "SCRAM-SHA-512 (default) or SCRAM-SHA-256")
         .one_of_any_case({"SCRAM-SHA-512", "SCRAM-SHA-256"});
     change.runs(work, options);
     return std::pair(change, options);
   };
-  const auto [set, new_values] = declare("users set", "Give a user a password", set_user);
-  set.add("--password-file", new_values->password_file, "Its first line is the password; -: standard input");
-  set.add("--iterations", new_values->iterations, "4096 to 16384; more is harder to guess").whole_from(4096);
-  const auto [remove, removed] = declare("users delete", "Delete a password of a user", on_named_cluster<delete_user>);
-  remove.flag("--yes", removed->yes, "Do not ask");
+  const auto [set, new_values] = declare("users set", "Create a user or change a user's password", set_user);
+  set.add("--password-file", new_values->password_file,
+          "Read the password from the first line of this file, or - for standard input");
+  set.add("--iterations", new_values->iterations,
+          "Number of hash iterations, from 4096 to 16384 (default: 8192). More iterations slow down password guessing.")
+      .whole_from(4096);
+  const auto [remove, removed] =
+      declare("users delete", "Delete a user's password for one mechanism", on_named_cluster<delete_user>);
+  remove.flag("--yes", removed->yes, "Do not ask for confirmation");
 }
 
 }  // namespace kafka::cli

@@ -25,7 +25,7 @@ void delete_groups(const groups_delete_options& options, context& work) {
   std::string names;
   for (const std::string& each : options.groups) names += (names.empty() ? "" : ", ") + each;
   if (!options.yes) {
-    confirm("Delete " + names + " with all stored offsets?", names + ": groups are deleted with all their offsets",
+    confirm("Delete " + names + " and all committed offsets?", names + " would be deleted with all committed offsets",
             work.interrupted);
   }
   admin_session admin(options.cluster, work.interrupted);
@@ -69,12 +69,12 @@ void delete_offsets(const delete_offsets_options& options, context& work) {
   if (is_share &&
       std::ranges::any_of(options.topics, [](const topic_choice& each) { return !each.partitions.empty(); }))
     throw error(client_errc::invalid_argument,
-                "group " + options.group + " is a share group, and forgets only whole topics");
+                "group " + options.group + " is a share group, so offsets can only be deleted for whole topics");
   std::vector<topic_partition> partitions;
   for (const group_offset_result& each : stored_offsets(admin, options.group, is_share)) {
     if (is_chosen(each.stored.partition, options.topics)) partitions.push_back(each.stored.partition);
   }
-  if (partitions.empty()) return notice("group " + options.group + " has stored no such offsets");
+  if (partitions.empty()) return notice("group " + options.group + " has no committed offsets for these partitions");
   const std::string what = "the offsets of group " + options.group + " for " + text_of(partitions);
   if (!options.yes) confirm("Delete " + what + "?", what + " would be deleted", work.interrupted);
   failures wrong;
@@ -89,13 +89,17 @@ void delete_offsets(const delete_offsets_options& options, context& work) {
 
 void declare_groups_delete_offsets(command_set& program) {
   const shared_options<delete_offsets_options> options;
-  const command remove = program.add("groups delete-offsets", "Make a group forget topics that it no longer reads",
-                                     "Examples:\n"
-                                     "  kafka-cli groups delete-offsets billing -t orders --yes\n"
-                                     "The cluster refuses while members read the topic.\n");
-  remove.add("GROUP,-g,--group", options->group, "The group").required();
-  remove.repeatable("-t,--topic", options->topic_texts, "TOPIC or TOPIC:0,2; may be repeated").required();
-  remove.flag("--yes", options->yes, "Do not ask");
+  const command remove =
+      program.add("groups delete-offsets", "Delete a group's committed offsets for topics that it no longer reads",
+                  "Examples:\n"
+                  "  kafka-cli groups delete-offsets billing -t orders --yes\n"
+                  "The cluster rejects the request if any member still subscribes to the topic.\n");
+  remove.add("GROUP,-g,--group", options->group, "Group ID").required();
+  remove
+      .repeatable("-t,--topic", options->topic_texts,
+                  "Topic, optionally with partitions, such as orders:0,2 (repeatable)")
+      .required();
+  remove.flag("--yes", options->yes, "Do not ask for confirmation");
   remove.runs(on_named_cluster<delete_offsets>, options, client_kind::admin,
               [](delete_offsets_options& read) { read.topics = parse_topic_choices(read.topic_texts); });
 }
@@ -104,12 +108,13 @@ void declare_groups_delete_offsets(command_set& program) {
 
 void declare_groups_delete(command_set& program) {
   const shared_options<groups_delete_options> options;
-  const command remove = program.add("groups delete", "Delete groups without members, with all stored offsets",
-                                     "Examples:\n"
-                                     "  kafka-cli groups delete billing --yes\n"
-                                     "Exit code 1 if any group was not deleted.\n");
-  remove.add("GROUP,-g,--group", options->groups, "The groups").required();
-  remove.flag("--yes", options->yes, "Do not ask");
+  const command remove =
+      program.add("groups delete", "Delete groups and their committed offsets. The groups must have no members.",
+                  "Examples:\n"
+                  "  kafka-cli groups delete billing --yes\n"
+                  "The exit code is 1 if any group could not be deleted.\n");
+  remove.add("GROUP,-g,--group", options->groups, "Group IDs").required();
+  remove.flag("--yes", options->yes, "Do not ask for confirmation");
   remove.runs(on_named_cluster<delete_groups>, options);
   declare_groups_delete_offsets(program);
 }

@@ -127,7 +127,7 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
       for (const topic_partition& where : member.assignment) one.partitions[where].owner = &member;
     }
     if (group.type == group_type::share && one.partitions.empty())
-      notice("share group " + group.group_id + " has no offsets: its lag is not known");
+      notice("share group " + group.group_id + " has no offsets, so its lag is unknown");
   }
   return out;
 }
@@ -304,27 +304,31 @@ void declare_groups_lag(command_set& program) {
   const shared_options<groups_lag_options> options;
   const command lag = program.add(
       "groups lag",
-      "Print a line a partition: group, topic, partition, stored offset, end, lag and who reads it\n"
-      "(member id, host, client id)",
+      "Show the lag of groups per partition. Columns: group, topic, partition, committed offset, end offset, "
+      "lag, member ID, host, client ID.",
       "Examples:\n"
       "  kafka-cli groups lag billing shipping --lag '>0'\n"
-      "  kafka-cli groups lag -s --watch                            the sum of each group, live\n"
+      "  kafka-cli groups lag -s --watch  watch the total lag of each group\n"
       "  kafka-cli groups lag billing --by-topic\n"
-      "  kafka-cli groups lag -t orders                             who reads the topic\n"
-      "All partitions of the group's topics are shown. If one has records but no committed offset, or one beyond\n"
-      "its end, its lag and the sum are unknown; --lag then counts all its records, and JSON has their number as\n"
-      "unread. The sum is also unknown if a topic cannot be described.\n"
-      "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed. Of a share group, the\n"
-      "records before the offset are finished, the lag counts what is not finished, and one of the readers is "
+      "  kafka-cli groups lag -t orders  all groups that read the topic\n"
+      "The output includes every partition of the topics that a group reads. Unknown values are printed as - "
+      "(null in JSON).\n"
+      "The lag of a non-empty partition is unknown if its committed offset is missing or greater than the end "
+      "offset. In that case, --lag treats all records in the partition as lag, and the JSON field \"unread\" "
+      "holds their number. A total is unknown if the lag of any partition is unknown or a topic cannot be "
+      "described.\n"
+      "For a share group, the offset is that of the oldest unfinished record, the lag is the number of "
+      "unfinished records, and only one member is shown per partition. For a streams group, no members are "
       "shown.\n"
-      "Members of streams groups have tasks, and who reads a partition is not known.\n");
-  lag.add("GROUP,-g,--group", options->groups, "The groups (default: all)");
-  lag.repeatable("-t,--topic", options->topics, "Only what is read of this topic; may be repeated");
-  const option summary = lag.flag("-s,--summary", options->totals_only, "A line a group: its name and the sum");
-  lag.flag("--by-topic", options->by_topic, "A line a group and topic, with the sum").excludes(summary);
+      "The exit code is 1 if any group, broker or partition could not be queried.\n");
+  lag.add("GROUP,-g,--group", options->groups, "Group IDs (default: all)");
+  lag.repeatable("-t,--topic", options->topics, "Show only this topic (repeatable)");
+  const option summary = lag.flag("-s,--summary", options->totals_only, "Print only the total lag of each group");
+  lag.flag("--by-topic", options->by_topic, "Print only the total lag per group and topic").excludes(summary);
   declare_watch(lag, options->watch);
-  lag.add("--lag", options->filter_text, "Only such lags: '>0', '>=100', '<5', '=0'");
-  lag.flag("--json", options->json, "A JSON object a line");
+  lag.add("--lag", options->filter_text,
+          "Show only lines whose lag meets a condition, such as '>0', '>=100', '<5' or '=0'");
+  lag.flag("--json", options->json, "Print one JSON object per line");
   lag.runs(show_lag, options, client_kind::admin, [](groups_lag_options& read) {
     read.watch.finish();
     if (read.filter_text) read.filter = parse_lag_filter(*read.filter_text);

@@ -34,7 +34,7 @@ std::vector<Value> parse_words(const char* option, const std::vector<std::string
   std::vector<Value> out;
   for (const std::string& word : words) {
     const std::optional<Value> read = parse(word);
-    if (!read) throw usage_error(std::string(option) + ": \"" + word + "\" is not known to Kafka");
+    if (!read) throw usage_error(std::string(option) + ": \"" + word + "\" is not a known value");
     out.push_back(*read);
   }
   return out;
@@ -116,42 +116,44 @@ constexpr const char* groups_examples =
     "  kafka-cli groups list --state Stable\n"
     "  kafka-cli groups describe billing --json\n"
     "  kafka-cli groups lag billing shipping --lag '>0'\n"
-    "  kafka-cli groups lag -s                                    the sum of each group\n"
+    "  kafka-cli groups lag -s  the total lag of each group\n"
     "  kafka-cli groups reset-offsets billing -t orders --to-datetime 2026-11-24T08:00Z --yes\n"
     "  kafka-cli groups delete billing --yes\n"
-    "Unknown is -, in JSON null. Exit code 1 if any group, broker or partition failed.\n";
+    "Unknown values are printed as - (null in JSON). The exit code is 1 if any group, broker or partition "
+    "could not be queried.\n";
 
 void declare_description(command_set& program, const char* words, const char* doc,
                          void (*work)(const groups_describe_options&, context&)) {
   const shared_options<groups_describe_options> options;
   const command describe = program.add(words, doc, groups_examples);
-  describe.add("GROUP,-g,--group", options->groups, "The groups (default: all)");
-  describe.flag("--json", options->json, "A JSON object a line");
+  describe.add("GROUP,-g,--group", options->groups, "Group IDs (default: all)");
+  describe.flag("--json", options->json, "Print one JSON object per line");
   describe.runs(work, options);
 }
 
 }  // namespace
 
 void declare_groups_list(command_set& program) {
-  program.add_family("groups", "List, describe, delete and move groups of consumers", groups_examples);
+  program.add_family("groups", "Inspect consumer groups and their lag, reset offsets and delete groups",
+                     groups_examples);
   const shared_options<groups_list_options> options;
   const command list = program.add(
-      "groups list", "Print a line a group: name, type, state, protocol type and coordinator, with tabs between",
-      groups_examples);
-  list.repeatable("--state", options->states, "Only those in this state, such as Stable or Empty; may be repeated");
-  list.repeatable("--type", options->types, "Only those of this type, such as classic or consumer; may be repeated");
-  list.add("--filter", options->names, "Only names that match this regular expression as a whole");
-  list.flag("--json", options->json, "A JSON object a line");
+      "groups list", "List groups. Columns: group, type, state, protocol type, coordinator.", groups_examples);
+  list.repeatable("--state", options->states, "Show only groups in this state, such as Stable or Empty (repeatable)");
+  list.repeatable("--type", options->types, "Show only groups of this type, such as classic or consumer (repeatable)");
+  list.add("--filter", options->names, "Show only names that fully match this regular expression");
+  list.flag("--json", options->json, "Print one JSON object per line");
   list.runs(list_groups, options, client_kind::admin, [](groups_list_options& read) {
     read.filter.states = parse_words<group_state>("--state", read.states, parse_group_state);
     read.filter.types = parse_words<group_type>("--type", read.types, parse_group_type);
   });
   declare_description(program, "groups describe",
-                      "Print a line a group: name, type, state, assignor, coordinator and how many members it has",
+                      "Describe groups. Columns: group, type, state, assignor, coordinator, number of members.",
                       describe_groups);
-  declare_description(program, "groups members",
-                      "Print a line a member: group, member id, instance id, client id, host and what it reads",
-                      list_members);
+  declare_description(
+      program, "groups members",
+      "List the members of groups. Columns: group, member ID, instance ID, client ID, host, assigned partitions.",
+      list_members);
 }
 
 }  // namespace kafka::cli

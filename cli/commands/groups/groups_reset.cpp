@@ -49,8 +49,8 @@ group_type check_idle(admin_session& admin, const std::string& group) {
   if (groups.failure == broker_errc::group_id_not_found) return group_type::unknown;  // it will be created
   if (groups.failure) throw error(groups.failure);
   if (groups.state == group_state::empty || groups.state == group_state::dead) return groups.type;
-  throw error(client_errc::invalid_state,
-              "group " + group + " has members (it is " + std::string(to_string(groups.state)) + "): stop them first");
+  throw error(client_errc::invalid_state, "group " + group + " has active members (its state is " +
+                                              std::string(to_string(groups.state)) + "); stop them first");
 }
 
 std::string read_all(const std::string& file, const interrupts& interrupted) {
@@ -74,15 +74,16 @@ void keep_meant(std::vector<file_offset>& offsets, const groups_reset_options& o
   }
   std::set<std::string> groups;
   for (const file_offset& each : offsets) groups.insert(each.group);
-  if (groups.size() == 1) return notice("these are the offsets of group " + *groups.begin());
-  throw error(client_errc::invalid_argument, shown_name(options.file) + " has offsets of " +
-                                                 std::to_string(groups.size()) + " groups, and none of group " +
-                                                 options.group + "; those of one group can be copied");
+  if (groups.size() == 1) return notice("using the offsets of group " + *groups.begin());
+  throw error(client_errc::invalid_argument,
+              shown_name(options.file) + " contains offsets of " + std::to_string(groups.size()) +
+                  " groups, but none of group " + options.group +
+                  "; to copy offsets from another group, the file must contain only that group");
 }
 
 resets from_file(const groups_reset_options& options, const interrupts& interrupted) {
   std::vector<file_offset> offsets = parse_offsets_file(read_all(options.file, interrupted));
-  if (offsets.empty()) throw error(client_errc::invalid_argument, "there is no offset in " + shown_name(options.file));
+  if (offsets.empty()) throw error(client_errc::invalid_argument, "no offsets found in " + shown_name(options.file));
   keep_meant(offsets, options);
   std::map<topic_partition, partition_reset> by_partition;
   for (const file_offset& each : offsets) {
@@ -205,18 +206,18 @@ void reset_offsets(const groups_reset_options& options, context& work) {
   for (const partition_reset& each : partitions) {
     if (!wrong.passes(each.failure)) continue;
     if (each.clamped)
-      notice(to_string(each.where) + ": outside the log, so its nearer end " + std::to_string(each.after) +
-             " is taken");
+      notice(to_string(each.where) + ": the offset is out of range; using the nearest valid offset, " +
+             std::to_string(each.after));
     append_reset(out, options, stored, each);
     work.out.step();
   }
   if (partitions.empty()) notice("nothing to reset");
   if (!all_led) {
     wrong.add({client_errc::invalid_state,
-               "nothing is stored for the group while one of the partitions has no leader; "
-               "-t TOPIC:0,2 chooses others"});
+               "no offsets were committed because a partition has no leader; use -t TOPIC:0,2 to select the other "
+               "partitions"});
   } else if (!options.yes && !partitions.empty()) {
-    notice("nothing is stored yet: say --yes if you mean it");
+    notice("dry run: no offsets were committed; pass --yes to commit them");
   }
   wrong.end(work.out);
 }
@@ -245,14 +246,15 @@ reset_target target_of(const reset_words& given) {
   if (given.datetime) targets.push_back({kind::time, moment_of("--to-datetime", *given.datetime)});
   if (given.duration) {
     const auto ago = parse_duration(*given.duration);
-    if (!ago) throw usage_error("--by-duration: \"" + *given.duration + "\" is not such as 48h, 7d or PT30M");
+    if (!ago)
+      throw usage_error("--by-duration: \"" + *given.duration + "\" is not a duration such as 48h, 7d or PT30M");
     targets.push_back({kind::time, std::max<timestamp_ms>(0, wall_clock_now() - ago->count())});
   }
   if (given.file) targets.push_back({kind::file, 0});
   if (targets.size() != 1) {
     throw usage_error(
-        "reset-offsets wants one of --to-earliest, --to-latest, --to-current, --to-offset, --shift-by, --to-datetime, "
-        "--by-duration and --from-file");
+        "reset-offsets requires exactly one of --to-earliest, --to-latest, --to-current, --to-offset, "
+        "--shift-by, --to-datetime, --by-duration or --from-file");
   }
   return targets.front();
 }
@@ -263,32 +265,38 @@ void finish_reset(groups_reset_options& options, const reset_words& given) {
   options.file = given.file.value_or("");
   const int choices = (options.topics.empty() ? 0 : 1) + (options.all_topics ? 1 : 0) + (given.file ? 1 : 0);
   if (choices != 1) {
-    throw usage_error(given.file ? "--from-file names the partitions itself: neither --topic nor --all-topics"
-                                 : "reset-offsets wants either --topic, once or more often, or --all-topics");
+    throw usage_error(
+        given.file ? "--from-file cannot be used with --topic or --all-topics, because the file selects the partitions"
+                   : "reset-offsets requires either --topic or --all-topics");
   }
-  if (options.csv && options.json) throw usage_error("--csv and --json exclude each other");
+  if (options.csv && options.json) throw usage_error("--csv and --json cannot be used together");
 }
 
 /// Declares the options for the target. Exactly one is required.
 void declare_targets(const command& reset, reset_words& given) {
-  constexpr const char* heading = "Where to";
-  reset.flag("--to-earliest", given.earliest, "The first offset there is").under(heading);
-  reset.flag("--to-latest", given.latest, "The end").under(heading);
-  reset.flag("--to-current", given.current, "Where the group is; the end if it has stored nothing").under(heading);
-  reset.add("--to-offset", given.offset, "This offset").whole().under(heading);
-  reset.add("--shift-by", given.shift, "So many records on, or back if negative").whole().under(heading);
+  constexpr const char* heading = "Target (choose one)";
+  reset.flag("--to-earliest", given.earliest, "Reset to the earliest offset").under(heading);
+  reset.flag("--to-latest", given.latest, "Reset to the latest offset").under(heading);
+  reset.flag("--to-current", given.current, "Keep the committed offset, or use the latest offset if there is none")
+      .under(heading);
+  reset.add("--to-offset", given.offset, "Reset to this offset").whole().under(heading);
+  reset.add("--shift-by", given.shift, "Move forward by this many offsets, or backward if the number is negative")
+      .whole()
+      .under(heading);
   reset
       .add("--to-datetime", given.datetime,
-           "The first record of this time or later: 2026-11-24T08:15:00Z, 08:15 (today; without a zone: UTC),\n"
-           "seconds (9 or 10 digits) or milliseconds since 1970, or -48h")
+           "Reset to the first record at or after this time: 2026-11-24T08:15:00Z, 08:15 (today), -48h (48 hours "
+           "ago), or a Unix timestamp in seconds or milliseconds. The default time zone is UTC.")
       .under(heading);
-  reset.add("--by-duration", given.duration, "The first record not older than this: 48h, 7d, 1h30m, PT30M, P1DT12H")
+  reset
+      .add("--by-duration", given.duration,
+           "Reset to the first record that is no older than this duration, such as 48h, 7d, 1h30m, PT30M or P1DT12H")
       .under(heading);
   reset
       .add("--from-file", given.file,
-           "What --csv, or --export of Kafka's own tool, printed: topic,partition,offset, or that with the\n"
-           "group in front, a line each; also what groups lag, offsets and reset-offsets print, and any of it\n"
-           "as spreadsheets save it; - for standard input. The offsets may be those of another group")
+           "Read the offsets from this file, or - for standard input. Each line is topic,partition,offset or "
+           "group,topic,partition,offset. The output of groups lag, offsets and reset-offsets also works, even if "
+           "it was saved from a spreadsheet. The offsets may come from a different group.")
       .under(heading);
 }
 
@@ -299,25 +307,26 @@ void declare_groups_reset(command_set& program) {
   const shared_options<reset_words> given;
   const command reset = program.add(
       "groups reset-offsets",
-      "Move a group without members to other offsets; print group, topic, partition, the offset before\n"
-      "and the one after",
+      "Reset the committed offsets of a group that has no members. Columns: group, topic, partition, old "
+      "offset, new offset.",
       "Examples:\n"
-      "  kafka-cli groups reset-offsets billing --all-topics --to-earliest             only shows it\n"
+      "  kafka-cli groups reset-offsets billing --all-topics --to-earliest  preview only\n"
       "  kafka-cli groups reset-offsets billing -t orders:0,2 --shift-by -100 --yes\n"
       "  kafka-cli groups reset-offsets billing --all-topics --to-current --csv > kept.csv\n"
       "  kafka-cli groups reset-offsets billing --from-file kept.csv --yes\n"
       "  kafka-cli groups lag billing | kafka-cli groups reset-offsets copy --from-file - --yes\n"
-      "An offset outside the log becomes its nearer end, which is reported. Nothing is stored without --yes, nor\n"
-      "while the group has members.\n");
-  reset.add("GROUP,-g,--group", options->group, "The group; it is created if there is none").required();
-  reset.repeatable("-t,--topic", given->topics, "TOPIC or TOPIC:0,2; may be repeated");
-  reset.flag("--all-topics", options->all_topics, "All partitions that the group has stored offsets for");
-  reset.flag("--share", options->is_share, "A group that does not exist is created as a share group");
+      "If an offset is out of range, the command uses the nearest valid offset and prints a notice. Nothing "
+      "is committed unless you pass --yes.\n");
+  reset.add("GROUP,-g,--group", options->group, "Group ID. The group is created if it does not exist.").required();
+  reset.repeatable("-t,--topic", given->topics, "Topic, optionally with partitions, such as orders:0,2 (repeatable)");
+  reset.flag("--all-topics", options->all_topics, "Reset all partitions for which the group has committed offsets");
+  reset.flag("--share", options->is_share, "If the group does not exist, create it as a share group");
   declare_targets(reset, *given);
-  reset.flag("--yes,--execute", options->yes, "Store it; without, what would be stored is only shown")
-      .excludes(reset.flag("--dry-run", given->dry_run, "Only show it, as without --yes"));
-  reset.flag("--csv,--export", options->csv, "Print topic,partition,offset, for --from-file and Kafka's own tool");
-  reset.flag("--json", options->json, "A JSON object a line");
+  reset.flag("--yes,--execute", options->yes, "Commit the new offsets. Without this option, they are only printed.")
+      .excludes(reset.flag("--dry-run", given->dry_run, "Print the new offsets without committing them (the default)"));
+  reset.flag("--csv,--export", options->csv,
+             "Print topic,partition,offset lines, as accepted by --from-file and kafka-consumer-groups.sh");
+  reset.flag("--json", options->json, "Print one JSON object per line");
   reset.runs(on_named_cluster<reset_offsets>, options, client_kind::admin,
              [given](groups_reset_options& read) { finish_reset(read, *given); });
 }

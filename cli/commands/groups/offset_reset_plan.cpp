@@ -37,7 +37,7 @@ void plan_reset(const reset_target& target, partition_reset& partition) {
     case kind::shift:
       if (!partition.before) {
         partition.failure = {client_errc::invalid_argument,
-                             to_string(partition.where) + ": nothing is stored that could be shifted"};
+                             to_string(partition.where) + ": there is no committed offset to shift"};
         return;
       }
       return clamp(shifted(*partition.before, target.value), partition);

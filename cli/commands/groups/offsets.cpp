@@ -105,18 +105,19 @@ void show_offsets(const offsets_options& options, context& work) {
 void declare_offsets(command_set& program) {
   const shared_options<offsets_options> options;
   const command offsets =
-      program.add("offsets",
-                  "Print a line a partition: topic, partition, oldest and newest offset, and the first one since each\n"
-                  "time given",
+      program.add("offsets", "Show the earliest and latest offset of each partition of the given topics",
                   "Examples:\n"
                   "  kafka-cli offsets orders returns:0,2\n"
-                  "  kafka-cli offsets orders --since -24h --since -1h --json\n");
-  offsets.add("TOPIC,-t,--topic", options->topic_texts, "TOPIC, or some partitions of it, TOPIC:0,2").required();
+                  "  kafka-cli offsets orders --since -24h --since -1h --json\n"
+                  "Columns: topic, partition, earliest offset, latest offset, and one offset for each --since.\n");
+  offsets.add("TOPIC,-t,--topic", options->topic_texts, "Topic, optionally with partitions, such as orders:0,2")
+      .required();
   offsets.repeatable(
       "--since", options->time_texts,
-      "Also the first offset of this time or later (- if there is none); may be repeated: 2026-11-24T08:15Z,\n"
-      "08:15 (today; without a zone: UTC), seconds (9 or 10 digits) or milliseconds since 1970, -48h");
-  offsets.flag("--json", options->json, "A JSON object a line");
+      "Also show the first offset at or after this time, or - if there is none (repeatable). A time can be "
+      "2026-11-24T08:15Z, 08:15 (today), -48h (48 hours ago), or a Unix timestamp in seconds or milliseconds. "
+      "The default time zone is UTC.");
+  offsets.flag("--json", options->json, "Print one JSON object per line");
   offsets.runs(show_offsets, options, client_kind::admin, [](offsets_options& read) {
     read.topics = parse_topic_choices(read.topic_texts);
     for (const std::string& time : read.time_texts) read.times.push_back(moment_of("--since", time));

@@ -85,11 +85,11 @@ void change_replicas(admin_session& admin, altered_topics& topics) {
     std::vector<topic_partition> moved;
     moved.reserve(plan.size());
     for (const replica_placement& each : plan) moved.push_back(each.partition);
-    notice(std::to_string(plan.size()) + " partition(s) would get other replicas: " + text_of(moved));
+    notice(std::to_string(plan.size()) + " partition(s) would be reassigned: " + text_of(moved));
     return;
   }
   for (const partition_result& each : admin->alter_reassignments(plan)) topics.note(each.partition.topic, each.failure);
-  if (!plan.empty()) notice("replicas are moving; kafka-cli reassign status shows how far they are");
+  if (!plan.empty()) notice("replicas are being moved; use kafka-cli reassign status to follow the progress");
 }
 
 /// Before anything else is changed.
@@ -97,26 +97,26 @@ void check_replication_factor(admin_session& admin, std::int32_t wanted) {
   if (wanted == 0) return;
   const std::size_t brokers = admin->describe_cluster().brokers.size();
   if (std::cmp_greater(wanted, brokers)) {
-    throw usage_error("--replication-factor " + std::to_string(wanted) + " needs as many brokers, and there are " +
+    throw usage_error("--replication-factor " + std::to_string(wanted) + " exceeds the number of brokers, which is " +
                       std::to_string(brokers));
   }
 }
 
 void alter_topics(const topics_alter_options& options, context& work) {
   if (options.partitions == 0 && options.replication_factor == 0 && options.configs.empty())
-    throw usage_error("topics alter wants --partitions, --replication-factor or --config");
+    throw usage_error("topics alter requires --partitions, --replication-factor or --config");
   const auto alter = [&](context&) {
     admin_session admin(options.cluster, work.interrupted);
     altered_topics topics{options, named_or_matching(admin, options.topics, options.pattern)};
     check_replication_factor(admin, options.replication_factor);
-    if (options.pattern && !options.dry_run) notice("this changes " + text_of_topics(topics.names));
+    if (options.pattern && !options.dry_run) notice("changing " + text_of_topics(topics.names));
     change_configs(admin, topics);
     change_partitions(admin, topics);
     change_replicas(admin, topics);
     std::erase_if(topics.names, [&](const std::string& name) { return topics.refused.contains(name); });
     if (!topics.names.empty()) {
       const std::string changed = text_of_topics(topics.names);
-      notice(options.dry_run ? "the cluster would take this for " + changed + "; nothing was changed"
+      notice(options.dry_run ? "the cluster would accept this change for " + changed + "; nothing was changed"
                              : "changed " + changed);
     }
     topics.wrong.end(work.out);
@@ -130,19 +130,22 @@ void alter_topics(const topics_alter_options& options, context& work) {
 void declare_topics_alter(command_set& program) {
   const shared_options<topics_alter_options> options;
   const command alter =
-      program.add("topics alter", "Change partitions, replication factor and configuration of topics",
+      program.add("topics alter", "Change the partition count, replication factor or configuration of topics",
                   "Examples:\n"
                   "  kafka-cli topics alter orders --replication-factor 3\n"
                   "  kafka-cli topics alter orders returns --partitions 12 --config retention.ms=1h\n"
                   "  kafka-cli topics alter --pattern 'team-.*' --config retention.ms=5d --dry-run\n"
-                  "  kafka-cli topics alter orders --config retention.ms=        back to the default\n");
-  alter.add("NAME,-t,--topic", options->topics, "The topics");
-  alter.add("--pattern", options->pattern, "All topics whose whole name matches this regular expression");
-  alter.add("--partitions", options->partitions, "How many there shall be; the number cannot be lowered").whole_from(1);
-  alter.add("--replication-factor", options->replication_factor, "How many replicas each partition shall have")
+                  "  kafka-cli topics alter orders --config retention.ms=  restore the default\n");
+  alter.add("NAME,-t,--topic", options->topics, "Topic names");
+  alter.add("--pattern", options->pattern, "Select all topics whose full name matches this regular expression");
+  alter.add("--partitions", options->partitions, "New total number of partitions, which can only be increased")
       .whole_from(1);
-  alter.repeatable("--config", options->configs, "key=value, for *.ms also times such as 7d; key= takes a value back");
-  alter.flag("--dry-run", options->dry_run, "Only name the topics, and ask whether the cluster would take it");
+  alter.add("--replication-factor", options->replication_factor, "Number of replicas per partition").whole_from(1);
+  alter.repeatable(
+      "--config", options->configs,
+      "Set a topic property, as key=value (repeatable). Keys ending in .ms also accept durations such as 7d. "
+      "An empty value restores the default.");
+  alter.flag("--dry-run", options->dry_run, "List the topics and validate the changes without applying them");
   alter.runs(alter_topics, options, client_kind::admin,
              [](topics_alter_options& read) { check_names_or_pattern(read.topics, read.pattern); });
 }

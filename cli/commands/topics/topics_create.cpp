@@ -35,7 +35,7 @@ void create_topics(const topics_create_options& options, context& work) {
   failures wrong;
   for (const topic_result& each : admin->create_topics(wanted)) {
     if (options.if_not_exists && each.failure == broker_errc::topic_already_exists) {
-      notice("topic " + each.name + " exists already");
+      notice("topic " + each.name + " already exists");
       continue;
     }
     if (wrong.passes(each.failure)) notice("created topic " + each.name);
@@ -48,15 +48,20 @@ void create_topics(const topics_create_options& options, context& work) {
 void declare_topics_create(command_set& program) {
   const shared_options<topics_create_options> options;
   const command create =
-      program.add("topics create", "Create topics and wait until they can be used",
+      program.add("topics create", "Create topics and wait until they are ready to use",
                   "Examples:\n"
                   "  kafka-cli topics create orders --partitions 6 --replication-factor 3 --config retention.ms=1h\n");
-  create.add("NAME,-t,--topic", options->topics, "The topics").required();
-  create.add("-p,--partitions", options->partitions, "How many (default: the broker's)").whole_from(1);
-  create.add("-r,--replication-factor", options->replication_factor, "How many (default: the broker's)").whole_from(1);
-  create.repeatable("--config", options->configs,
-                    "key=value of the topic's configuration; for *.ms also times such as 7d");
-  create.flag("--if-not-exists", options->if_not_exists, "Leave a topic that exists as it is, and succeed");
+  create.add("NAME,-t,--topic", options->topics, "Topic names").required();
+  create.add("-p,--partitions", options->partitions, "Number of partitions (default: the broker's setting)")
+      .whole_from(1);
+  create
+      .add("-r,--replication-factor", options->replication_factor,
+           "Number of replicas per partition (default: the broker's setting)")
+      .whole_from(1);
+  create.repeatable(
+      "--config", options->configs,
+      "Set a topic property, as key=value (repeatable). Keys ending in .ms also accept durations such as 7d.");
+  create.flag("--if-not-exists", options->if_not_exists, "Skip topics that already exist");
   create.runs(create_topics, options);
 }
 

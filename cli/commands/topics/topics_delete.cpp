@@ -31,9 +31,9 @@ void delete_topics(const topics_delete_options& options, context& work) {
       std::erase(topics, each.name);
     }
   }
-  if (topics.empty()) return notice("there is no such topic");
+  if (topics.empty()) return notice("no such topic; nothing was deleted");
   const std::string what = text_of_topics(topics);
-  if (options.dry_run) return notice("nothing was deleted; this would be: " + what);
+  if (options.dry_run) return notice("dry run: this would delete " + what);
   run_on_named_cluster(options.cluster, work, [&](context& with) {
     if (!options.yes)
       confirm("Delete " + what + " with all records?", what + " would be deleted with all records", with.interrupted);
@@ -50,15 +50,15 @@ void delete_topics(const topics_delete_options& options, context& work) {
 
 void declare_topics_delete(command_set& program) {
   const shared_options<topics_delete_options> options;
-  const command remove = program.add("topics delete", "Delete topics with all their records",
+  const command remove = program.add("topics delete", "Delete topics and all their records",
                                      "Examples:\n"
                                      "  kafka-cli topics delete orders --yes\n"
                                      "  kafka-cli topics delete --pattern 'test-.*' --dry-run\n");
-  remove.add("NAME,-t,--topic", options->topics, "The topics");
-  remove.add("--pattern", options->pattern, "All topics whose whole name matches this regular expression");
+  remove.add("NAME,-t,--topic", options->topics, "Topic names");
+  remove.add("--pattern", options->pattern, "Select all topics whose full name matches this regular expression");
   remove.flag("--if-exists", options->if_exists, "Skip topics that do not exist");
-  remove.flag("--dry-run", options->dry_run, "Only say which topics these are");
-  remove.flag("--yes", options->yes, "Do not ask");
+  remove.flag("--dry-run", options->dry_run, "List the topics without deleting them");
+  remove.flag("--yes", options->yes, "Do not ask for confirmation");
   remove.runs(delete_topics, options, client_kind::admin,
               [](topics_delete_options& read) { check_names_or_pattern(read.topics, read.pattern); });
 }

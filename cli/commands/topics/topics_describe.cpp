@@ -150,21 +150,21 @@ void describe_topics(const topics_describe_options& options, context& work) {
 
 void declare_topics_describe(command_set& program) {
   const shared_options<topics_describe_options> options;
-  const command describe = program.add(
-      "topics describe",
-      "Print a line a partition: id, leader, replicas, in-sync replicas, oldest and newest offset, with tabs between;\n"
-      "for several topics with the topic in front",
-      "Examples:\n"
-      "  kafka-cli topics describe orders\n"
-      "  kafka-cli topics describe --under-replicated        of all topics, internal ones included\n"
-      "  kafka-cli topics describe orders --json\n");
-  describe.add("NAME,-t,--topic", options->topics, "The topics (default: all)");
-  describe.add("--pattern", options->pattern, "All topics whose whole name matches this regular expression");
-  describe.flag("--internal", options->internal, "Internal topics, too");
+  const command describe =
+      program.add("topics describe",
+                  "Describe the partitions of topics. Columns: topic, partition, leader, replicas, in-sync replicas, "
+                  "earliest offset, latest offset. The topic column is omitted if you name exactly one topic.",
+                  "Examples:\n"
+                  "  kafka-cli topics describe orders\n"
+                  "  kafka-cli topics describe --under-replicated  includes internal topics\n"
+                  "  kafka-cli topics describe orders --json\n");
+  describe.add("NAME,-t,--topic", options->topics, "Topic names (default: all)");
+  describe.add("--pattern", options->pattern, "Select all topics whose full name matches this regular expression");
+  describe.flag("--internal", options->internal, "Include internal topics");
   describe.flag("--under-replicated", options->under_replicated,
-                "Only partitions that lack a leader, or a replica in sync");
-  describe.flag("--under-replicated-partitions", options->under_replicated, "The same").hidden();
-  describe.flag("--json", options->json, "A JSON object a topic");
+                "Show only partitions that have no leader or have an out-of-sync replica");
+  describe.flag("--under-replicated-partitions", options->under_replicated, "Same as --under-replicated").hidden();
+  describe.flag("--json", options->json, "Print one JSON object per topic");
   describe.runs(describe_topics, options, client_kind::admin, [](topics_describe_options& read) {
     if (!read.topics.empty() || read.pattern) check_names_or_pattern(read.topics, read.pattern);
   });

@@ -160,14 +160,15 @@ void list_topics(const topics_list_options& options, context& work) {
 }  // namespace
 
 void declare_topics_list(command_set& program) {
-  program.add_family("topics", "List, describe, create and delete topics", topics_examples);
+  program.add_family("topics", "List, describe, create, alter and delete topics", topics_examples);
   const shared_options<topics_list_options> options;
-  const command list = program.add("topics list", "Print a topic a line", topics_examples);
-  list.flag("--internal", options->internal, "Internal topics, too");
-  list.add("--filter", options->filter, "Only names that match this regular expression as a whole");
+  const command list = program.add("topics list", "List topics, one per line", topics_examples);
+  list.flag("--internal", options->internal, "Include internal topics");
+  list.add("--filter", options->filter, "Show only names that fully match this regular expression");
   list.flag("--sizes", options->sizes,
-            "With partitions, replicas, offsets in use (records, and markers of transactions) and bytes on disk");
-  list.flag("--json", options->json, "One JSON array; with --sizes an object a line");
+            "Also show the number of partitions, replicas, offsets in use (records and transaction markers) and bytes "
+            "on disk");
+  list.flag("--json", options->json, "Print a JSON array of names or, with --sizes, one JSON object per topic");
   list.runs(list_topics, options);
 }
 

@@ -108,16 +108,18 @@ void measure_rates(const topics_rate_options& options, context& work) {
 
 void declare_topics_rate(command_set& program) {
   const shared_options<topics_rate_options> options;
-  const command rate =
-      program.add("topics rate", "Print a line a topic: name, records a second, sum of its newest offsets",
-                  "Examples:\n"
-                  "  kafka-cli topics rate --watch\n"
-                  "  kafka-cli topics rate orders --interval 10s\n"
-                  "Unknown is -, in JSON null. Exit code 1 if any topic, broker or partition failed.\n");
-  rate.add("NAME,-t,--topic", options->topics, "The topics (default: all)");
-  rate.add("--filter", options->filter, "Only names that match this regular expression as a whole");
+  const command rate = program.add(
+      "topics rate",
+      "Measure how fast topics are written to. Columns: topic, records per second, sum of the latest offsets.",
+      "Examples:\n"
+      "  kafka-cli topics rate --watch\n"
+      "  kafka-cli topics rate orders --interval 10s\n"
+      "The rate is measured over one --interval. Unknown values are printed as - (null in JSON). The exit "
+      "code is 1 if any topic, broker or partition could not be queried.\n");
+  rate.add("NAME,-t,--topic", options->topics, "Topic names (default: all)");
+  rate.add("--filter", options->filter, "Show only names that fully match this regular expression");
   declare_watch(rate, options->watch);
-  rate.flag("--json", options->json, "A JSON object a line");
+  rate.flag("--json", options->json, "Print one JSON object per line");
   rate.runs(measure_rates, options, client_kind::admin, [](topics_rate_options& read) { read.watch.finish(); });
 }
 

@@ -47,7 +47,7 @@ error apply_one(const std::vector<property>& properties, const property& each, C
   if (error failure = resolve_value(properties, each, value)) return failure;
   error failure = set_property(config, each.key, value);
   if (!failure || value == each.value) return failure;
-  return {client_errc::invalid_config, each.key + ": the value that the file refers to is not valid"};
+  return {client_errc::invalid_config, each.key + ": the referenced value is not valid"};
 }
 
 template <class Config>
@@ -118,7 +118,9 @@ consumer_config make_verifiable_config(const verifiable_consumer_options& option
   if (!options.group_protocol.empty()) set(config, "group.protocol", options.group_protocol, "--group-protocol");
   if (config.group_protocol == group_protocol::consumer) {
     if (options.session_timeout)
-      throw std::runtime_error("--session-timeout: with the protocol \"consumer\" the coordinator sets it");
+      throw std::runtime_error(
+          "--session-timeout cannot be used with the \"consumer\" group protocol, where the coordinator sets the "
+          "timeout");
     if (!options.group_remote_assignor.empty())
       set(config, "group.remote.assignor", options.group_remote_assignor, "--group-remote-assignor");
   } else {

@@ -64,7 +64,7 @@ class verifiable_reading {
  private:
   broker_watch::subject watched() {
     return {.command = "verifiable-consumer",
-            .consequence = "reading goes on when they are back",
+            .consequence = "waiting to resume reading",
             .patience = answer_patience + fetch_wait_max_,
             .look =
                 [this] {
@@ -116,7 +116,7 @@ class verifiable_reading {
     const bool topic_went =
         failure == client_errc::topic_recreated || failure == broker_errc::unknown_topic_or_partition;
     if (from_.is_refused() || !(failure.retriable() || topic_went)) throw error(failure);
-    if (topic_went) complain(std::string("goes on: ") + failure.what());
+    if (topic_went) complain(std::string("continuing after an error: ") + failure.what());
   }
 
   /// The ranges of offsets that were read, up to the number of records that is still needed.
@@ -194,34 +194,35 @@ class verifiable_reading {
 void declare_verifiable_consumer(command_set& program) {
   const shared_options<verifiable_consumer_options> options;
   const command consume = program.add(
-      "verifiable-consumer",
-      "Read as a member of a group and print an event for each step, as Kafka's own VerifiableConsumer does",
+      "verifiable-consumer", "Consume in a group and print JSON events, like Kafka's VerifiableConsumer",
       "Examples:\n"
       "  kafka-cli verifiable-consumer --bootstrap-server localhost:9092 --topic orders --group-id g\n"
-      "  kafka-cli verifiable-consumer --bootstrap-server localhost:9092 --topic orders --group-id g --verbose \\\n"
-      "      --assignment-strategy org.apache.kafka.clients.consumer.CooperativeStickyAssignor\n"
-      "A JSON object a line on standard output: startup_complete, partitions_assigned, partitions_revoked,\n"
+      "  kafka-cli verifiable-consumer --bootstrap-server localhost:9092 --topic orders --group-id g --verbose \\\n  "
+      "--assignment-strategy org.apache.kafka.clients.consumer.CooperativeStickyAssignor\n"
+      "The command prints one JSON event per line: startup_complete, partitions_assigned, partitions_revoked,\n"
       "record_data (with --verbose), records_consumed, offsets_committed (without --enable-autocommit),\n"
-      "shutdown_requested, shutdown_complete. Commits after each poll. Ends after --max-messages, or in order on\n"
-      "SIGTERM and Ctrl-C. Exit code 1 for a command line that cannot be followed.\n");
+      "shutdown_requested, shutdown_complete. It shuts down cleanly after --max-messages, or on SIGTERM or "
+      "Ctrl-C. The exit code for invalid arguments is 1.\n");
   consume.stands_for_tool();
-  consume.add("--topic", options->topic, "The topic").required();
-  consume.add("--group-id", options->group_id, "The group").required();
-  consume.add("--bootstrap-server", options->bootstrap_servers, "host:port,... to begin with, as -b");
-  consume.add("--group-protocol", options->group_protocol, "classic or consumer (default: classic)")
+  consume.add("--topic", options->topic, "Topic name").required();
+  consume.add("--group-id", options->group_id, "Group ID").required();
+  consume.add("--bootstrap-server", options->bootstrap_servers, "Comma-separated bootstrap servers (same as -b)");
+  consume.add("--group-protocol", options->group_protocol, "Group protocol: classic (default) or consumer")
       .one_of_any_case({"classic", "consumer"});
-  consume.add("--group-remote-assignor", options->group_remote_assignor, "Who assigns, with the protocol consumer");
-  consume.add("--group-instance-id", options->group_instance_id, "Makes this a static member");
-  consume.add("--max-messages", options->messages_max, "How many (default -1: until a signal comes)");
-  consume.add("--session-timeout", options->session_timeout, "Milliseconds; not with the protocol consumer");
-  consume.flag("--verbose", options->verbose, "Print an event for each record, too");
-  consume.flag("--enable-autocommit", options->auto_commit, "Commit from time to time instead of after each poll");
-  consume.add("--reset-policy", options->reset_policy, "earliest (default), latest or none")
+  consume.add("--group-remote-assignor", options->group_remote_assignor,
+              "Server-side assignor to use with --group-protocol consumer");
+  consume.add("--group-instance-id", options->group_instance_id, "Join as a static member with this instance ID");
+  consume.add("--max-messages", options->messages_max, "Exit after this many messages (default: -1, no limit)");
+  consume.add("--session-timeout", options->session_timeout, "Session timeout in milliseconds (classic protocol only)");
+  consume.flag("--verbose", options->verbose, "Also print an event for each record");
+  consume.flag("--enable-autocommit", options->auto_commit, "Commit periodically instead of after each poll");
+  consume.add("--reset-policy", options->reset_policy, "Offset reset policy: earliest (default), latest or none")
       .one_of({"earliest", "latest", "none"});
-  consume.add("--assignment-strategy", options->assignment_strategy, "The name of Java's class, or ours");
+  consume.add("--assignment-strategy", options->assignment_strategy,
+              "Partition assignor, as a Java class name or a short name such as range");
   const option file = consume.add("--command-config", options->properties_file,
-                                  "A Java properties file, over which all other options win");
-  consume.add("--consumer.config", options->properties_file, "An older name of --command-config").excludes(file);
+                                  "Java properties file. The other options override its settings.");
+  consume.add("--consumer.config", options->properties_file, "Older name for --command-config").excludes(file);
   consume.runs(run_tool<verifiable_reading>, options, client_kind::consumer,
                [](verifiable_consumer_options& read) { name_cluster(read); });
 }

@@ -89,7 +89,8 @@ void name_cluster(Options& options) {
     throw usage_error("--bootstrap-server is required");
   }
   if (options.cluster.properties_file.empty()) return;
-  if (!options.properties_file.empty()) throw usage_error("--command-config excludes --config-file and --profile");
+  if (!options.properties_file.empty())
+    throw usage_error("--command-config cannot be used with --config-file or --profile");
   options.properties_file = options.cluster.properties_file;
 }
 

@@ -70,7 +70,7 @@ class verifiable_run {
 
   broker_watch::subject watched() {
     return {.command = "verifiable-producer",
-            .consequence = "messages wait",
+            .consequence = "messages are waiting to be sent",
             .patience = answer_patience + std::chrono::milliseconds(500),
             .look =
                 [this] {
@@ -179,29 +179,33 @@ void declare_verifiable_producer(command_set& program) {
   const shared_options<verifiable_producer_options> options;
   const auto acks_text = std::make_shared<std::string>("-1");
   const command produce = program.add(
-      "verifiable-producer",
-      "Send numbered messages and print an event for each, as Kafka's own VerifiableProducer does",
+      "verifiable-producer", "Send numbered messages and print JSON events, like Kafka's VerifiableProducer",
       "Examples:\n"
       "  kafka-cli verifiable-producer --bootstrap-server localhost:9092 --topic orders --max-messages 1000\n"
-      "  kafka-cli verifiable-producer --bootstrap-server localhost:9092 --topic orders --throughput 100 \\\n"
-      "      --repeating-keys 10 --command-config producer.properties\n"
-      "Values are 0, 1, 2, ...; with --value-prefix 3: 3.0, 3.1, 3.2, ... A JSON object a line on standard output:\n"
-      "startup_complete, producer_send_success, producer_send_error, shutdown_complete, tool_data. Ends after\n"
-      "--max-messages, or in order on SIGTERM and Ctrl-C. Exit code 1 for a command line that cannot be followed.\n");
+      "  kafka-cli verifiable-producer --bootstrap-server localhost:9092 --topic orders --throughput 100 \\\n  "
+      "--repeating-keys 10 --command-config producer.properties\n"
+      "The message values are 0, 1, 2 and so on. The command prints one JSON event per line: "
+      "startup_complete, producer_send_success, producer_send_error, shutdown_complete, tool_data. It shuts "
+      "down cleanly after --max-messages, or on SIGTERM or Ctrl-C. The exit code for invalid arguments is "
+      "1.\n");
   produce.stands_for_tool();
-  produce.add("--topic", options->topic, "The topic").required();
-  produce.add("--bootstrap-server", options->bootstrap_servers, "host:port,... to begin with, as -b");
-  produce.add("--max-messages", options->messages_max, "How many (default -1: until a signal comes)");
-  produce.add("--throughput", options->throughput, "Messages a second (default -1: as many as possible)");
-  produce.add("--acks", *acks_text, "0, 1 or -1 (default -1: all in-sync replicas)").one_of({"0", "1", "-1"});
+  produce.add("--topic", options->topic, "Topic name").required();
+  produce.add("--bootstrap-server", options->bootstrap_servers, "Comma-separated bootstrap servers (same as -b)");
+  produce.add("--max-messages", options->messages_max, "Exit after this many messages (default: -1, no limit)");
+  produce.add("--throughput", options->throughput, "Maximum messages per second (default: -1, no limit)");
+  produce.add("--acks", *acks_text, "Required acknowledgements: 0, 1 or -1 (default: -1, all in-sync replicas)")
+      .one_of({"0", "1", "-1"});
   const option file =
       produce.add("--command-config", options->properties_file,
-                  "A Java properties file, which wins over --acks and over retries=0, the tool's own setting");
-  produce.add("--producer.config", options->properties_file, "An older name of --command-config").excludes(file);
+                  "Java properties file. Its settings override --acks and this tool's default of retries=0.");
+  produce.add("--producer.config", options->properties_file, "Older name for --command-config").excludes(file);
   produce.add("--message-create-time", options->create_time,
-              "Timestamp of the first message in milliseconds; the others follow as time goes by");
-  produce.add("--value-prefix", options->value_prefix, "Send this number and a dot before each value");
-  produce.add("--repeating-keys", options->repeating_keys, "Keys 0 ... N-1, over and over (default: no keys)")
+              "Timestamp of the first message, in milliseconds. Later messages add the elapsed time.");
+  produce.add("--value-prefix", options->value_prefix,
+              "Prefix each value with this number and a dot, as in 3.0, 3.1, 3.2");
+  produce
+      .add("--repeating-keys", options->repeating_keys,
+           "Cycle through this many keys, starting at 0 (default: no keys)")
       .whole_from(1);
   produce.runs(run_tool<verifiable_run>, options, client_kind::producer,
                [acks_text](verifiable_producer_options& read) {

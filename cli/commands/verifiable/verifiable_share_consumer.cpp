@@ -182,9 +182,9 @@ void finish_sharing(verifiable_share_options& options) {
   name_cluster(options);
   if (options.pattern.empty()) return;
   if (options.acknowledgement_mode == "auto")
-    throw usage_error("--ack-pattern needs --acknowledgement-mode sync or async");
+    throw usage_error("--ack-pattern requires --acknowledgement-mode sync or async");
   if (std::ranges::count(options.pattern, "renew") == std::ssize(options.pattern))
-    throw usage_error("--ack-pattern needs something besides renew");
+    throw usage_error("--ack-pattern must contain a type other than renew");
 }
 
 }  // namespace
@@ -193,33 +193,38 @@ void declare_verifiable_share_consumer(command_set& program) {
   const shared_options<verifiable_share_options> options;
   const command share = program.add(
       "verifiable-share-consumer",
-      "Read as a member of a share group and print an event for each step, as Kafka's own\nVerifiableShareConsumer "
-      "does",
+      "Consume in a share group and print JSON events, like Kafka's VerifiableShareConsumer",
       "Examples:\n"
       "  kafka-cli verifiable-share-consumer --bootstrap-server localhost:9092 --topic jobs --group-id g\n"
-      "  kafka-cli verifiable-share-consumer --bootstrap-server localhost:9092 --topic jobs --group-id g \\\n"
-      "      --acknowledgement-mode sync --ack-pattern accept,release,reject,renew\n"
-      "A JSON object a line on standard output: startup_complete, offset_reset_strategy_set, record_data (with\n"
-      "--verbose), records_consumed, offsets_acknowledged, shutdown_requested, shutdown_complete. Ends after\n"
-      "--max-messages, or in order on SIGTERM and Ctrl-C. Exit code 1 for a command line that cannot be followed.\n");
+      "  kafka-cli verifiable-share-consumer --bootstrap-server localhost:9092 --topic jobs --group-id g \\\n  "
+      "--acknowledgement-mode sync --ack-pattern accept,release,reject,renew\n"
+      "The command prints one JSON event per line: startup_complete, offset_reset_strategy_set, record_data (with\n"
+      "--verbose), records_consumed, offsets_acknowledged, shutdown_requested, shutdown_complete. It shuts "
+      "down cleanly after --max-messages, or on SIGTERM or Ctrl-C. The exit code for invalid arguments is "
+      "1.\n");
   share.stands_for_tool();
-  share.add("--topic", options->topic, "The topic").required();
-  share.add("--group-id", options->group_id, "The share group").required();
-  share.add("--bootstrap-server", options->bootstrap_servers, "host:port,... to begin with, as -b");
-  share.add("--max-messages", options->messages_max, "End once so many are acknowledged (default -1: never)");
-  share.flag("--verbose", options->verbose, "Print an event for each record, too");
+  share.add("--topic", options->topic, "Topic name").required();
+  share.add("--group-id", options->group_id, "Share group ID").required();
+  share.add("--bootstrap-server", options->bootstrap_servers, "Comma-separated bootstrap servers (same as -b)");
+  share.add("--max-messages", options->messages_max,
+            "Exit after this many messages are acknowledged (default: -1, no limit)");
+  share.flag("--verbose", options->verbose, "Also print an event for each record");
   share
       .add("--acknowledgement-mode", options->acknowledgement_mode,
-           "sync waits for the results after each poll; auto (default) and async do not")
+           "Acknowledgement mode: auto (default), async or sync. Only sync waits for the results after each poll.")
       .one_of_any_case({"auto", "sync", "async"});
   share
       .repeatable("--ack-pattern", options->pattern,
-                  "Decisions with commas between; the offset chooses one, and after renew the next follows")
+                  "Comma-separated acknowledgement types. Each record gets the type at its offset modulo the length of "
+                  "the list. A renewed record then gets the next type.")
       .split_at(',')
       .one_of_any_case({"accept", "release", "reject", "renew"});
-  share.add("--offset-reset-strategy", options->reset_strategy, "Sets share.auto.offset.reset of the group first")
+  share
+      .add("--offset-reset-strategy", options->reset_strategy,
+           "Set the group's share.auto.offset.reset before consuming")
       .one_of_any_case({"earliest", "latest"});
-  share.add("--command-config", options->properties_file, "A Java properties file, over which all other options win");
+  share.add("--command-config", options->properties_file,
+            "Java properties file. The other options override its settings.");
   share.runs(run_tool<verifiable_sharing>, options, client_kind::consumer, finish_sharing);
 }
 

@@ -40,14 +40,14 @@ const json_record* csv_record_reader::next() {
     try {
       record_.headers = json_.read_headers(text);
     } catch (const std::runtime_error& wrong) {
-      refuse_csv(std::string("the headers: ") + wrong.what());
+      refuse_csv(std::string("invalid headers: ") + wrong.what());
     }
   }
   record_.timestamp = time();
   record_.partition.reset();
   if (const std::string_view text = cell(partition); !text.empty()) {
     record_.partition = parse_count<std::int32_t>(text);
-    if (!record_.partition) refuse_csv("\"" + std::string(text) + "\" is no partition");
+    if (!record_.partition) refuse_csv("\"" + std::string(text) + "\" is not a partition number");
   }
   record_.key.reset();
   if (places_[key] != none) record_.key = bytes_of(key, decoded_key_);
@@ -62,7 +62,7 @@ bool csv_record_reader::read_row() {
     for (bool complete = false; !complete;) {
       const auto line = from_.next();
       if (!line && lines_ + 1 == row_begin_) return false;
-      if (!line) refuse_csv("a quote opens a cell and is never closed");
+      if (!line) refuse_csv("a quoted cell has no closing quote");
       ++lines_;
       complete = row_.add(*line);
     }
@@ -86,7 +86,7 @@ void csv_record_reader::read_heading() {
 
 void csv_record_reader::choose_separator(std::string_view line) {
   if (line.substr(0, line.size() - 1).find('\r') != std::string_view::npos)
-    refuse_csv("lines end with carriage returns alone: save the file with other line ends");
+    refuse_csv("lines end with a carriage return only; save the file with LF or CRLF line endings");
   for (const char separator : {',', ';', '\t'}) {
     csv_row tried(separator);
     try {
@@ -102,9 +102,7 @@ void csv_record_reader::choose_separator(std::string_view line) {
     if (row_.size() == 0) row_.add(line);
     return;
   }
-  refuse_csv(
-      "the first row names the columns, and one of them has to be \"value\"; commas, semicolons or tabs separate "
-      "them");
+  refuse_csv("the first row must name the columns, including \"value\", separated by commas, semicolons or tabs");
 }
 
 void csv_record_reader::name_columns() {
@@ -114,14 +112,14 @@ void csv_record_reader::name_columns() {
     const std::string name = name_of(row_[at]);
     if (name.empty()) continue;
     if (at > 0 && row_[at].starts_with(' '))
-      refuse_csv("spaces follow the separators, and would become part of keys and values: remove them");
+      refuse_csv("remove the spaces after the separators, because they would become part of the keys and values");
     const auto found = std::find(std::begin(column_names), std::end(column_names), name);
     if (found == std::end(column_names)) {
-      refuse_csv("there is no column \"" + name +
-                 "\" in records; remove it, or name it value, key, headers, timestamp, partition, topic or offset");
+      refuse_csv("unknown column \"" + name +
+                 "\"; remove it, or rename it to value, key, headers, timestamp, partition, topic or offset");
     }
     std::size_t& place = places_[static_cast<std::size_t>(found - std::begin(column_names))];
-    if (place != none) refuse_csv("two columns have the name \"" + name + "\"");
+    if (place != none) refuse_csv("duplicate column \"" + name + "\"");
     place = at;
   }
 }
@@ -129,17 +127,17 @@ void csv_record_reader::name_columns() {
 void csv_record_reader::check_row() const {
   for (std::size_t at = 0; at < row_.size(); ++at) {
     if (row_[at].empty() || std::find(places_.begin(), places_.end(), at) != places_.end()) continue;
-    refuse_csv("the row has " + std::to_string(row_.size()) + " cells, and cell " + std::to_string(at + 1) +
-               " has no name in the first row; a text that contains the separator needs quotes");
+    refuse_csv("the row has " + std::to_string(row_.size()) + " cells, but cell " + std::to_string(at + 1) +
+               " has no column name in the first row; quote any text that contains the separator");
   }
   // Spreadsheets may leave out empty cells at the end.
   for (const column needed : {key, value}) {
     if (places_[needed] != none && places_[needed] >= row_.size()) {
-      refuse_csv("the row has " + std::to_string(row_.size()) + " cells, and the " + std::string(column_names[needed]) +
-                 " belongs into cell " + std::to_string(places_[needed] + 1));
+      refuse_csv("the row has " + std::to_string(row_.size()) + " cells, but the " + std::string(column_names[needed]) +
+                 " is expected in cell " + std::to_string(places_[needed] + 1));
     }
   }
-  if (!is_utf8(row_.text())) refuse_csv("the text is not UTF-8: save the file as \"CSV UTF-8\"");
+  if (!is_utf8(row_.text())) refuse_csv("the text is not valid UTF-8; save the file as \"CSV UTF-8\"");
 }
 
 bytes_view csv_record_reader::bytes_of(column of, std::string& decoded) const {
@@ -148,7 +146,8 @@ bytes_view csv_record_reader::bytes_of(column of, std::string& decoded) const {
   if (!text.starts_with(csv_base64)) return bytes_view(text);
   decoded.clear();
   if (!decode_base64(text.substr(csv_base64.size()), decoded))
-    refuse_csv("the " + std::string(column_names[of]) + " begins with " + std::string(csv_base64) + " and is none");
+    refuse_csv("the " + std::string(column_names[of]) + " starts with " + std::string(csv_base64) +
+               " but is not valid base64");
   return bytes_view(std::string_view(decoded));
 }
 
@@ -161,7 +160,7 @@ timestamp_ms csv_record_reader::time() const {
   if (is_number && !read && text.size() > 14) read = parse_count<timestamp_ms>(text);
   if (read && *read >= 0) return *read;
   refuse_csv("the timestamp \"" + std::string(text) +
-             "\" is neither such as 2026-11-24T08:15:00Z nor in milliseconds since 1970" + hint_for_moment(text));
+             "\" is not a time such as 2026-11-24T08:15:00Z or a Unix timestamp" + hint_for_moment(text));
 }
 
 }  // namespace kafka::cli

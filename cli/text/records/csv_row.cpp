@@ -32,7 +32,7 @@ bool csv_row::add(std::string_view line) {
       continue;
     }
     // Some readers remove the spaces, others keep spaces and quotes.
-    if (begin > 0) throw std::runtime_error("there are spaces before a quoted cell: remove them");
+    if (begin > 0) throw std::runtime_error("remove the spaces before the quoted cell");
     line.remove_prefix(1);
     quoted_ = open_ = true;
     more = take_quoted(line);
@@ -66,7 +66,8 @@ bool csv_row::take_quoted(std::string_view& line) {
   ends_.push_back(text_.size());
   if (line.empty() || line == "\r") return false;
   if (separator_ == 0 || line.front() != separator_)
-    throw std::runtime_error("there is text after the closing quote of a cell; quotes within a cell are doubled");
+    throw std::runtime_error(
+        "unexpected text after the closing quote of a cell; write a quote inside a cell as two quotes");
   line.remove_prefix(1);
   return true;
 }

@@ -47,8 +47,8 @@ struct json_record_reader::state {
     boost::system::error_code failure;
     json::value parsed = json::parse(text, failure, &memory);
     if (failure) {
-      if (!is_utf8(text)) throw std::runtime_error("is no JSON: the text is not UTF-8, save the file as that");
-      throw std::runtime_error("is no JSON: " + failure.message());
+      if (!is_utf8(text)) throw std::runtime_error("invalid JSON: the text is not valid UTF-8; save the file as UTF-8");
+      throw std::runtime_error("invalid JSON: " + failure.message());
     }
     object = std::move(parsed);
   }
@@ -59,15 +59,14 @@ struct json_record_reader::state {
     const json::object* object_of = of.if_object();
     const json::value* packed =
         object_of != nullptr && object_of->size() == 1 ? object_of->if_contains("base64") : nullptr;
-    if (packed == nullptr || !packed->is_string())
-      refuse(member, R"(is neither a string, nor null, nor {"base64":"..."})");
-    if (!decode_base64(packed->get_string(), decoded.emplace_back())) refuse(member, "is not base64");
+    if (packed == nullptr || !packed->is_string()) refuse(member, R"(must be a string, null or {"base64":"..."})");
+    if (!decode_base64(packed->get_string(), decoded.emplace_back())) refuse(member, "is not valid base64");
     return bytes_view(std::string_view(decoded.back()));
   }
 
   static std::int64_t number_of(const json::value& of, std::string_view member, std::int64_t min, std::int64_t max) {
     const std::int64_t* number = of.if_int64();
-    if (number == nullptr || *number < min || *number > max) refuse(member, "is not a number in its range");
+    if (number == nullptr || *number < min || *number > max) refuse(member, "is not an integer in the valid range");
     return *number;
   }
 
@@ -87,14 +86,14 @@ struct json_record_reader::state {
       const json::array* pair = each.if_array();
       if (pair == nullptr || pair->size() != 2) refuse("headers", "is not an array of pairs");
       const bytes_view name = bytes_of((*pair)[0], "headers");
-      if (name.is_null()) refuse("headers", "has a name that is null");
+      if (name.is_null()) refuse("headers", "contains a null name");
       record.headers.push_back({name.view(), bytes_of((*pair)[1], "headers")});
     }
   }
 
   void read_members(const json::object& members) {
     const json::value* value = members.if_contains("value");
-    if (value == nullptr) throw std::runtime_error(R"(there is no "value"; a tombstone's is null)");
+    if (value == nullptr) throw std::runtime_error(R"(the field "value" is missing; use null for a tombstone)");
     record.value = bytes_of(*value, "value");
     if (const json::value* key = members.if_contains("key")) record.key = bytes_of(*key, "key");
     if (const json::value* headers = members.if_contains("headers")) read_headers(*headers);
@@ -114,7 +113,7 @@ const json_record& json_record_reader::read(std::string_view line) {
   state& my = *state_;
   my.parse(line);
   const json::object* members = my.object.if_object();
-  if (members == nullptr) throw std::runtime_error("is no JSON object");
+  if (members == nullptr) throw std::runtime_error("expected a JSON object");
   my.read_members(*members);
   return my.record;
 }

@@ -16,7 +16,7 @@ class record_filter::pattern {
     if (code == 0) return;
     char why[256];
     ::regerror(code, &compiled_, why, sizeof why);
-    throw usage_error(std::string(option) + ": \"" + text + "\" is no regular expression: " + why);
+    throw usage_error(std::string(option) + ": \"" + text + "\" is not a valid regular expression: " + why);
   }
   pattern(const pattern&) = delete;
   pattern& operator=(const pattern&) = delete;

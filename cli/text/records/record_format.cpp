@@ -63,15 +63,15 @@ record_format::record_format(std::string_view text) {
     add_literal(unescaped(text.substr(0, percent)));
     text.remove_prefix(percent);
     if (text.empty()) break;
-    if (text.size() < 2) throw usage_error("-f: a single % at the end; write %% for a percent sign");
+    if (text.size() < 2) throw usage_error("-f: the format ends with a single %; write %% for a percent sign");
     const char token = text[1];
     if (token == '%') {
       add_literal("%");
     } else if (tokens.find(token) != std::string_view::npos) {
       parts_.push_back({token, {}});
     } else {
-      throw usage_error("-f: there is no token %" + std::string(1, token) +
-                        "; there are %t %p %o %T %L %k %s %K %S %R %h %%");
+      throw usage_error("-f: unknown placeholder %" + std::string(1, token) +
+                        "; the placeholders are %t %p %o %T %L %k %s %K %S %R %h %%");
     }
     text.remove_prefix(2);
   }

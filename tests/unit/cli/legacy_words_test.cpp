@@ -105,9 +105,9 @@ TEST_CASE("a group is joined") {
 }
 
 TEST_CASE("what is missing or contradicts itself is refused by name") {
-  CHECK(refused({"-query"}) == "-query needs -topic");
-  CHECK(refused({"-consume"}) == "-consume needs -topic");
-  CHECK(refused({"-produce", "-topic", "t"}) == "-produce needs -value");
-  CHECK(refused({"-query", "-topic"}) == "-topic needs a value");
-  CHECK(refused({"-list", "-query", "-topic", "t"}) == "-list and -query exclude each other");
+  CHECK(refused({"-query"}) == "-query requires -topic");
+  CHECK(refused({"-consume"}) == "-consume requires -topic");
+  CHECK(refused({"-produce", "-topic", "t"}) == "-produce requires -value");
+  CHECK(refused({"-query", "-topic"}) == "-topic requires a value");
+  CHECK(refused({"-list", "-query", "-topic", "t"}) == "-list and -query cannot be used together");
 }

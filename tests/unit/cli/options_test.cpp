@@ -32,6 +32,42 @@ TEST_CASE("help and version are answers, for the program and for each command") 
   }
 }
 
+TEST_CASE("the main help lists everyday commands first, and the verifiable tools and go-kafka's syntax last") {
+  const std::string help = parse_command_line({"--help"}).answer;
+  std::size_t at = 0;
+  for (const char* next : {"\nEveryday commands:\n  produce ",
+                           "\n  consume ",
+                           "\n  topics ",
+                           "\n  groups ",
+                           "\n  offsets ",
+                           "\n  configs ",
+                           "\n  doctor ",
+                           "\nCluster administration:\n  cluster ",
+                           "\n  reassign ",
+                           "\n  records ",
+                           "\n  transactions ",
+                           "\n  acls ",
+                           "\n  users ",
+                           "\n  quotas ",
+                           "\nSetup and local testing:\n  profile ",
+                           "\n  completion ",
+                           "\n  fake ",
+                           "\n  demo ",
+                           "\nTools for Kafka's system tests:\n  verifiable-producer",
+                           "\n  verifiable-consumer",
+                           "\n  verifiable-share-consumer",
+                           "\n  -b,--brokers",
+                           "\nExamples:\n"}) {
+    CAPTURE(next, help);
+    at = help.find(next, at);
+    REQUIRE(at != std::string::npos);
+  }
+  CHECK_THAT(help, Catch::Matchers::EndsWith("go-kafka command-line syntax is also supported:\n"
+                                             "  kafka-cli -brokers a:9092,b:9092 -consume -topic orders -offset 1\n"));
+  CHECK_THAT(help, !Catch::Matchers::Contains("\nCommands:") && !Catch::Matchers::Contains("config-doc"));
+  CHECK_THAT(parse_command_line({"topics", "--help"}).answer, Catch::Matchers::Contains("\nCommands:\n  list "));
+}
+
 TEST_CASE("an invalid command line is reported in one line") {
   for (const words& args : std::vector<words>{{"nonsense"},
                                               {"topics"},
@@ -77,8 +113,8 @@ TEST_CASE("an invalid command line is reported in one line") {
 }
 
 TEST_CASE("a word that is not understood is named") {
-  CHECK_THAT(parse_command_line({"topics", "lst"}).complaint, Catch::Matchers::Contains("\"lst\" is not understood"));
-  CHECK_THAT(parse_command_line({"nonsense"}).complaint, Catch::Matchers::Contains("\"nonsense\" is not understood"));
+  CHECK_THAT(parse_command_line({"topics", "lst"}).complaint, Catch::Matchers::Contains("\"lst\" is not recognized"));
+  CHECK_THAT(parse_command_line({"nonsense"}).complaint, Catch::Matchers::Contains("\"nonsense\" is not recognized"));
   CHECK(parse_command_line({"topics", "list"}).name == "topics list");
   CHECK(parse_command_line({"-list"}).name == "topics list");
   CHECK(parse_command_line({"consume", "t"}).name == "consume");

@@ -40,9 +40,9 @@ TEST_CASE("a topic or group can be named by an option wherever it is an argument
   }
 }
 
-TEST_CASE("a word of another tool is answered with the one to use") {
+TEST_CASE("an option of another tool is rejected with its equivalent") {
   const std::vector<std::pair<words, std::string>> expected{
-      {{"-b", "a:1", "-t", "a", "-C"}, "\"-C\" is not understood: say kafka-cli consume TOPIC"},
+      {{"-b", "a:1", "-t", "a", "-C"}, "\"-C\" is not recognized; use kafka-cli consume TOPIC"},
       {{"-P", "-t", "a", "-K:"}, "kafka-cli produce TOPIC"},
       {{"-L"}, "kafka-cli topics list"},
       {{"-Q", "-t", "a:0:-1"}, "kafka-cli offsets TOPIC"},
@@ -50,8 +50,8 @@ TEST_CASE("a word of another tool is answered with the one to use") {
       {{"consume", "a", "-c", "5"}, "-n 5"},
       {{"consume", "--topic", "a", "--property", "print.key=true"}, "-f '%k\\t%s\\n'"},
       {{"produce", "a", "--property", "parse.key=true"}, "-K"},
-      {{"topics", "-b", "a:1", "--list"}, "say kafka-cli topics list\n"},
-      {{"topics", "--topic", "a", "--describe"}, "say kafka-cli topics describe\n"},
+      {{"topics", "-b", "a:1", "--list"}, "use kafka-cli topics list\n"},
+      {{"topics", "--topic", "a", "--describe"}, "use kafka-cli topics describe\n"},
       {{"topic", "consume", "a"}, "kafka-cli consume TOPIC"},
       {{"topics", "create", "a", "-c", "cleanup.policy=compact"}, "--config"},
       {{"groups", "--describe", "--group", "g"}, "kafka-cli groups lag GROUP"},
@@ -66,7 +66,7 @@ TEST_CASE("a word of another tool is answered with the one to use") {
   }
 }
 
-TEST_CASE("a misprint is answered with the word that was meant") {
+TEST_CASE("a misspelled command or option is rejected with a suggestion") {
   CHECK_THAT(parse_command_line({"topics", "lst"}).complaint, Catch::Matchers::Contains("did you mean list?"));
   CHECK_THAT(parse_command_line({"consume", "a", "--cuont", "5"}).complaint,
              Catch::Matchers::Contains("mean --count?"));
@@ -76,25 +76,26 @@ TEST_CASE("a misprint is answered with the word that was meant") {
   CHECK(kafka::cli::nearest_word("-x", {"-e", "--end"}).empty());
 }
 
-TEST_CASE("an argument that is missing or given twice goes by its name in the help") {
+TEST_CASE("a missing or repeated argument is reported by its name in the help") {
   CHECK_THAT(parse_command_line({"produce"}).complaint, Catch::Matchers::Contains("TOPIC is required"));
   CHECK_THAT(parse_command_line({"topics", "add-partitions"}).complaint, Catch::Matchers::Contains("NAME is required"));
   CHECK_THAT(parse_command_line({"produce", "-t", "a", "-t", "b"}).complaint,
              Catch::Matchers::Contains("TOPIC is given more than once"));
   CHECK_THAT(parse_command_line({"consume", "a", "-n", "1", "-n", "2"}).complaint,
              Catch::Matchers::Contains("--count is given more than once"));
-  CHECK_THAT(parse_command_line({"consume", "a", "-g"}).complaint, Catch::Matchers::Contains("--group needs a value"));
+  CHECK_THAT(parse_command_line({"consume", "a", "-g"}).complaint,
+             Catch::Matchers::Contains("--group requires a value"));
 }
 
-TEST_CASE("a word that begins several commands is answered with them, and help with help") {
+TEST_CASE("a missing subcommand lists the choices, and the help command prints the help") {
   CHECK_THAT(parse_command_line({"profile"}).complaint,
-             Catch::Matchers::Contains("profile: one of these is required: list, check, show;"));
+             Catch::Matchers::Contains("profile: a subcommand is required: list, check, show;"));
   CHECK(parse_command_line({"help", "topics", "create"}).answer ==
         parse_command_line({"topics", "create", "--help"}).answer);
   CHECK(parse_command_line({"help"}).answer == parse_command_line({"--help"}).answer);
 }
 
-TEST_CASE("the help lists an argument once, and no words of other tools") {
+TEST_CASE("the help lists each argument once and omits the options of other tools") {
   const std::string help = parse_command_line({"consume", "--help"}).answer;
   CHECK_THAT(help, Catch::Matchers::Contains("TOPIC"));
   CHECK_THAT(help, !Catch::Matchers::Contains("--topic") && !Catch::Matchers::Contains("--max-messages"));

@@ -31,8 +31,8 @@ std::string read_all(const std::string& text) {
 
 TEST_CASE("a program built without a codec says so instead of sending packed bytes") {
   CHECK_THROWS_WITH(read_all("\x1F\x8B\x08"),
-                    Contains("orders.gz: is packed with gzip") && Contains("KAFKA_WITH_ZLIB"));
+                    Contains("orders.gz: is compressed with gzip") && Contains("KAFKA_WITH_ZLIB"));
   CHECK_THROWS_WITH(read_all("\x28\xB5\x2F\xFD"),
-                    Contains("orders.gz: is packed with zstd") && Contains("KAFKA_WITH_ZSTD"));
+                    Contains("orders.gz: is compressed with zstd") && Contains("KAFKA_WITH_ZSTD"));
   CHECK(read_all("plain\n") == "plain\n");
 }

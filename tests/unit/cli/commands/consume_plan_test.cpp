@@ -34,9 +34,9 @@ TEST_CASE("other beginnings need no bounds") {
 
 TEST_CASE("partitions that are too short are told with their ends, the first few of them") {
   std::map<topic_partition, std::int64_t> ends{{{"t", 1}, 42}};
-  CHECK(cli::describe_short(500, ends) == "offset 500 is not there yet: t-1 ends at 42");
+  CHECK(cli::describe_short(500, ends) == "offset 500 does not exist yet: t-1 ends at 42");
   ends[{"t", 2}] = 0;
-  CHECK(cli::describe_short(500, ends) == "offset 500 is not there yet: t-1 ends at 42, t-2 ends at 0");
+  CHECK(cli::describe_short(500, ends) == "offset 500 does not exist yet: t-1 ends at 42, t-2 ends at 0");
   for (std::int32_t partition = 3; partition < 9; ++partition) ends[{"t", partition}] = 7;
   const std::string many = cli::describe_short(500, ends);
   CHECK(many.find("t-5 ends at 7, and 3 more partitions end before it") != std::string::npos);

@@ -60,18 +60,18 @@ TEST_CASE("records that come back as they were sent are no problem") {
 TEST_CASE("a changed key, value, partition or offset is found") {
   returned changed(7, 7);
   changed.shown.key = "customer-x";
-  CHECK_THAT(problem_of(sent(10), changed.shown), Catch::Matchers::Contains("another key"));
+  CHECK_THAT(problem_of(sent(10), changed.shown), Catch::Matchers::Contains("different key"));
   returned null_key(7, 7);
   null_key.shown.key = bytes_view();
-  CHECK_THAT(problem_of(sent(10), null_key.shown), Catch::Matchers::Contains("another key"));
+  CHECK_THAT(problem_of(sent(10), null_key.shown), Catch::Matchers::Contains("different key"));
   returned longer(7, 7);
   longer.value += "!";
   longer.shown.value = bytes_view(longer.value);
-  CHECK_THAT(problem_of(sent(10), longer.shown), Catch::Matchers::Contains("another value"));
+  CHECK_THAT(problem_of(sent(10), longer.shown), Catch::Matchers::Contains("different value"));
   returned elsewhere(7, 7);
   elsewhere.shown.partition = (elsewhere.shown.partition + 1) % partitions;
   CHECK_THAT(problem_of(sent(10), elsewhere.shown), Catch::Matchers::Contains("hash"));
-  CHECK_THAT(problem_of(sent(10), returned(7, 8).shown), Catch::Matchers::Contains("where its delivery said"));
+  CHECK_THAT(problem_of(sent(10), returned(7, 8).shown), Catch::Matchers::Contains("that the producer reported"));
 }
 
 TEST_CASE("a record that nobody sent is found") {

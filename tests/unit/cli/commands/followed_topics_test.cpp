@@ -29,7 +29,7 @@ followed_topics::progress not_begun(const topic_partition&) {
 
 using plan = std::vector<assignment>;
 
-TEST_CASE("a new topic is read from its beginning, and the others go on where they are") {
+TEST_CASE("a new topic is read from its beginning, and the others keep their positions") {
   followed_topics topics({{"a", 0, position::newest()}});
   CHECK_FALSE(topics.note({topic_of("a", 1, 1)}, read_to_seven(1)));
   const auto next = topics.note({topic_of("a", 1, 1), topic_of("b", 2, 2)}, read_to_seven(1));
@@ -43,7 +43,7 @@ TEST_CASE("new partitions of a topic are read from their beginning") {
         plan{{"a", 0, position::at(7)}, {"a", 1, position::oldest()}});
 }
 
-TEST_CASE("a partition whose position is not known yet begins where it was to begin") {
+TEST_CASE("a partition without a known position keeps its original start position") {
   followed_topics topics({{"a", 0, position::since(5)}});
   CHECK(topics.note({topic_of("a", 1, 1), topic_of("b", 1, 1)}, not_begun) ==
         plan{{"a", 0, position::since(5)}, {"b", 0, position::oldest()}});

@@ -38,7 +38,7 @@ TEST_CASE("a plan moves nothing that is spread evenly") {
   CHECK(changes_of(plan_reassignment(topics, brokers_with_racks({"", "", ""}), 0), topics).empty());
 }
 
-TEST_CASE("a new broker gets its share, and no replica moves that need not") {
+TEST_CASE("a new broker gets its share of replicas without unnecessary moves") {
   const std::vector<topic_description> topics{topic_with("t", {{1}, {2}, {1}, {2}, {1}, {2}})};
   const auto changes = changes_of(plan_reassignment(topics, brokers_with_racks({"", "", ""}), 0), topics);
   REQUIRE(changes.size() == 2);
@@ -53,7 +53,7 @@ TEST_CASE("replicas of a partition go to different racks") {
   }
 }
 
-TEST_CASE("plans are even, complete and without doubles, whatever was there before") {
+TEST_CASE("plans are balanced, complete and free of duplicates for any initial placement") {
   random_source random(7);
   const auto below = [&](std::uint64_t limit) { return static_cast<std::size_t>(random.below(limit)); };
   for (int round = 0; round < 300; ++round) {

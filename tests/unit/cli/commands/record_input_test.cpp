@@ -191,7 +191,7 @@ TEST_CASE("a bad line is named by its file and its number in it") {
   record_input input(options, none);
   CHECK(input.next()->value == "1");
   CHECK(input.next()->value == "2");
-  CHECK_THROWS_WITH(input.next(), Contains(second.name() + ": line 3: is no JSON"));
+  CHECK_THROWS_WITH(input.next(), Contains(second.name() + ": line 3: invalid JSON"));
 }
 
 TEST_CASE("a file that is missing is told before anything is read") {

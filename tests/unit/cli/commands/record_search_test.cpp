@@ -33,7 +33,7 @@ constexpr auto first = record_search::side::first;
 
 }  // namespace
 
-TEST_CASE("the last records are counted where offsets hold none") {
+TEST_CASE("a search for the last N records skips offsets that have no record") {
   const std::vector<std::int64_t> records{0, 1, 2, 5, 9};
   CHECK(found_in(records, last, 0, 10, 1) == 9);
   CHECK(found_in(records, last, 0, 12, 1) == 9);
@@ -44,7 +44,7 @@ TEST_CASE("the last records are counted where offsets hold none") {
   CHECK(found_in(records, last, 0, 1'000'000'000'000, 2) == 5);
 }
 
-TEST_CASE("nothing of a log is its end or its beginning") {
+TEST_CASE("a search for zero records returns the end or the beginning of the log") {
   CHECK(found_in({3, 4}, last, 3, 5, 0) == 5);
   CHECK(found_in({3, 4}, first, 3, 5, 0) == 3);
   CHECK(found_in({}, last, 5, 5, 1) == 5);
@@ -52,7 +52,7 @@ TEST_CASE("nothing of a log is its end or its beginning") {
   CHECK(found_in({}, last, 0, 5, 1) == 0);
 }
 
-TEST_CASE("the first records are passed over by number") {
+TEST_CASE("a search from the beginning skips the first N records") {
   const std::vector<std::int64_t> records{10, 13, 14, 20};
   CHECK(found_in(records, first, 10, 22, 1) == 11);
   CHECK(found_in(records, first, 10, 22, 2) == 14);

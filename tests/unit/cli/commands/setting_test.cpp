@@ -7,7 +7,7 @@
 using kafka::cli::parse_setting;
 using setting = std::pair<std::string, std::string>;
 
-TEST_CASE("a time in a setting becomes milliseconds where Kafka wants them") {
+TEST_CASE("a duration is converted to milliseconds if the key ends in .ms") {
   CHECK(parse_setting("", "retention.ms=7d") == setting{"retention.ms", "604800000"});
   CHECK(parse_setting("", "retention.ms=1h30m") == setting{"retention.ms", "5400000"});
   CHECK(parse_setting("", "retention.ms=3600000") == setting{"retention.ms", "3600000"});

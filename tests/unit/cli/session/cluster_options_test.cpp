@@ -12,7 +12,7 @@ using namespace kafka;
 using namespace kafka::cli;
 using namespace std::chrono_literals;
 
-TEST_CASE("brokers without a port get Kafka's own") {
+TEST_CASE("brokers without a port get port 9092") {
   CHECK(with_ports("a") == "a:9092");
   CHECK(with_ports("a:1,b,10.0.0.1") == "a:1,b:9092,10.0.0.1:9092");
   CHECK(with_ports("[::1],[::1]:5") == "[::1]:9092,[::1]:5");
@@ -22,12 +22,12 @@ TEST_CASE("brokers without a port get Kafka's own") {
   CHECK(with_ports("").empty());
 }
 
-TEST_CASE("without brokers there is one on this machine") {
+TEST_CASE("the brokers default to 127.0.0.1:9092") {
   CHECK(make_admin_config({}).bootstrap_servers == "127.0.0.1:9092");
   CHECK(make_producer_config({.brokers = "b"}).bootstrap_servers == "b:9092");
 }
 
-TEST_CASE("what the command line names wins over the variable") {
+TEST_CASE("brokers on the command line override the environment variable") {
   const std::string file = "cluster_options_test.properties";
   std::ofstream(file) << "bootstrap.servers=of-file:1\n";
   cluster_options options{.default_brokers = "of-variable"};
@@ -41,7 +41,7 @@ TEST_CASE("what the command line names wins over the variable") {
   std::remove(file.c_str());
 }
 
-TEST_CASE("a property wins over what the command sets by itself") {
+TEST_CASE("a property given with -X overrides the command's own setting") {
   cluster_options options;
   options.timeout = 3s;
   CHECK(make_admin_config(options).api_timeout == 3s);
@@ -89,14 +89,14 @@ TEST_CASE("properties that would have no effect are refused") {
   CHECK_THROWS_AS(check_properties(options, true, true), usage_error);
 }
 
-TEST_CASE("what is no property is not repeated, since it may be a password") {
+TEST_CASE("an invalid -X argument is not repeated in the error, because it may be a password") {
   cluster_options options;
   options.properties = {"hunter2"};
-  CHECK_THROWS_WITH(check_properties(options, true, true), "-X: wants key=value");
+  CHECK_THROWS_WITH(check_properties(options, true, true), "-X: expected key=value");
   options.properties = {"sasl.password hunter2"};
-  CHECK_THROWS_WITH(make_admin_config(options), "-X: wants key=value");
+  CHECK_THROWS_WITH(make_admin_config(options), "-X: expected key=value");
   options.properties = {"sasl.password"};
-  CHECK_THROWS_WITH(make_admin_config(options), "-X: wants key=value: sasl.password=...");
+  CHECK_THROWS_WITH(make_admin_config(options), "-X: expected key=value: sasl.password=...");
   options.properties = {"=hunter2"};
   CHECK_THROWS_WITH(make_admin_config(options), !Catch::Matchers::Contains("hunter2"));
 }

@@ -30,7 +30,7 @@ using all_news = std::vector<outage::news>;
 
 }  // namespace
 
-TEST_CASE("an outage is told once when it begins and once when it ends") {
+TEST_CASE("an outage is reported once when it begins and once when it ends") {
   watching one;
   CHECK(one.look(10s, {.answers = 1, .awaited = true}) == all_news{outage::news::began});
   CHECK(one.seen.lasts());
@@ -39,7 +39,7 @@ TEST_CASE("an outage is told once when it begins and once when it ends") {
   CHECK_FALSE(one.seen.lasts());
 }
 
-TEST_CASE("after a failed connection less than a second of silence is enough") {
+TEST_CASE("after a failed connection, less than a second of silence counts as an outage") {
   watching one;
   CHECK(one.look(1s, {.answers = 1, .awaited = true}).empty());
   CHECK_FALSE(one.seen.has_failure());
@@ -49,7 +49,7 @@ TEST_CASE("after a failed connection less than a second of silence is enough") {
   CHECK(other.seen.has_failure());
 }
 
-TEST_CASE("a connection that fails right after an answer has failed") {
+TEST_CASE("a connection failure right after a response still counts as a failure") {
   watching one;
   (void)one.look(100ms, {.answers = 1, .awaited = true});
   (void)one.look(100ms, {.answers = 2, .awaited = true, .failures = 1});
@@ -70,13 +70,13 @@ TEST_CASE("with heartbeats alone, an outage begins when a connection failed and 
   CHECK(one.look(1s, failed) == all_news{outage::news::began});
 }
 
-TEST_CASE("answers that come slowly are no outage") {
+TEST_CASE("slow responses are not an outage") {
   watching one;
   for (std::uint64_t answers = 1; answers < 100; ++answers)
     REQUIRE(one.look(1s, {.answers = answers, .awaited = true}).empty());
 }
 
-TEST_CASE("a process that did not run has not missed answers") {
+TEST_CASE("time during which the process was suspended does not count as an outage") {
   watching one;
   (void)one.look(100ms, {.answers = 1, .awaited = true});
   one.now += 1h;

@@ -64,7 +64,7 @@ class profile_files {
 
 }  // namespace
 
-TEST_CASE("profiles are in the folder for configuration, which a variable can move") {
+TEST_CASE("the profile directory is under ~/.config unless XDG_CONFIG_HOME overrides it") {
   const variable home("HOME", "/h");
   {
     const variable moved("XDG_CONFIG_HOME", "/elsewhere");
@@ -83,7 +83,7 @@ TEST_CASE("a profile that does not exist is refused with the names of those that
   const variable moved("XDG_CONFIG_HOME", files.home());
   CHECK(profile_names() == std::vector<std::string>{"one", "two"});
   CHECK(existing_profile("one") == (files.folder() / "one.properties").string());
-  CHECK_THROWS_WITH(existing_profile("tow"), Contains("tow") && Contains("there are one, two"));
+  CHECK_THROWS_WITH(existing_profile("tow"), Contains("tow") && Contains("available profiles: one, two"));
   for (const char* name : {"../one", "/etc/passwd", ".hidden", ""})
     CHECK_THROWS_AS(existing_profile(name), usage_error);
 }

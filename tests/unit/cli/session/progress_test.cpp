@@ -5,7 +5,7 @@
 
 using namespace kafka::cli;
 
-TEST_CASE("one record is no records") {
+TEST_CASE("a count of one record is shown in the singular") {
   work_done one{.records = 1, .bytes = 100'000, .records_total = 1};
   const std::chrono::seconds elapsed(1);
   CHECK(summary_text(one, elapsed) == "1 record, 0.1 MB in 1.00 s: 1 record/s, 0.1 MB/s");

@@ -87,7 +87,7 @@ TEST_CASE("an ambiguous or impossible range is refused") {
     CHECK_THROWS_AS(read(text), usage_error);
   }
   CHECK(read("10:30") == range({from::absolute, 10}, {until::absolute, 30}));
-  CHECK_THROWS_WITH(read("@2026-12-17:20261218"), Catch::Matchers::EndsWith("; write 2026-12-18"));
+  CHECK_THROWS_WITH(read("@2026-12-17:20261218"), Catch::Matchers::EndsWith("; for a date, write 2026-12-18"));
 }
 
 TEST_CASE("text that is no range is refused") {

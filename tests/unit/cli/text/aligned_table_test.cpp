@@ -74,7 +74,7 @@ TEST_CASE("names that do not fit are printed whole") {
              Catch::Matchers::Contains("a-topic-with-a-long-name  a lo\xE2\x80\xA6\n"));
 }
 
-TEST_CASE("a table is aligned after what clears the screen for it") {
+TEST_CASE("a table that follows a clear-screen sequence is aligned") {
   aligned_table table(std::nullopt, false);
   const std::string clear = "\x1b[H\x1b[2J";
   for (int times = 0; times < 2; ++times)
@@ -88,7 +88,7 @@ TEST_CASE("a number is never cut, also among texts") {
              Catch::Matchers::Contains("86400000000") && Catch::Matchers::Contains("\xE2\x80\xA6"));
 }
 
-TEST_CASE("what a member reads is not cut for its long id") {
+TEST_CASE("a long member ID is truncated before the assignment is") {
   aligned_table table(60, false);
   CHECK_THAT(table.align(marked("group\tmember_id\tassignment\n"
                                 "billing\tkafka-cli-f7f929d3-c9b1-4ff7-b1cb-c444f32691b1\torders:0,1,2\n")),

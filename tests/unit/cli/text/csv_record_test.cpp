@@ -67,7 +67,7 @@ std::string row_of(bytes_view key, bytes_view value) {
   return out;
 }
 
-TEST_CASE("a row shows the parts of a record, quoted where a reader could take them for something else") {
+TEST_CASE("a CSV row contains the fields of a record, quoted or encoded if they are ambiguous") {
   std::string heading;
   append_csv_heading(heading);
   CHECK(heading == "topic,partition,offset,timestamp,key,value,headers\n");
@@ -77,7 +77,7 @@ TEST_CASE("a row shows the parts of a record, quoted where a reader could take t
   CHECK(row_of("\\N", "\x01") == "t,3,17,2026-11-24T05:42:49.174Z,base64:XE4=,base64:AQ==,\n");
 }
 
-TEST_CASE("a row as consume writes it is that record again, whatever the bytes") {
+TEST_CASE("a row written by consume is parsed back to the same record for any bytes") {
   std::string every_byte;
   for (int byte = 0; byte < 256; ++byte) every_byte += static_cast<char>(byte);
   const std::vector<bytes_view> kinds{bytes_view(),
@@ -111,7 +111,7 @@ TEST_CASE("a row as consume writes it is that record again, whatever the bytes")
   CHECK(pairs_of(text) == expected);
 }
 
-TEST_CASE("headers, timestamp and partition come back, too") {
+TEST_CASE("headers, timestamp and partition survive a CSV round trip") {
   shown_record shown;
   shown.timestamp = 1'795'498'969'174;
   shown.partition = 3;
@@ -147,25 +147,25 @@ TEST_CASE("a line end within quotes is kept as it is") {
   CHECK(pairs_of("value,key\r\n\"a\r\nb\",k\r\n") == std::vector<csv_pair>{{"k", "a\r\nb"}});
 }
 
-TEST_CASE("what could be misread is refused with its line") {
-  CHECK_THAT(csv_complaint("k,v\n"), Contains("line 1: the first row names the columns"));
+TEST_CASE("ambiguous CSV is rejected with its line number") {
+  CHECK_THAT(csv_complaint("k,v\n"), Contains("line 1: the first row must name the columns"));
   CHECK_THAT(csv_complaint("Orders of May\nkey,value\n"), Contains("line 1: the first row"));
-  CHECK_THAT(csv_complaint("value,keys\n"), Contains("line 1: there is no column \"keys\""));
-  CHECK_THAT(csv_complaint("key, value\na, b\n"), Contains("line 1: spaces follow the separators"));
-  CHECK_THAT(csv_complaint("value,Value\n"), Contains("two columns"));
-  CHECK_THAT(csv_complaint("value,key\ra,b\r"), Contains("line 1: lines end with carriage returns alone"));
+  CHECK_THAT(csv_complaint("value,keys\n"), Contains("line 1: unknown column \"keys\""));
+  CHECK_THAT(csv_complaint("key, value\na, b\n"), Contains("line 1: remove the spaces after the separators"));
+  CHECK_THAT(csv_complaint("value,Value\n"), Contains("duplicate column"));
+  CHECK_THAT(csv_complaint("value,key\ra,b\r"), Contains("line 1: lines end with a carriage return only"));
   CHECK_THAT(csv_complaint("key,value\na,b\na,b,c\n"), Contains("line 3: the row has 3 cells"));
-  CHECK_THAT(csv_complaint("key,value\n\na\n"), Contains("line 3: the row has 1 cells, and the value belongs"));
-  CHECK_THAT(csv_complaint("key,value\n\"a\nb\"c,d\n"), Contains("line 2: there is text after the closing quote"));
-  CHECK_THAT(csv_complaint("key,value\na, \"b\"\n"), Contains("line 2: there are spaces before a quoted cell"));
-  CHECK_THAT(csv_complaint("key,value\na,b\nc,\"d\ne,f\n"), Contains("line 3: a quote opens a cell"));
-  CHECK_THAT(csv_complaint("value\ngr\xFC n\n"), Contains("line 2: the text is not UTF-8"));
-  CHECK_THAT(csv_complaint("value,key\na,base64:x\n"), Contains("line 2: the key begins with base64:"));
-  CHECK_THAT(csv_complaint("value,headers\na,x\n"), Contains("line 2: the headers: is no JSON"));
-  CHECK_THAT(csv_complaint("value,partition\na,1.0\n"), Contains("line 2: \"1.0\" is no partition"));
+  CHECK_THAT(csv_complaint("key,value\n\na\n"), Contains("line 3: the row has 1 cells, but the value is expected"));
+  CHECK_THAT(csv_complaint("key,value\n\"a\nb\"c,d\n"), Contains("line 2: unexpected text after the closing quote"));
+  CHECK_THAT(csv_complaint("key,value\na, \"b\"\n"), Contains("line 2: remove the spaces before the quoted cell"));
+  CHECK_THAT(csv_complaint("key,value\na,b\nc,\"d\ne,f\n"), Contains("line 3: a quoted cell has no closing quote"));
+  CHECK_THAT(csv_complaint("value\ngr\xFC n\n"), Contains("line 2: the text is not valid UTF-8"));
+  CHECK_THAT(csv_complaint("value,key\na,base64:x\n"), Contains("line 2: the key starts with base64:"));
+  CHECK_THAT(csv_complaint("value,headers\na,x\n"), Contains("line 2: invalid headers: invalid JSON"));
+  CHECK_THAT(csv_complaint("value,partition\na,1.0\n"), Contains("line 2: \"1.0\" is not a partition number"));
 }
 
-TEST_CASE("a timestamp is a time in UTC or milliseconds, and what spreadsheets make of it is refused") {
+TEST_CASE("a CSV timestamp must be a UTC time or a Unix timestamp, not a spreadsheet format") {
   const auto time_of = [](const std::string& text) {
     const std::string file = "value,timestamp\nv," + text + "\n";
     text_source source(file);

@@ -12,7 +12,7 @@ TEST_CASE("prose is broken between words, and the line feeds of the source do no
   CHECK(wrapped("", 10).empty());
 }
 
-TEST_CASE("a line that ends a sentence stays one") {
+TEST_CASE("a line feed after the end of a sentence is kept") {
   CHECK(wrapped("One.\nTwo three", 40) == "One.\nTwo three");
   CHECK(wrapped("Examples:\nTwo", 40) == "Examples:\nTwo");
 }

@@ -83,8 +83,8 @@ TEST_CASE("a key that is null is told apart from none, and members that mean not
 }
 
 TEST_CASE("a line in another encoding is named as that") {
-  CHECK_THAT(complaint_of("{\"value\":\"gr\xFC n\"}"), Contains("the text is not UTF-8"));
-  CHECK_THAT(complaint_of(R"({"value":"v")"), Contains("is no JSON"));
+  CHECK_THAT(complaint_of("{\"value\":\"gr\xFC n\"}"), Contains("the text is not valid UTF-8"));
+  CHECK_THAT(complaint_of(R"({"value":"v")"), Contains("invalid JSON"));
 }
 
 TEST_CASE("a timestamp is milliseconds whatever its length, or a date and a time") {
@@ -110,21 +110,21 @@ TEST_CASE("a line of a megabyte is read, and small ones after it") {
 }
 
 TEST_CASE("what cannot be a record is refused, and the member named") {
-  CHECK_THAT(complaint_of(""), Contains("is no JSON"));
-  CHECK_THAT(complaint_of("plain text"), Contains("is no JSON"));
-  CHECK_THAT(complaint_of(R"({"value":"v"} {"value":"w"})"), Contains("is no JSON"));
-  CHECK_THAT(complaint_of(R"({"value":"v")"), Contains("is no JSON"));
-  CHECK_THAT(complaint_of(R"({"value":"\ud800"})"), Contains("is no JSON"));
-  CHECK_THAT(complaint_of("{\"value\":\"\xFF\"}"), Contains("is no JSON"));
-  CHECK_THAT(complaint_of("[]"), Contains("is no JSON object"));
-  CHECK_THAT(complaint_of("null"), Contains("is no JSON object"));
-  CHECK_THAT(complaint_of(R"({"key":"k"})"), Contains("there is no \"value\""));
-  CHECK_THAT(complaint_of(R"({"value":5})"), Contains("\"value\" is neither a string, nor null"));
-  CHECK_THAT(complaint_of(R"({"value":{"base64":"AA==","more":1}})"), Contains("\"value\" is neither"));
-  CHECK_THAT(complaint_of(R"({"value":{"base64":5}})"), Contains("\"value\" is neither"));
+  CHECK_THAT(complaint_of(""), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of("plain text"), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of(R"({"value":"v"} {"value":"w"})"), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of(R"({"value":"v")"), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of(R"({"value":"\ud800"})"), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of("{\"value\":\"\xFF\"}"), Contains("invalid JSON"));
+  CHECK_THAT(complaint_of("[]"), Contains("expected a JSON object"));
+  CHECK_THAT(complaint_of("null"), Contains("expected a JSON object"));
+  CHECK_THAT(complaint_of(R"({"key":"k"})"), Contains("the field \"value\" is missing"));
+  CHECK_THAT(complaint_of(R"({"value":5})"), Contains("\"value\" must be a string, null"));
+  CHECK_THAT(complaint_of(R"({"value":{"base64":"AA==","more":1}})"), Contains("\"value\" must be a string"));
+  CHECK_THAT(complaint_of(R"({"value":{"base64":5}})"), Contains("\"value\" must be a string"));
   for (const char* text : {"A", "AA=", "A===", "AA==AA", "====", "A*==", "AAA=="})
     CHECK_THAT(complaint_of(R"({"value":{"base64":")" + std::string(text) + R"("}})"),
-               Contains("\"value\" is not base64"));
+               Contains("\"value\" is not valid base64"));
   CHECK_THAT(complaint_of(R"({"value":"v","key":true})"), Contains("\"key\""));
   CHECK_THAT(complaint_of(R"({"value":"v","timestamp":"5"})"), Contains("\"timestamp\""));
   CHECK_THAT(complaint_of(R"({"value":"v","timestamp":-2})"), Contains("\"timestamp\""));

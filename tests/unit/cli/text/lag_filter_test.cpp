@@ -7,7 +7,7 @@
 using kafka::cli::lag_filter;
 using kafka::cli::parse_lag_filter;
 
-TEST_CASE("lags pass filters that they stand so to") {
+TEST_CASE("a lag passes a filter if it satisfies the comparison") {
   CHECK(parse_lag_filter(">0").passes(1));
   CHECK_FALSE(parse_lag_filter(">0").passes(0));
   CHECK(parse_lag_filter(">=5").passes(5));

@@ -20,7 +20,7 @@ TEST_CASE("durations are read with units and in ISO 8601") {
   CHECK(parse_duration("PT15M") == 15min);
 }
 
-TEST_CASE("what is no duration is refused") {
+TEST_CASE("text that is not a duration is rejected") {
   for (const char* text : {"", "5", "h", "-5h", "5y", "1h30", "P", "PT", "P1H", "PT1D", "P1DT", "5 h",
                            "99999999999999d", "99999999999999999999s"}) {
     INFO(text);
@@ -28,7 +28,7 @@ TEST_CASE("what is no duration is refused") {
   }
 }
 
-TEST_CASE("moments are milliseconds, dates, or so long ago") {
+TEST_CASE("a time can be milliseconds, a date or a duration before now") {
   CHECK(parse_moment("1700000000000", 5) == 1700000000000);
   CHECK(parse_moment("1970-01-01T00:00:01Z", 5) == 1000);
   CHECK(parse_moment("-1h", 3'600'007) == 7);
@@ -48,13 +48,13 @@ TEST_CASE("numbers of nine and ten digits are seconds, all others milliseconds")
   CHECK(parse_moment("0", 5) == 0);
 }
 
-TEST_CASE("a date without its signs is refused, and how to write it is told") {
+TEST_CASE("a date without separators is rejected with the correct spelling") {
   const std::pair<const char*, const char*> dates[] = {
       {"20261217", "2026-12-17"}, {"202612170815", "2026-12-17T08:15"}, {"20261217081530", "2026-12-17T08:15:30"}};
   for (const auto& [number, date] : dates) {
     INFO(number);
     CHECK_FALSE(parse_moment(number, 5));
-    CHECK(hint_for_moment(std::string("@-1h:") + number + ":x") == std::string("; write ") + date);
+    CHECK(hint_for_moment(std::string("@-1h:") + number + ":x") == std::string("; for a date, write ") + date);
   }
   CHECK(parse_moment("20261317", 5) == 20'261'317);  // no month is the thirteenth
   CHECK(hint_for_moment("@1797408000000:yesterday").empty());
@@ -69,6 +69,6 @@ TEST_CASE("microseconds and nanoseconds are not taken for a year far away") {
   CHECK_FALSE(parse_moment("99999999999999999999", 5));
 }
 
-TEST_CASE("a time without a date is one of today") {
+TEST_CASE("a time without a date means today") {
   CHECK(parse_moment("08:00", 1'797'500'000'000) == parse_iso_time("2026-12-17T08:00Z"));
 }

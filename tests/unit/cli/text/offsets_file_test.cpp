@@ -32,7 +32,7 @@ TEST_CASE("files of Kafka's own tool are read, with and without groups") {
   CHECK(parse_offsets_file("").empty());
 }
 
-TEST_CASE("a file that is something else is refused with the line's number") {
+TEST_CASE("a file in an unknown format is rejected with the line number") {
   for (const char* text : {"t,0", "t,0,x", "t,x,1", "t,-1,5", "t,0,-5", "a,b,c,d,e", ",0,5", "\"t,0,5", "\"t\"x,0,5",
                            "t,0,99999999999999999999"}) {
     INFO(text);
@@ -41,7 +41,7 @@ TEST_CASE("a file that is something else is refused with the line's number") {
   CHECK_THROWS_WITH(parse_offsets_file("t,0,1\nt"), Catch::Matchers::Contains("line 2"));
 }
 
-TEST_CASE("what spreadsheets make of the file is the same file") {
+TEST_CASE("a file saved by a spreadsheet yields the same offsets") {
   for (const char* text :
        {"t,0,5", "t;0;5", "t\t0\t5", "t, 0, 5", " t , 0 ,5 ", "\"t\";\"0\";\"5\"", "\"t\" , 0, 5", "t,0,5\r\n",
         "t,0,5\r", "t,0,5\n\n", "\r\nt,0,5", "t,0,5,,", "t;0;5\n;;\n", "t 0  5", "topic,partition,offset\nt,0,5",
@@ -55,7 +55,7 @@ TEST_CASE("what spreadsheets make of the file is the same file") {
   CHECK(offsets_in("topic,partition,offset\n").empty());
 }
 
-TEST_CASE("what the command itself prints is read") {
+TEST_CASE("tables printed by kafka-cli are parsed as offsets") {
   CHECK(offsets_in("g\tt\t0\t4\t10\t6\t-\t-\t-\ng\tt\t1\t-\t10\t-\tid-1,2,3\t/127.0.0.1\tc\n") == "g/t-0@4");
   CHECK(offsets_in("group\ttopic\tpartition\tcommitted\tend\tlag\tmember_id\thost\tclient_id\n"
                    "g\tt\t0\t4\t10\t6\t-\t-\t-\n") == "g/t-0@4");
@@ -100,6 +100,6 @@ TEST_CASE("a table is read as a terminal shows it, also a narrow one") {
                    "g      t      0       4       10   6    kafk\u2026   /127\u2026  my a\u2026\n") == "g/t-0@4");
 }
 
-TEST_CASE("a heading holds no numbers, so that no topic of a telling name is taken for one") {
+TEST_CASE("a line with numbers is not a header, even if its topic is named like a column") {
   CHECK(offsets_in("partition,topic,0,5") == "partition/topic-0@5");
 }

@@ -40,7 +40,7 @@ TEST_CASE("a time without a date is not shown") {
   CHECK(local_of("UTC", -1) == "none");
 }
 
-TEST_CASE("a local time names its distance from UTC") {
+TEST_CASE("a local time includes its UTC offset") {
   CHECK(local_of("CET-1", 1'795'508'130'007) == "2026-11-24T09:15:30.007+01:00");
   CHECK(local_of("NST3:30", 1'795'508'130'007) == "2026-11-24T04:45:30.007-03:30");
   CHECK(local_of("UTC", 1'795'508'130'007) == "2026-11-24T08:15:30.007+00:00");

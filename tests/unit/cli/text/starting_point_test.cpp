@@ -23,13 +23,13 @@ TEST_CASE("words, offsets and counts from the end are told apart") {
   CHECK(parse_starting_point("-0") == starting_point{kind::last, 0});
 }
 
-TEST_CASE("anything else is refused, and says what there is") {
+TEST_CASE("an invalid start position is rejected with the list of valid forms") {
   for (const char* bad : {"", "-", "@", "@-5", "1.5", "old", "0x10", "@yesterday", "@1969-12-31", "+5", " 5", "5 ",
                           "9223372036854775808", "-9223372036854775808", "-9223372036854775809"}) {
     CAPTURE(bad);
     CHECK_THROWS_AS(parse_starting_point(bad), kafka::cli::usage_error);
   }
-  CHECK_THROWS_WITH(parse_starting_point("@20261217"), Catch::Matchers::EndsWith("; write 2026-12-17"));
+  CHECK_THROWS_WITH(parse_starting_point("@20261217"), Catch::Matchers::EndsWith("; for a date, write 2026-12-17"));
   CHECK_THROWS_WITH(parse_starting_point("soon"),
                     Catch::Matchers::Contains("\"soon\"") && Catch::Matchers::Contains("oldest, newest"));
 }

@@ -157,7 +157,7 @@ TEST_CASE("a file that is cut off anywhere is an error that names it") {
   for (const std::string& packed : {bytes_of(gzip_bytes), bytes_of(zstd_bytes)}) {
     for (std::size_t size = 4; size < packed.size(); ++size) {
       CAPTURE(size);
-      CHECK_THROWS_WITH(unpacked(packed.substr(0, size)), Contains("file: is cut off"));
+      CHECK_THROWS_WITH(unpacked(packed.substr(0, size)), Contains("file: is truncated"));
     }
   }
 }
@@ -174,14 +174,14 @@ TEST_CASE("a file that is cut off because reading was stopped is none") {
 TEST_CASE("damage is an error that names the file") {
   std::string gzip = bytes_of(gzip_bytes);
   gzip[gzip.size() - 6] ^= 1;  // its checksum
-  CHECK_THROWS_WITH(unpacked(gzip), Contains("file: is damaged: gzip"));
-  CHECK_THROWS_WITH(unpacked(bytes_of(gzip_bytes) + "rubbish"), Contains("file: is damaged: gzip"));
+  CHECK_THROWS_WITH(unpacked(gzip), Contains("file: is corrupt: gzip"));
+  CHECK_THROWS_WITH(unpacked(bytes_of(gzip_bytes) + "rubbish"), Contains("file: is corrupt: gzip"));
   std::string zstd = bytes_of(zstd_bytes);
   zstd[zstd.size() - 1] ^= 1;
-  CHECK_THROWS_WITH(unpacked(zstd), Contains("file: cannot be unpacked: zstd"));
-  CHECK_THROWS_WITH(unpacked(bytes_of(zstd_bytes) + "rubbish"), Contains("file: cannot be unpacked: zstd"));
+  CHECK_THROWS_WITH(unpacked(zstd), Contains("file: cannot be decompressed: zstd"));
+  CHECK_THROWS_WITH(unpacked(bytes_of(zstd_bytes) + "rubbish"), Contains("file: cannot be decompressed: zstd"));
 }
 
 TEST_CASE("a window that would take gigabytes is refused") {
-  CHECK_THROWS_WITH(unpacked(bytes_of(zstd_wide)), Contains("file: cannot be unpacked: zstd"));
+  CHECK_THROWS_WITH(unpacked(bytes_of(zstd_wide)), Contains("file: cannot be decompressed: zstd"));
 }

@@ -36,7 +36,7 @@ std::string text_of(const std::string& bytes, std::size_t piece, std::size_t roo
 
 }  // namespace
 
-TEST_CASE("a byte-order mark at the beginning is no text, and nothing else is left out") {
+TEST_CASE("a leading byte-order mark is removed, and all other bytes are kept") {
   for (const std::size_t piece : {1U, 2U, 3U, 4U, 100U}) {
     for (const std::size_t room : {1U, 2U, 100U}) {
       CHECK(text_of("\xEF\xBB\xBFtext\n", piece, room) == "text\n");
@@ -49,7 +49,7 @@ TEST_CASE("a byte-order mark at the beginning is no text, and nothing else is le
   }
 }
 
-TEST_CASE("UTF-16 becomes UTF-8, whatever its byte order, the pieces and the room") {
+TEST_CASE("UTF-16 is converted to UTF-8 for any byte order, chunk size and buffer size") {
   const std::u16string wide = u"\uFEFFa;\u00FC\u20AC\U0001F600\r\n";
   std::string little, big;
   for (const char16_t unit : wide) {
@@ -65,16 +65,16 @@ TEST_CASE("UTF-16 becomes UTF-8, whatever its byte order, the pieces and the roo
   }
 }
 
-TEST_CASE("bytes that begin as UTF-16 and are none are refused by name") {
+TEST_CASE("invalid UTF-16 after a byte-order mark is rejected with the file name") {
   for (const std::string& bytes : {std::string("\xFF\xFE\x61\x00\x0A", 5), std::string("\xFF\xFE\x00\xDC\x61\x00", 6),
                                    std::string("\xFF\xFE\x00\xD8\x61\x00", 6), std::string("\xFE\xFF\xD8\x00", 4)}) {
     for (const std::size_t piece : {1U, 100U}) {
-      CHECK_THROWS_WITH(text_of(bytes, piece, 100), Contains("orders.csv: begins as UTF-16"));
+      CHECK_THROWS_WITH(text_of(bytes, piece, 100), Contains("orders.csv: has a UTF-16 byte-order mark"));
     }
   }
 }
 
-TEST_CASE("the first letters that somebody types come at once") {
+TEST_CASE("the first characters of interactive input are returned without waiting for more") {
   piecewise from("typed\n", 6);
   utf8_source source(from, "input");
   char buffer[100];

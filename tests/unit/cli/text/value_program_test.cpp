@@ -47,17 +47,17 @@ TEST_CASE("each value gets its answer, whatever its bytes and its size") {
 
 TEST_CASE("a program that cannot be started or ends early is named") {
   CHECK_THAT(answers_of("no-such-program-anywhere x", {"a"}).back(), Contains("no-such-program-anywhere x"));
-  CHECK_THAT(answers_of("false", {"a"}).back(), Contains("\"false\" ended with exit code 1 before it answered"));
-  CHECK_THAT(answers_of("sh -c 'kill -9 $$'", {"a"}).back(), Contains("was ended by signal 9"));
+  CHECK_THAT(answers_of("false", {"a"}).back(), Contains("\"false\" exited with code 1 before it responded"));
+  CHECK_THAT(answers_of("sh -c 'kill -9 $$'", {"a"}).back(), Contains("was killed by signal 9"));
   const std::vector<std::string> one = answers_of("head -c 5", {"a", "b"});
   REQUIRE(one.size() == 2);
   CHECK(one.front() == "a");
-  CHECK_THAT(one.back(), Contains("ended with exit code 0 before it answered"));
+  CHECK_THAT(one.back(), Contains("exited with code 0 before it responded"));
 }
 
-TEST_CASE("a program that does not answer, or writes something else, is told what is wrong") {
-  CHECK_THAT(answers_of("sh -c 'cat > /dev/null'", {"a"}, 50ms).back(), Contains("did not answer within 50 ms"));
-  CHECK_THAT(answers_of("echo decoding", {"a"}).back(), Contains("messages belong to standard error"));
+TEST_CASE("a program that does not respond or writes other output causes an error that explains why") {
+  CHECK_THAT(answers_of("sh -c 'cat > /dev/null'", {"a"}, 50ms).back(), Contains("did not respond within 50 ms"));
+  CHECK_THAT(answers_of("echo decoding", {"a"}).back(), Contains("must write messages to standard error"));
 }
 
 TEST_CASE("waiting for an answer ends when it is stopped") {
