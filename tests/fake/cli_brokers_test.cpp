@@ -258,7 +258,7 @@ TEST_CASE_METHOD(two_brokers, "diagnosis fails for a topic without a leader or e
   cluster.create_topic("u", 1, {.replication_factor = 2, .configs = {{"min.insync.replicas", "2"}}});
   cluster.set_in_sync("u", 0, {});
   CHECK_THAT(examine("u").text,
-             Catch::Matchers::StartsWith("u-0 has fewer replicas in sync than min.insync.replicas=2"));
+             Catch::Matchers::StartsWith("u-0 has fewer in-sync replicas than min.insync.replicas=2"));
   cluster.set_listed(2, false);
   CHECK_THAT(examine("t").text, Catch::Matchers::StartsWith("t-1 has no leader"));
 }

@@ -71,7 +71,7 @@ class Doctor(CliTest):
             for _ in range(10):
                 found = self.findings("-b", f"127.0.0.1:{plain.getsockname()[1]}", "-X", "security.protocol=SSL", code=1)
                 self.assertEqual([each["step"] for each in found], ["tcp", "tls"])
-                self.assertIn("a plain one", found[1]["text"])
+                self.assertIn("a plaintext port", found[1]["text"])
             server.join(PATIENCE)
             self.assertFalse(server.is_alive())
 
@@ -108,15 +108,15 @@ class Doctor(CliTest):
             found = self.findings("--timeout", "0.5", *settings, code=1)
             self.assertEqual([(each["step"], each["verdict"]) for each in found],
                              [("login", "failed"), ("tcp", "skipped"), ("tcp", "skipped")])
-            self.assertIn(f"{endpoint} has not answered", found[0]["text"])
+            self.assertIn(f"{endpoint} has not responded", found[0]["text"])
             self.assertIn("sasl.oauthbearer.token.endpoint.url", found[0]["mend"])
             found = self.of_step("login", "-X", "sasl.login.read.timeout.ms=300", *settings, code=1)
-            self.assertIn(f"{endpoint}: the token endpoint gave no answer within 300 ms", found[0]["text"])
+            self.assertIn(f"{endpoint}: the token endpoint did not respond within 300 ms", found[0]["text"])
             for command in (("topics", "list"), ("produce", "t", "-v", "x"), ("consume", "t", "-e")):
                 begun = time.monotonic()
                 told = self.run_cli(*command, "--timeout", "0.5", *settings, code=1)[1]
                 self.assertLess(time.monotonic() - begun, 8)  # the endpoint itself has 20 seconds
-                self.assertIn(f"{endpoint} has not answered", told)
+                self.assertIn(f"{endpoint} has not responded", told)
                 self.assertNotIn("hidden", told)
 
     def test_doctor_attributes_a_failed_token_request_to_the_token_endpoint(self):

@@ -113,7 +113,7 @@ class FakeSecurity(unittest.TestCase):
         self.assertNotIn("hunter2", good.stderr)
         refused = list_topics(AWS_CONTAINER_CREDENTIALS_FULL_URI=address, AWS_CONTAINER_AUTHORIZATION_TOKEN="another-pass")
         self.assertEqual(refused.returncode, 1)
-        self.assertIn("answers 403", refused.stderr)
+        self.assertIn("returned HTTP 403", refused.stderr)
         self.assertNotIn("another-pass", refused.stderr)
         without = list_topics()
         self.assertEqual(without.returncode, 1)

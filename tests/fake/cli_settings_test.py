@@ -48,10 +48,10 @@ class Settings(CliTest):
             with self.subTest(command):
                 _, told = self.run_cli(*command, "-c", "mine", code=2)
                 self.assertIn("line 2: ssl.key.location: ", told)
-                self.assertIn("belongs into ssl.key.pem", told)
+                self.assertIn("belongs in ssl.key.pem", told)
                 self.assertNotIn("SESAME", told)
         out, _ = self.run_cli("profile", "check", "mine", code=1)
-        self.assertIn(b"belongs into ssl.key.pem", out)
+        self.assertIn(b"belongs in ssl.key.pem", out)
         self.save("ssl.keystore.location=" + PEM.replace("\n", "\\n") + "\n")
         self.assertEqual(self.out("profile", "show", "mine"), b"ssl.keystore.location=[hidden]\n")
         _, told = self.run_cli("topics", "list", "-X", "ssl.ca.location=" + PEM, code=2)
@@ -65,7 +65,7 @@ class Settings(CliTest):
             with self.subTest(text):
                 self.save(text)
                 _, told = self.run_cli("topics", "list", "-c", "mine", code=2)
-                self.assertRegex(told, "line 2: .* backslash" if "password" in text else "names a user")
+                self.assertRegex(told, "line 2: .* backslash" if "password" in text else "contains a user name")
                 told += self.run_cli("profile", "check", "mine", code=1)[0].decode()
                 told += (self.out("profile", "show", "mine") + self.out("profile", "list")).decode()
                 self.assertNotIn("hunter2", told)

@@ -186,7 +186,7 @@ class Refusals(TerminalTest):
             _, told = self.run_cli(*command.split(), *arguments, "-b", ",".join(addresses), stdin=b"1\n2\n", code=1)
             self.assertLess(time.monotonic() - began, 5)
             self.assertTrue(told.startswith(f"kafka-cli: {command}: connect_failed: "), told)
-            self.assertIn("see whether the broker runs", told)
+            self.assertIn("check that the broker is running", told)
             self.assertEqual(told.count("\n"), 1, told)
             for address in addresses:
                 self.assertEqual(told.count(address), 1, told)
@@ -206,7 +206,7 @@ class Refusals(TerminalTest):
             began = time.monotonic()
             _, told = self.run_cli("produce", "a", "-b", f"127.0.0.1:{silent.getsockname()[1]}", stdin=b"1\n", code=1)
             self.assertLess(time.monotonic() - began, 5)
-            self.assertIn("got no answer in time; see whether bootstrap.servers has the right port", told)
+            self.assertIn("timed out waiting for a response; check the port in bootstrap.servers", told)
             self.assertEqual(told.count("\n"), 1, told)
 
     def test_a_command_ends_soon_if_nobody_listens_at_the_token_endpoint(self):
@@ -217,7 +217,7 @@ class Refusals(TerminalTest):
         _, told = self.run_cli("topics", "list", *(word for each in settings.items() for word in ("-X", "=".join(each))), code=1)
         self.assertLess(time.monotonic() - began, 5)
         self.assertIn(f"getting a token for OAUTHBEARER: {endpoint}: Connection refused", told)
-        self.assertIn("see whether sasl.oauthbearer.token.endpoint.url is right", told)
+        self.assertIn("check sasl.oauthbearer.token.endpoint.url", told)
         self.assertEqual(told.count("\n"), 1, told)
 
     def test_a_command_keeps_retrying_until_an_explicit_timeout_expires(self):

@@ -110,9 +110,9 @@ class Tokens(CliTest):
         self.assertEqual(len(endpoint.tokens), 1)
         self.variables = {"https_proxy": address}
         told = self.list_topics(*provider, code=1)
-        self.assertIn(f"the proxy {address} (https_proxy) answers 407", told)
+        self.assertIn(f"the proxy {address} (https_proxy) returned HTTP 407", told)
         self.variables = {"all_proxy": f"socks5h://me:p@ss@{address}"}
-        self.assertIn("all_proxy names a proxy for socks5h", self.list_topics(*provider, code=2))
+        self.assertIn("all_proxy specifies a proxy with the scheme socks5h", self.list_topics(*provider, code=2))
         nobody = f"127.0.0.1:{unused_port()}"
         self.variables = {"https_proxy": nobody}
         self.assertIn(f"the proxy {nobody}", self.list_topics(*provider, code=1))
@@ -138,7 +138,7 @@ class Tokens(CliTest):
 
         server = self.serve(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Busy))
         told = self.list_topics(f"http://127.0.0.1:{server.server_address[1]}/token", code=1)
-        self.assertIn("answers 503; it is asked again at 20", told)
+        self.assertIn("returned HTTP 503; retrying at 20", told)
         self.assertEqual(len(asked), 1)
 
 

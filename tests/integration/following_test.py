@@ -57,10 +57,10 @@ class Following(ChaosTest):
             with self.subTest(node=node, leader=partition["leader"]):
                 out, told = self.run_cli("consume", "near", "-e", "-X", f"client.rack=rack-{node}", "--log", "debug")
                 self.assert_same(list(map(int, out.split())), range(2000))
-                follows = f"near-0 is read from node {node}, which is nearer" in told
+                follows = f"near-0 is now fetched from node {node}, the preferred read replica" in told
                 self.assertEqual(follows, node != partition["leader"], told[-2000:])
         _, told = self.run_cli("consume", "near", "-e", "--log", "debug")
-        self.assertNotIn("which is nearer", told)
+        self.assertNotIn("the preferred read replica", told)
 
     def test_a_follower_that_is_killed_is_left_for_the_leader(self):
         partition = self.replicated("left")
@@ -76,7 +76,7 @@ class Following(ChaosTest):
             self.cluster.act("restart", follower)
         reader.process.terminate()
         told = reader.finish()[1]
-        self.assertIn(f"left-0 is read from node {follower}, which is nearer", told)
+        self.assertIn(f"left-0 is now fetched from node {follower}, the preferred read replica", told)
 
     def test_a_log_that_was_cut_is_noticed_and_read_on_from_the_cut(self):
         partition = self.replicated("cut", "unclean.leader.election.enable=true", "min.insync.replicas=1", copies=2)

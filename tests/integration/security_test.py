@@ -155,10 +155,10 @@ class Security(ClusterTest):
 
     def test_failed_authentication_is_reported_with_its_cause(self):
         self.assert_all_refused({
-            "password, PLAIN": (self.changed("sasl_ssl-plain.conf", sasl_password="wrong"), r"login of alice.*invalid username or password"),
-            "password, SCRAM": (self.changed("sasl_plaintext-scram-sha-256.conf", sasl_password="wrong"), r"login of alice.*invalid credentials"),
-            "user": (self.changed("sasl_ssl-scram-sha-512.conf", sasl_username="nobody"), r"login of nobody.*invalid credentials"),
-            "mechanism that is not enabled": (self.clients / "wrong" / "plain_only.conf", r"SCRAM-SHA-256.*takes PLAIN"),
+            "password, PLAIN": (self.changed("sasl_ssl-plain.conf", sasl_password="wrong"), r"authentication as alice.*invalid username or password"),
+            "password, SCRAM": (self.changed("sasl_plaintext-scram-sha-256.conf", sasl_password="wrong"), r"authentication as alice.*invalid credentials"),
+            "user": (self.changed("sasl_ssl-scram-sha-512.conf", sasl_username="nobody"), r"authentication as nobody.*invalid credentials"),
+            "mechanism that is not enabled": (self.clients / "wrong" / "plain_only.conf", r"SCRAM-SHA-256.*supports PLAIN"),
         })
         code, _, complaints = self.run_with(self.changed("sasl_ssl-plain.conf", sasl_mechanism="PLAN"), "topics", "list")
         self.assertEqual((code, complaints.count(b"\n")), (2, 1), "a misprint, which no broker needs to be asked about")
@@ -171,17 +171,17 @@ class Security(ClusterTest):
         plain = {"bootstrap_servers": self.brokers}
         self.assert_all_refused({
             "plain at TLS": (self.changed("ssl.conf", security_protocol="PLAINTEXT"), r"uses TLS.*security\.protocol"),
-            "TLS at plain": (self.changed("ssl.conf", **plain), r"plain one.*security\.protocol"),
+            "TLS at plain": (self.changed("ssl.conf", **plain), r"plaintext port.*security\.protocol"),
             "no login at SASL": (self.changed("sasl_plaintext-plain.conf", security_protocol="PLAINTEXT"), r"SASL"),
             "no login at SASL_SSL": (self.changed("ssl.conf", **at("sasl_ssl-plain.conf")), r"SASL"),
-            "login at plain": (self.changed("sasl_plaintext-plain.conf", **plain), r"SASL|login"),
-            "login at TLS": (self.changed("sasl_ssl-plain.conf", **at("ssl.conf")), r"SASL|login"),
+            "login at plain": (self.changed("sasl_plaintext-plain.conf", **plain), r"SASL|authentication"),
+            "login at TLS": (self.changed("sasl_ssl-plain.conf", **at("ssl.conf")), r"SASL|authentication"),
         })
 
     def test_doctor_names_the_failing_step_and_its_fix(self):
         wrong, mtls = self.clients / "wrong", settings_in(self.clients / "mtls.conf")["bootstrap.servers"]
         for name, file, step, mend in (
-                ("expired", wrong / "expired.conf", "tls", "renewed"),
+                ("expired", wrong / "expired.conf", "tls", "renew the broker's certificate"),
                 ("foreign CA", wrong / "foreign.conf", "tls", "ssl.truststore.location"),
                 ("host name", wrong / "other_host.conf", "tls", "ssl.endpoint.identification.algorithm"),
                 ("no client certificate", self.changed("ssl.conf", bootstrap_servers=mtls), "tls", "ssl.keystore.location"),
@@ -215,7 +215,7 @@ class Security(ClusterTest):
         endpoint = self.endpoint()
         self.assert_refused(asking(endpoint.url, sasl_oauthbearer_client_secret="wrong"), r"401.*invalid_client|invalid_client.*401")
         endpoint.lifetime = -60
-        self.assert_refused(asking(endpoint.url), r"OAUTHBEARER login.*invalid_token")
+        self.assert_refused(asking(endpoint.url), r"OAUTHBEARER authentication.*invalid_token")
 
     # --- what lasts -----------------------------------------------------------------------------------------------------
 

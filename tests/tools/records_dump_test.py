@@ -45,7 +45,7 @@ def check_golden(program, lines, values):
         if "error" in value:
             assert list(answer) == ["id", "error"], f"line {value['id']} has a wrong CRC, which was not noticed"
         elif "error" in answer:
-            assert "not in this build" in answer["error"], f"line {value['id']}: {answer['error']}"
+            assert "not included in this build" in answer["error"], f"line {value['id']}: {answer['error']}"
         else:
             assert list(answer) == ["id", "validBytes", "records"]
             assert answer["validBytes"] == value["validBytes"], f"line {value['id']}: validBytes"
@@ -66,7 +66,7 @@ def check_truncated(program, lines, values):
             expected.append((ends[complete - 1] if complete else 0, complete))
     for line, answer, (valid, complete) in zip(cut_lines, dumped(program, cut_lines), expected):
         if "error" in answer:
-            assert "not in this build" in answer["error"], answer
+            assert "not included in this build" in answer["error"], answer
             continue
         assert answer["validBytes"] == valid, line[:100]
         assert all(record["batch"] < complete for record in answer["records"])

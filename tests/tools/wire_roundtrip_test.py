@@ -78,7 +78,7 @@ class Lines(unittest.TestCase):
         self.refused("header\tHeartbeat\t12\t0\t-\t00", "kind")
         self.refused("embedded\tFetchRequest\t-1\t0\t-\t0000", "embedded")
         self.refused("embedded\tConsumerProtocolAssignment\t-1\t0\t-\t00", "truncated")
-        self.refused("embedded\tConsumerProtocolAssignment\t-1\t0\t-\t0004", "outside 0 to 3")
+        self.refused("embedded\tConsumerProtocolAssignment\t-1\t0\t-\t0004", "outside the supported range 0 to 3")
 
     def test_a_truncated_message_is_refused_and_says_where(self):
         self.refused(HEARTBEAT[:-2], "MemberId: truncated at byte 9")
