@@ -28,7 +28,7 @@ int main(int argc, char** argv) try {
     const kafka::delivery sent = producer.async_send(record, asio::use_future).get();
     std::cout << "offset " << sent.offset << '\n';
 
-    // There is nothing to read after the end of the partition, so this poll is cancelled after 50 ms.
+    // Nothing arrives at the end of the partition, so the timer cancels this poll after 50 ms.
     kafka::async::consumer consumer(context.get_executor(),
                                     {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
     consumer.assign({{.topic = "words", .partition = 0, .from = kafka::position::newest()}});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// An asynchronous service that is a member of a group. On SIGTERM it finishes the records that it has, stores the
-// offsets behind them, and leaves the group.
+// An asynchronous consumer group member. On SIGTERM it finishes the current records, commits their offsets and leaves
+// the group.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
@@ -18,7 +18,7 @@ namespace asio = boost::asio;
 
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
-/// Stands for work that takes time but no processor, such as a call of another service.
+/// Simulates work that waits without using the CPU, such as a call to another service.
 asio::awaitable<void> deliver(const kafka::record_view& parcel) {
   asio::steady_timer way(co_await asio::this_coro::executor, std::chrono::milliseconds(1));
   co_await way.async_wait(asio::use_awaitable);
@@ -39,7 +39,7 @@ asio::awaitable<void> work(std::string brokers) {
   signals.async_wait([&](boost::system::error_code cancelled, int) {
     if (cancelled) return;
     stopping = true;
-    consumer.wakeup();  // ends the poll that waits
+    consumer.wakeup();  // completes the pending poll
   });
 
   while (!stopping) {
@@ -47,12 +47,12 @@ asio::awaitable<void> work(std::string brokers) {
     const auto [code, parcels] = co_await consumer.async_poll(failure, as_result);
     if (failure) {
       std::cerr << failure.what() << '\n';
-      if (consumer.is_refused()) break;  // somebody must correct a right or a setting
+      if (consumer.is_refused()) break;  // a permission or setting must be fixed
     }
     for (const kafka::record_view& parcel : parcels) co_await deliver(parcel);
   }
   signals.cancel();
-  co_await consumer.async_close();  // stores the offsets behind all records that polls have returned
+  co_await consumer.async_close();  // commits the offsets of all polled records
 }
 
 asio::awaitable<void> run(std::string brokers) {
@@ -67,7 +67,7 @@ asio::awaitable<void> run(std::string brokers) {
   kafka::async::admin admin(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   const std::vector<kafka::group_query> couriers{{.group_id = "couriers"}};
   const auto groups = co_await admin.async_list_group_offsets(couriers);
-  std::cout << "stored: " << groups.at(0).offsets.at(0).stored.offset << '\n';
+  std::cout << "committed offset: " << groups.at(0).offsets.at(0).stored.offset << '\n';
 }
 
 }  // namespace

@@ -10,17 +10,17 @@ int main(int argc, char** argv) try {
   kafka::admin admin({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   admin.create_topics({{.name = "payments", .partitions = 4}});
 
-  // A record that names its partition goes there.
+  // An explicit partition takes precedence.
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
-  std::cout << "named: " << producer.send({.topic = "payments", .value = "1 EUR", .partition = 3}).partition << '\n';
+  std::cout << "explicit: " << producer.send({.topic = "payments", .value = "1 EUR", .partition = 3}).partition << '\n';
 
-  // Records with equal keys go to the same partition, so their order is kept. It is the partition that Kafka's Java
-  // producer would choose. murmur2_partition computes it without sending.
+  // Records with the same key go to the same partition, so they stay in order. Kafka's Java producer would choose the
+  // same partition. murmur2_partition computes it without sending a record.
   const kafka::delivery keyed = producer.send("payments", "customer-7", "2 EUR");
-  std::cout << "by key: " << (keyed.partition == kafka::murmur2_partition("customer-7", 4) ? "as Java" : "otherwise")
-            << '\n';
+  std::cout << "by key: "
+            << (keyed.partition == kafka::murmur2_partition("customer-7", 4) ? "same as Java" : "different") << '\n';
 
-  // To share topics with programs that use librdkafka: .partitioner = kafka::partitioning::consistent_random.
+  // To match librdkafka's default partitioner, set .partitioner = kafka::partitioning::consistent_random.
 
   // A custom partitioner: large payments get their own partition. It runs on the sending thread and must not block.
   kafka::producer_config config{.bootstrap_servers = brokers, .log = kafka::log_to_stderr};
@@ -30,7 +30,7 @@ int main(int argc, char** argv) try {
   };
   kafka::producer sorting(config);
   std::cout << "large: " << sorting.send("payments", "customer-7", "1000000000 EUR").partition << '\n';
-  std::cout << "small: " << (sorting.send("payments", "customer-7", "3 EUR").partition > 0 ? "elsewhere" : "there too")
+  std::cout << "small: " << (sorting.send("payments", "customer-7", "3 EUR").partition > 0 ? "not 0" : "also 0")
             << '\n';
   return 0;
 } catch (const kafka::error& failure) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads the settings from a properties file, such as a provider of secured clusters offers.
+// Loads the client settings from a properties file, such as one supplied by a managed Kafka service.
 #include <fstream>
 #include <iostream>
 #include <kafka/producer.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A queue with a share group in coroutines: one thread has up to 50 downloads in progress. One of them fails at first,
-// and is tried again a second later.
+// Processes a share group with coroutines: one thread runs up to 50 downloads concurrently. One download fails and is
+// retried a second later.
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Copies records between topics with coroutines. Everything runs on the program's own thread, and nothing blocks.
+// Copies records between topics with coroutines. Everything runs on the main thread, and nothing blocks.
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
@@ -8,7 +8,7 @@
 
 namespace asio = boost::asio;
 
-asio::awaitable<void> relay(std::string brokers) {  // by value: a coroutine outlives its caller's temporaries
+asio::awaitable<void> relay(std::string brokers) {  // by value, because a coroutine outlives temporaries
   const auto executor = co_await asio::this_coro::executor;
   kafka::async::producer producer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (const char* word : {"one", "two", "three"}) {

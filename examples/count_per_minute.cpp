@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Counts clicks per minute and user, exactly once. The handler keeps its counts in memory, which transactions do not
-// take back. So it sends each new count to a topic, in the partition of the click, and loads that partition again when
-// it may have counted something that does not count: after an aborted transaction, a rebalance or a restart.
+// Counts clicks per minute and user, exactly once. The counts are kept in memory, where an aborted transaction cannot
+// roll them back. The handler therefore also writes each new count to a topic, using the click's partition number, and
+// reloads that partition after an abort, a rebalance or a restart.
 #include <iostream>
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
@@ -27,7 +27,7 @@ std::map<std::string, int> load(const std::string& brokers, std::int32_t partiti
   std::map<std::string, int> found;
   std::optional<std::int64_t> at;
   std::optional<std::int64_t> end;
-  while (!at || !end || *at < *end) {  // is_at_end would not wait for a transaction whose end is still being written
+  while (!at || !end || *at < *end) {  // unlike is_at_end, this waits for transactions that are still completing
     const kafka::records counts = reader.poll(std::chrono::milliseconds(100));
     for (const kafka::record_view& count : counts) found[count.key().str()] = std::stoi(count.value().str());
     at = reader.position_of(where);
@@ -36,7 +36,7 @@ std::map<std::string, int> load(const std::string& brokers, std::int32_t partiti
   return found;
 }
 
-/// Counts until it has seen `last`. Start as many of these as `clicks` has partitions.
+/// Counts clicks until it sees `last`. You can run one instance per partition of `clicks`.
 void count(const std::string& brokers, const std::string& id, std::string_view last) {
   std::map<std::int32_t, partition_counts> counts;
   kafka::transactional_processor clicks(
@@ -62,7 +62,7 @@ void count(const std::string& brokers, const std::string& id, std::string_view l
     const std::string sum = std::to_string(++known.of[window]);
     output.send({.topic = "counts", .key = window, .value = sum, .partition = click.partition()});
     if (click.value().view() != last) return;
-    if (std::exchange(fails, false)) throw std::runtime_error("taken back");
+    if (std::exchange(fails, false)) throw std::runtime_error("simulated failure");
     stop.request_stop();
   };
   while (!stop.stop_requested()) {
@@ -86,7 +86,7 @@ int main(int argc, char** argv) try {
     const std::int64_t time = (number < 6 ? 1 : 2) * 60'000;
     producer.send({.topic = "clicks", .key = number % 3 == 0 ? "bob" : "alice", .value = value, .timestamp = time});
   }
-  count(brokers, "counting-0", "3");  // ends in the middle of the first minute
+  count(brokers, "counting-0", "3");  // stops in the middle of the first minute
   count(brokers, "counting-0", "8");
   for (const auto& [window, sum] : load(brokers, 0)) std::cout << "minute " << window << ": " << sum << '\n';
   return 0;

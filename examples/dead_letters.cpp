@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Records that fail: each is tried four times, with growing pauses, and then sent to another topic. Meanwhile the other
-// keys go on. If the process ends at any moment, the next one reads the records that were not finished.
+// Tries a failing record four times with exponential backoff, then sends it to a dead-letter topic. Records with other
+// keys are processed in the meantime. If the process exits at any point, the next one rereads the unfinished records.
 #include <atomic>
 #include <iostream>
 #include <kafka/consumer.hpp>
@@ -17,7 +17,7 @@ namespace {
 std::mutex printing;
 
 void book(const kafka::record_view& payment) {
-  if (payment.value().view() == "a sack of gold") throw std::runtime_error("not a sum");
+  if (payment.value().view() == "a sack of gold") throw std::runtime_error("not an amount");
   const std::lock_guard lock(printing);
   std::cout << "booked " << payment.value().view() << '\n';
 }
@@ -43,7 +43,7 @@ int main(int argc, char** argv) try {
           std::vector<kafka::header> all(own.begin(), own.end());
           all.push_back({"error", failure.what()});
           producer.send({.topic = "payments.failed", .key = payment.key(), .value = payment.value(), .headers = all});
-          return;  // only now: the record counts as handled when it is safe in the other topic
+          return;  // the dead-letter write succeeded, so the record can count as processed
         }
       }
       std::this_thread::sleep_for(pause);

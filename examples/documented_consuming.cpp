@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Manually assigned partitions: where to start in each, metrics, offsets by time, and a clean shutdown on SIGTERM. The
-// pages under docs/ quote this program.
+// Manual partition assignment: start positions, metrics, offset lookup by time, and a clean shutdown on SIGTERM. The
+// documentation quotes this program.
 #include <atomic>
 #include <csignal>
 #include <iostream>
@@ -20,7 +20,7 @@ void on_signal(int) {
   if (kafka::consumer* const waiting = to_wake) waiting->wakeup();  // a signal handler may call this
 }
 
-/// During its lifetime, signals wake the consumer.
+/// Lets signals wake the consumer while this object exists.
 struct woken_by_signals {
   explicit woken_by_signals(kafka::consumer& consumer) { to_wake = &consumer; }
   woken_by_signals(const woken_by_signals&) = delete;
@@ -28,7 +28,7 @@ struct woken_by_signals {
   ~woken_by_signals() { to_wake = nullptr; }
 };
 
-/// Reads one partition to its end, then shows metrics, offsets by time, and pausing.
+/// Reads one partition to the end, then demonstrates metrics, offset lookup by time, and pausing.
 void look_around(const std::string& brokers, kafka::timestamp_ms since) {
   const kafka::topic_partition kitchen{"temperatures", 0};
   kafka::consumer consumer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
@@ -40,13 +40,13 @@ void look_around(const std::string& brokers, kafka::timestamp_ms since) {
 
   const kafka::consumer_metrics counted = consumer.metrics();
   std::cout << counted.total.records << " records in " << counted.total.batches << " batches\n";
-  for (const auto& [partition, lag] : counted.lag) std::cout << partition << ": " << lag << " offsets behind\n";
+  for (const auto& [partition, lag] : counted.lag) std::cout << partition << ": lag " << lag << '\n';
 
   const std::map<kafka::topic_partition, kafka::timestamp_ms> times{{kitchen, since}};
   for (const auto& [partition, found] : consumer.offsets_for_times(times)) {
     consumer.seek(partition, kafka::position::at(found.offset));
   }
-  consumer.pause({kitchen});  // still assigned: position and lag stay known
+  consumer.pause({kitchen});  // the partition stays assigned, so its position and lag remain available
   consumer.resume({kitchen});
 }
 
@@ -70,7 +70,7 @@ int main(int argc, char** argv) try {
   kafka::consumer consumer({
       .bootstrap_servers = brokers,
       .group_id = "thermostat",
-      .offset_reset = kafka::offset_reset::by_duration,  // where the group has stored nothing
+      .offset_reset = kafka::offset_reset::by_duration,  // used if there is no committed offset
       .offset_reset_duration = std::chrono::hours(1),
       .log = kafka::log_to_stderr,
   });
@@ -96,7 +96,7 @@ int main(int argc, char** argv) try {
     }
   }
   consumer.close();
-  std::cout << count << " records, then a clean end\n";
+  std::cout << count << " records, then a clean shutdown\n";
   return count == 10 ? 0 : 1;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';

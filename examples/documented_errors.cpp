@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Code that docs/errors.md and docs/transactions.md show: what an error says, a log handler, and how transactions end.
+// Inspecting errors, a log handler, and committing or aborting a transaction. The documentation quotes this program.
 #include <chrono>
 #include <iostream>
 #include <kafka/producer.hpp>
@@ -8,25 +8,25 @@
 
 namespace {
 
-/// Called on the client's IO thread: it must not block.
+/// Called on the client's IO thread, so it must not block.
 void log_line(kafka::log_level level, std::string_view line) {
   if (level >= kafka::log_level::info) std::clog << "kafka " << kafka::to_string(level) << ": " << line << '\n';
 }
 
-/// What to do about an error, by its class.
+/// Returns the recommended action for the error's severity.
 std::string_view advice(const kafka::error& failure) {
   switch (failure.severity()) {
     case kafka::error_class::retriable:
-      return "try again later";
+      return "retry later";
     case kafka::error_class::abortable:
       return "abort the transaction";
     case kafka::error_class::fatal:
       break;
   }
-  return "change something first";
+  return "fix the cause first";
 }
 
-/// Commits the open transaction. Returns false if it was aborted; its work can then be done again.
+/// Commits the open transaction. Returns false if it was aborted, in which case the caller can redo the work.
 bool commit_or_abort(kafka::producer& producer) {
   kafka::error failure;
   do {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Group members: one commits manually and observes rebalances, the other runs as a service and ends on SIGTERM. The
-// pages under docs/ quote this program.
+// Two consumer group members. One commits manually and observes rebalances; the other runs until SIGTERM. The
+// documentation quotes this program.
 #include <csignal>
 #include <cstdlib>
 #include <iostream>
@@ -17,8 +17,8 @@ namespace {
 
 constexpr int parcel_count = 20;
 
-/// Returns a token on which SIGTERM and SIGINT request a stop. Call this before other threads start, because they must
-/// inherit the blocked signals.
+/// Returns a stop token that SIGTERM and SIGINT trigger. Call this before starting other threads, so that they inherit
+/// the signal mask.
 std::stop_token stopped_by_signals() {
   sigset_t signals;
   sigemptyset(&signals);
@@ -87,7 +87,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error unsent = producer.flush()) throw unsent;
   ship(brokers);
 
-  // A group's offsets can be changed while it has no members. Here they are reset, so everything is shipped again.
+  // A group's offsets can be changed only while it has no members. Resetting them ships every parcel again.
   const std::vector<kafka::group_offset> beginning{
       {.partition = {"parcels", 0}, .offset = 0},
       {.partition = {"parcels", 1}, .offset = 0},
@@ -100,7 +100,7 @@ int main(int argc, char** argv) try {
   int packed = 0;
   const auto pack = [&](const kafka::record_view& parcel) {
     std::cout << "pack " << parcel.value().view() << '\n';
-    if (++packed == parcel_count && std::system("kill $PPID") != 0) std::cerr << "no signal was sent\n";
+    if (++packed == parcel_count && std::system("kill $PPID") != 0) std::cerr << "could not send SIGTERM\n";
   };
   kafka::consumer packer({.bootstrap_servers = brokers,
                           .group_id = "packing",
@@ -114,7 +114,7 @@ int main(int argc, char** argv) try {
   std::int64_t stored = 0;
   const std::vector<kafka::group_offsets> groups = admin.list_group_offsets({{.group_id = "packing"}});
   for (const kafka::group_offset_result& one : groups.at(0).offsets) stored += one.stored.offset;
-  std::cout << "offsets are stored behind " << stored << " of them\n";
+  std::cout << "offsets committed for " << stored << " parcels\n";
   return stored == parcel_count ? 0 : 1;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Code that docs/producing.md and docs/tuning.md show: settings, all fields of a record, outcomes, a full buffer, a
-// cancelled record, and threads that decompress.
+// Producer settings, record fields, delivery outcomes, a full buffer, a cancelled record, and decompression on a thread
+// pool. The documentation quotes this program.
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <chrono>
@@ -50,25 +50,25 @@ int main(int argc, char** argv) try {
   };
   producer.send(reading, report);
 
-  // A value in pieces, which are written one after the other.
+  // A value can be passed in pieces, which the producer concatenates.
   const std::string body = "21.6";
   const kafka::bytes_view pieces[] = {"v1:", body};
   producer.send({.topic = "readings", .key = "sensor-7", .value_pieces = pieces}, report);
 
-  // Never blocks. False: the topic is being looked up, or buffer_memory is used up.
+  // try_send never blocks. It returns false while the topic is being looked up or the buffer is full.
   while (!producer.try_send({.topic = "readings", .key = "sensor-7", .value = "21.7"}, report)) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));  // or do other work
   }
   if (const kafka::error failure = producer.close(std::chrono::seconds(10))) throw failure;
 
-  // A record that still waits in its batch can be cancelled.
+  // A record can be cancelled as long as its batch has not been sent.
   kafka::producer patient(
       {.bootstrap_servers = brokers, .linger = std::chrono::minutes(1), .log = kafka::log_to_stderr});
   patient.send({.topic = "readings", .key = "sensor-7", .value = "21.8"}, report);
   patient.purge(kafka::purge::queued);
   if (const kafka::error failure = patient.close(std::chrono::seconds(10))) throw failure;
 
-  // Two threads decompress batches while this one handles records.
+  // Two threads decompress batches while this thread processes records.
   boost::asio::thread_pool workers(2);
   const auto executor = workers.get_executor();
   kafka::consumer reader({

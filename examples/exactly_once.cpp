@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads orders and writes invoices, exactly once. An invoice and the group's offset after its order are committed
-// together, so every order gets exactly one invoice, even if a process crashes in between. Start up to as many
-// instances as the topic `orders` has partitions, each with its own transactional id.
+// Reads orders and writes invoices, exactly once. Each invoice is committed in the same transaction as its order's
+// offset, so every order gets exactly one invoice even if the process crashes. You can run up to one instance per
+// partition of `orders`, each with its own transactional id.
 #include <iostream>
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
@@ -26,14 +26,14 @@ int main(int argc, char** argv) try {
   const auto invoice = [&](const kafka::record_view& order, kafka::transactional_output& output) {
     const std::string text = "invoice for " + order.value().str();
     output.send({.topic = "invoices", .key = order.key(), .value = text, .headers = order.headers()});
-    // The second order fails once. Its transaction is aborted, and no read_committed consumer ever sees what it wrote.
+    // The second order fails once. Its transaction is aborted, so read_committed consumers never see its output.
     if (++calls == 2) throw std::runtime_error("out of paper");
     if (order.value().view() == "plums") stop.request_stop();
   };
   try {
     invoices.run(invoice, stop.get_token());
   } catch (const std::runtime_error& failure) {
-    std::cout << failure.what() << ", once more\n";
+    std::cout << failure.what() << ", retrying\n";
     invoices.run(invoice, stop.get_token());
   }
   invoices.close();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A server that writes each line it receives to a topic, and answers with the outcome. One thread serves all clients.
-// On SIGTERM it takes no more lines, answers those that it has, and ends.
+// A server that writes each line it receives to a topic and replies with the outcome. One thread serves all clients. On
+// SIGTERM it stops reading, replies to the lines it has already read, and exits.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
@@ -29,13 +29,13 @@ constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 asio::awaitable<void> serve(tcp::socket& client, kafka::async::producer& producer) {
   std::string input;
   kafka::error failure;
-  while (true) {  // until the client has sent its last line
+  while (true) {  // the read throws at the end of the input
     const std::size_t size =
         co_await asio::async_read_until(client, asio::dynamic_buffer(input, 65'536), '\n', asio::use_awaitable);
     const kafka::message record{.topic = "lines", .value = std::string_view(input).substr(0, size - 1)};
     const auto [code, written] = co_await producer.async_send(record, failure, as_result);
-    const std::string answer = code ? failure.message() : "offset " + std::to_string(written.offset);
-    co_await asio::async_write(client, asio::buffer(answer + '\n'), asio::use_awaitable);
+    const std::string reply = code ? failure.message() : "offset " + std::to_string(written.offset);
+    co_await asio::async_write(client, asio::buffer(reply + '\n'), asio::use_awaitable);
     input.erase(0, size);
   }
 }
@@ -45,7 +45,7 @@ asio::awaitable<void> accept(tcp::acceptor& acceptor, std::list<tcp::socket>& cl
   asio::steady_timer pause(acceptor.get_executor());
   while (acceptor.is_open()) {
     auto [code, socket] = co_await acceptor.async_accept(as_result);
-    if (code) {  // for example too many open files
+    if (code) {  // for example, too many open files
       pause.expires_after(std::chrono::milliseconds(100));
       co_await pause.async_wait(as_result);
       continue;
@@ -56,25 +56,25 @@ asio::awaitable<void> accept(tcp::acceptor& acceptor, std::list<tcp::socket>& cl
   }
 }
 
-/// Stands for a client of the server, which sends ahead. Stops the server after the first answer, and waits for all.
+/// A test client. Sends 1000 lines at once, stops the server after the first reply, and waits for the remaining ones.
 asio::awaitable<void> try_out(tcp::endpoint server) {
   tcp::socket socket(co_await asio::this_coro::executor);
   co_await socket.async_connect(server, asio::use_awaitable);
   std::string lines;
   for (int number = 0; number < 1000; ++number) lines += "line\n";
   co_await asio::async_write(socket, asio::buffer(lines), asio::use_awaitable);
-  std::string answers;
+  std::string replies;
   int count = 0;
   while (true) {
-    const auto [end, size] = co_await asio::async_read_until(socket, asio::dynamic_buffer(answers), '\n', as_result);
+    const auto [end, size] = co_await asio::async_read_until(socket, asio::dynamic_buffer(replies), '\n', as_result);
     if (end) break;
     if (++count == 1) {
-      std::cout << answers.substr(0, size);
+      std::cout << replies.substr(0, size);
       std::raise(SIGTERM);
     }
-    answers.erase(0, size);
+    replies.erase(0, size);
   }
-  std::cout << count << " answers\n";
+  std::cout << count << " replies\n";
 }
 
 }  // namespace
@@ -90,14 +90,14 @@ int main(int argc, char** argv) try {
 
   asio::signal_set signals(context, SIGTERM, SIGINT);
   signals.async_wait([&](boost::system::error_code, int) {
-    // No more clients, and no more lines of those that are there: they seem to have sent their last one.
+    // Stop accepting connections, and stop reading from the existing ones.
     acceptor.close();
-    boost::system::error_code gone;
-    for (tcp::socket& client : clients) client.shutdown(tcp::socket::shutdown_receive, gone);
+    boost::system::error_code ignored;
+    for (tcp::socket& client : clients) client.shutdown(tcp::socket::shutdown_receive, ignored);
     producer.async_close([](boost::system::error_code code) { std::cout << "producer: " << code.message() << '\n'; });
   });
   asio::co_spawn(context, try_out(acceptor.local_endpoint()), asio::detached);
-  context.run();  // until the producer is closed and each line that was read has its answer
+  context.run();  // returns when the producer has closed and all replies are written
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';

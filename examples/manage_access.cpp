@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives a program a login, the right to read one topic, and a limit. Then finds out who may do what.
+// Grants a user read access to a topic and to groups with a given prefix, sets a quota, and lists the results.
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/fake_cluster.hpp>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Creates, lists, describes, changes and deletes topics.
+// Creates, lists, describes, reconfigures and deletes topics.
 #include <iostream>
 #include <kafka/admin.hpp>
 
@@ -13,7 +13,7 @@ int main(int argc, char** argv) try {
   for (const kafka::topic_result& one : created) {
     std::cout << one.name << ": " << (one.failure ? one.failure.what() : "created") << '\n';
   }
-  for (const std::string& name : admin.list_topics()) std::cout << "there is " << name << '\n';
+  for (const std::string& name : admin.list_topics()) std::cout << "topic: " << name << '\n';
 
   const kafka::topic_description orders = admin.describe_topics({"orders"}).at(0);
   for (const kafka::partition_description& partition : orders.partitions) {

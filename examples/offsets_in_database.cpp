@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// offsets_in_database [BROKERS [FILE]]: a member of a group that books the topic "payments" (key: account, value: sum)
-// until SIGTERM. It keeps its offsets in its own database, in one transaction with its results: each payment is booked
-// exactly once, whatever fails. Several members may share the file; the group only distributes the partitions.
+// offsets_in_database [BROKERS [FILE]]: a consumer group member that books records from the topic "payments" (key:
+// account, value: amount) until SIGTERM. It saves its offsets in the same database transaction as the results, so each
+// payment is booked exactly once despite failures. Several members can share the file; the group only assigns
+// partitions.
 #include <sqlite3.h>
 
 #include <atomic>
@@ -26,10 +27,10 @@ class database {
     const int result = sqlite3_open(file.c_str(), &opened);
     connection_.reset(opened);
     if (result != SQLITE_OK) throw std::runtime_error(sqlite3_errmsg(opened));
-    sqlite3_busy_timeout(opened, 60'000);  // other members write, too
+    sqlite3_busy_timeout(opened, 60'000);  // wait for other members that are writing
   }
 
-  /// Executes a statement with these values for ?1, ?2 and so on. Returns the first number of the result, if any.
+  /// Executes a statement, binding the values to ?1, ?2 and so on. Returns the first integer of the result, if any.
   std::optional<std::int64_t> run(const char* text, const auto&... values) {
     sqlite3_stmt* made = nullptr;
     const int prepared = sqlite3_prepare_v2(connection_.get(), text, -1, &made, nullptr);
@@ -61,7 +62,7 @@ std::optional<std::int64_t> sum_of(std::string_view text) {
   return sum;
 }
 
-/// Books all of these payments, or none: false if another member has booked one of them.
+/// Books all of the payments or none of them. Returns false if another member has already booked one.
 bool book(database& ledger, const kafka::consumer& consumer, const kafka::records& payments) {
   if (payments.empty()) return true;
   ledger.run("BEGIN IMMEDIATE");
@@ -101,11 +102,11 @@ int main(int argc, char** argv) try {
   ledger.run("CREATE TABLE IF NOT EXISTS balance (account TEXT PRIMARY KEY, sum INTEGER)");
   ledger.run("CREATE TABLE IF NOT EXISTS unreadable (key TEXT, value TEXT)");
 
-  bool in_place = true;  // whether each partition is read from where the database says
+  bool in_place = true;  // whether the consumer's positions match the database
   kafka::consumer consumer({
       .bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
       .group_id = "ledger",
-      .session_timeout = std::chrono::seconds(10),  // so long nobody reads the partitions of a member that crashed
+      .session_timeout = std::chrono::seconds(10),  // how long a crashed member keeps its partitions
       .on_rebalance = {.on_assigned = [&](const std::vector<kafka::topic_partition>&) { in_place = false; }},
       .offset_reset = kafka::offset_reset::none,
       .read_committed = true,

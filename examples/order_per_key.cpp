@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Order per key: the bookings of one account are handled in order, those of different accounts in parallel. Records
-// with equal keys go to the same partition, and a partition has one reader at a time. Within a reader, run_parallel
-// keeps the order of each key on any number of threads, so slow handlers need no additional partitions.
+// Per-key ordering: the bookings of one account are processed in order, while different accounts are processed in
+// parallel. Records with the same key go to the same partition, which has one consumer at a time. Within that consumer,
+// run_parallel preserves the order of each key across threads, so slow handlers do not require more partitions.
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
@@ -25,7 +25,7 @@ int main(int argc, char** argv) try {
   producer.flush();
 
   std::mutex mutex;
-  std::map<std::string, int> next;  // expected next, by account
+  std::map<std::string, int> next;  // the next expected booking per account
   int handled = 0;
   int out_of_order = 0;
   std::stop_source stop;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends the lines of a growing file, each exactly once. The position in the file is stored in the same transaction as
-// the lines, as if it were the offset of a group. After any error, a new producer continues at the stored position.
+// Sends each line of a growing file exactly once. The file position is committed as a group offset, in the same
+// transaction as the lines. After an error, a new producer resumes from the committed position.
 #include <chrono>
 #include <filesystem>
 #include <fstream>
@@ -16,7 +16,7 @@ namespace {
 
 const std::string path = std::filesystem::temp_directory_path() / ("outbox-" + std::to_string(std::random_device()()));
 
-/// Up to 500 complete lines from this position on.
+/// Returns up to 500 complete lines, starting at this position.
 std::vector<std::string> lines_from(std::int64_t position) {
   std::vector<std::string> found;
   std::ifstream file(path);
@@ -25,12 +25,12 @@ std::vector<std::string> lines_from(std::int64_t position) {
   return found;
 }
 
-/// Sends what is behind the stored position, until it reaches `end`. A service would go on for ever.
+/// Sends the lines from the committed position up to `end`. A real service would run indefinitely.
 void relay(const std::string& brokers, std::int64_t end) {
   kafka::producer producer({.bootstrap_servers = brokers, .transactional_id = "outbox", .log = kafka::log_to_stderr});
-  producer.init_transactions();  // before the position is read: ends the transaction of a relay that died
+  producer.init_transactions();  // call this first: it resolves any transaction left by a crashed relay
   kafka::consumer reader({.bootstrap_servers = brokers, .group_id = "outbox", .log = kafka::log_to_stderr});
-  const kafka::topic_partition place{"events", 0};  // any partition that exists
+  const kafka::topic_partition place{"events", 0};  // any existing partition
   const std::vector<kafka::group_offset> stored = reader.committed({place});
   std::int64_t position = stored.empty() ? 0 : stored[0].offset;
   std::cout << "from byte " << position << '\n';
@@ -38,7 +38,7 @@ void relay(const std::string& brokers, std::int64_t end) {
   auto stored_at = std::chrono::steady_clock::now();
   while (position < end) {
     const std::vector<std::string> lines = lines_from(position);
-    // Brokers forget an offset that was not stored again for seven days.
+    // Brokers expire an offset after seven days without a commit, so commit daily even when idle.
     if (lines.empty() && std::chrono::steady_clock::now() < stored_at + std::chrono::hours(24)) {
       std::this_thread::sleep_for(std::chrono::milliseconds(100));
       continue;

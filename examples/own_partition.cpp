@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A fixed partition for each consumer: every shop has its own partition, and its till reads only that one. The group
-// assigns no partitions. Its id only serves to store offsets, so that a restarted till continues where it stopped.
+// A fixed partition per consumer: every shop has its own partition, and the shop's till reads only that one. The group
+// id is used only to commit offsets, so that a restarted till resumes where it stopped.
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
@@ -10,7 +10,7 @@
 
 namespace {
 
-/// Reads `count` orders of a shop, from where its till stopped.
+/// Reads `count` orders for a shop, starting where its till last stopped.
 std::vector<std::string> till(const std::string& brokers, std::int32_t shop, std::size_t count) {
   kafka::consumer reader(
       {.bootstrap_servers = brokers, .group_id = "tills", .auto_commit = false, .log = kafka::log_to_stderr});

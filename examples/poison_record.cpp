@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A record of a share group that fails at every attempt goes to another topic. The others are not held up.
+// Moves a share group record that fails on every attempt to a dead-letter topic, without blocking the other records.
 #include <iostream>
 #include <kafka/kafka.hpp>
 
@@ -11,7 +11,7 @@ int main(int argc, char** argv) try {
   kafka::producer producer({.bootstrap_servers = brokers});
   for (const char* sum : {"20", "a sack of gold", "10"}) producer.send("sums", "alice", sum);
 
-  // By default, the five attempts would take 15 seconds.
+  // With the default backoff, the five attempts would take 15 seconds.
   kafka::share_consumer sums(
       {.bootstrap_servers = brokers, .group_id = "bookkeepers", .share_retry_backoff = std::chrono::milliseconds(50)});
   sums.subscribe({"sums"});

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads a partition from its oldest record to its current end.
+// Reads a partition from its earliest record to its current end.
 #include <iostream>
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>

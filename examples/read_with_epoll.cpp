@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads records in an event loop that also serves other descriptors: here a timer, as a group needs it.
+// Reads records in an epoll event loop. A timer triggers a poll every second, which keeps the consumer in its group.
 #include <sys/epoll.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -10,7 +10,7 @@
 
 namespace {
 
-/// Returns how many records there were.
+/// Polls until no records are left, and returns how many were read.
 int take_all(kafka::consumer& consumer) {
   int count = 0;
   while (true) {

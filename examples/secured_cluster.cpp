@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// TLS, and a login with tokens from a function of the application. The secured cluster runs in this process.
+// TLS with OAUTHBEARER authentication, using tokens supplied by the application. The cluster runs in this process.
 #include <chrono>
 #include <iostream>
 #include <kafka/fake_cluster.hpp>

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends a million records as fast as possible: many per call, one outcome per batch. Writes failed ones to a file.
+// Sends a million records as fast as possible, with many records per call and one delivery report per batch. Failed
+// records are written to a file.
 #include <atomic>
 #include <chrono>
 #include <fstream>
@@ -11,7 +12,7 @@
 int main(int argc, char** argv) try {
   std::atomic<std::size_t> delivered{0};
   std::atomic<std::size_t> failed{0};
-  std::ofstream left_over;  // only the producer's IO thread touches it
+  std::ofstream left_over;  // used only by the delivery callback
   kafka::producer producer({
       .bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
       .linger = std::chrono::milliseconds(20),
@@ -45,7 +46,7 @@ int main(int argc, char** argv) try {
 
   const kafka::producer_metrics metrics = producer.metrics();
   std::cout << delivered << " delivered, " << failed << " failed, " << metrics.batch_records.mean()
-            << " records a batch\n";
+            << " records per batch\n";
   return failed == 0 ? 0 : 1;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends many records without waiting for each; a callback counts what was acknowledged.
+// Sends many records without waiting for each one. A callback counts the outcomes.
 #include <atomic>
 #include <iostream>
 #include <kafka/producer.hpp>

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// A work queue: three workers share a topic, and any of them may get any message. Messages without a key are spread
-// over the partitions, and the group spreads the partitions over its members, so there must be at least as many
-// partitions as workers. When a worker joins or leaves, the group distributes the partitions again. A message is done
-// only when its handler has returned.
+// A work queue with a consumer group: three workers share a topic, and any worker may receive any record. Records
+// without a key are spread over the partitions, and the group assigns the partitions to its members, so you need at
+// least as many partitions as workers. The group rebalances when a worker joins or leaves. A record counts as processed
+// only after its handler returns.
 #include <atomic>
 #include <iostream>
 #include <kafka/admin.hpp>
@@ -37,16 +37,17 @@ int main(int argc, char** argv) try {
   std::vector<std::thread> workers;
   for (int worker = 1; worker <= 3; ++worker) workers.emplace_back(work, worker);
 
-  // Uses partitions 0 to 5 in turn. The default partitioner changes it per batch, which also balances a busier queue.
+  // Cycles through the partitions record by record. The default partitioner switches once per batch, which is enough to
+  // balance a busier queue.
   kafka::producer producer(
       {.bootstrap_servers = brokers, .partitioner = kafka::partitioning::round_robin, .log = kafka::log_to_stderr});
   for (int number = 0; !stop.stop_requested(); ++number) {
     const std::string name = "picture " + std::to_string(number);
     producer.send({.topic = "pictures", .value = name}, kafka::detached);
-    if (number >= 600) producer.flush();  // enough records: from here on, wait for each one
+    if (number >= 600) producer.flush();  // slow down once enough records have been sent
   }
   for (std::thread& each : workers) each.join();
-  std::cout << (done.size() >= 600 ? "all" : "not all") << " pictures done by " << busy.size() << " workers\n";
+  std::cout << (done.size() >= 600 ? "all" : "not all") << " pictures processed by " << busy.size() << " workers\n";
   return done.size() >= 600 ? 0 : 1;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';

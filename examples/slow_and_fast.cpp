@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Slow and fast work in separate partitions, so that a video that takes a minute does not delay a picture that takes a
-// second. The sender chooses the partition by the kind of work. Each kind has its own workers, which read only its
-// partition.
+// Keeps slow and fast work in separate partitions, so that a video that takes a minute does not delay a picture that
+// takes a second. The producer chooses the partition by the type of work, and each type has its own workers.
 #include <atomic>
 #include <iostream>
 #include <kafka/admin.hpp>
@@ -29,7 +28,7 @@ int main(int argc, char** argv) try {
   kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "conversions", .partitions = 2}});
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (int number = 0; number < 100; ++number) {
-    const bool is_video = number % 10 == 0;  // every tenth, sent before the pictures that follow
+    const bool is_video = number % 10 == 0;  // each video is followed by nine pictures
     producer.send({.topic = "conversions",
                    .value = is_video ? "video" : "picture",
                    .partition = is_video ? slow_partition : fast_partition},
@@ -58,7 +57,7 @@ int main(int argc, char** argv) try {
   });
   slow.join();
   fast.join();
-  std::cout << pictures << " pictures done before the first of " << videos << " videos\n";
+  std::cout << pictures << " pictures finished before the first of " << videos << " videos\n";
   return videos_before == 0 ? 0 : 1;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';

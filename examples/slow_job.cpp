@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A job that takes longer than its lock lasts. The client renews the lock meanwhile, so no other member gets the job.
+// A job that outlasts its record lock. The client renews the lock, so no other member receives the job.
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -21,7 +21,8 @@ asio::awaitable<void> convert_one(kafka::async::share_consumer& films) {
     film.accept();
   }
   const std::vector<kafka::decided_range> failed = co_await films.async_flush();
-  std::cout << (failed.empty() ? "converted at attempt " : "lost at attempt ") << (*found.begin()).attempt() << '\n';
+  std::cout << (failed.empty() ? "converted on attempt " : "lock lost on attempt ") << (*found.begin()).attempt()
+            << '\n';
   co_await films.async_close();
 }
 
@@ -31,15 +32,15 @@ int main(int argc, char** argv) try {
   admin.create_topics({{.name = "films"}});
   const kafka::config_resource group{kafka::config_resource::kind::group, "converters"};
   admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
-  // Brokers allow this only with a lower group.share.min.record.lock.duration.ms.
+  // Brokers accept such a short lock only if group.share.min.record.lock.duration.ms has been lowered.
   const bool is_short = !admin.alter_configs({{group, {{"share.record.lock.duration.ms", "2000"}}}}).at(0).failure;
-  std::cout << (is_short ? "locks last 2 s\n" : "locks last as long as the brokers say\n");
+  std::cout << (is_short ? "locks last 2 s\n" : "locks have the default duration\n");
   kafka::producer({.bootstrap_servers = brokers}).send("films", "7", "holidays");
 
   asio::io_context context;
   kafka::async::share_consumer films(context, {.bootstrap_servers = brokers,
                                                .group_id = "converters",
-                                               .max_poll_interval = 1h,  // the longest that a job may take
+                                               .max_poll_interval = 1h,  // the maximum duration of a job
                                                .poll_records_max = 1,
                                                .exact_records = true});
   films.subscribe({"films"});

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Strict order: one partition, so one consumer reads at a time. The other members of the group stand by. When the
-// active one leaves or crashes, another one continues at its committed offset.
+// Strict ordering: the topic has one partition, so only one consumer reads at a time and the other members are on
+// standby. When the active member leaves or crashes, another one resumes from the committed offset.
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
@@ -26,7 +26,7 @@ int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "journal", .partitions = 1}});
   kafka::producer producer(
-      {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});  // idempotent: retries change no order
+      {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});  // idempotent, so retries preserve order
   for (int entry = 0; entry < 100; ++entry) {
     producer.send({.topic = "journal", .value = std::to_string(entry)}, kafka::detached);
   }
@@ -34,7 +34,7 @@ int main(int argc, char** argv) try {
 
   int next = 0;
   bool ordered = true;
-  // Handles entries until `count` are done.
+  // Processes entries until the total reaches `count`.
   const auto apply = [&](kafka::consumer& member, int count) {
     std::stop_source stop;
     member.run(
@@ -47,17 +47,17 @@ int main(int argc, char** argv) try {
   kafka::consumer active = member(brokers);
   apply(active, 40);
 
-  // The standby joins and gets no partition while the active member is there. This thread polls for both; in
-  // production, each would run on its own machine.
+  // The standby joins but gets no partition while the active member is in the group. This thread polls both consumers;
+  // in production, each would run on its own machine.
   kafka::consumer standby = member(brokers);
   for (int turn = 0; turn < 5; ++turn) {
     active.pause(active.assigned());
     if (!active.poll(std::chrono::milliseconds(100)).empty() || !standby.poll(std::chrono::milliseconds(100)).empty()) {
-      std::cerr << "read while nobody was to\n";
+      std::cerr << "a paused or standby consumer unexpectedly received records\n";
       return 1;
     }
   }
-  std::cout << next << " entries by the first, the other stands by\n";
+  std::cout << next << " entries processed by the active member, none by the standby\n";
   active.close();
   apply(standby, 100);
   standby.close();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A table in memory from a compacted topic: reads all that the topic holds before the first look-up, then follows it.
+// Loads a compacted topic into an in-memory table before the first lookup, then keeps the table up to date.
 #include <algorithm>
 #include <chrono>
 #include <iostream>
@@ -56,7 +56,7 @@ class price_table {
   mutable std::mutex mutex_;
   std::map<std::string, std::string> prices_;
   kafka::consumer consumer_;
-  std::jthread follower_;  // last: ends first
+  std::jthread follower_;  // declared last so that it is joined first
 };
 
 }  // namespace

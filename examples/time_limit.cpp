@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives operations a time limit in a coroutine, and tells an error from the end of the time.
+// Adds timeouts to operations in a coroutine, and distinguishes a timeout from other errors.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/experimental/awaitable_operators.hpp>
@@ -19,7 +19,7 @@ asio::awaitable<void> send(kafka::async::producer& producer, const std::string& 
   asio::steady_timer limit(co_await asio::this_coro::executor, std::chrono::seconds(20));
   kafka::error failure;
   const auto first = co_await (producer.async_send(record, failure, as_result) || limit.async_wait(as_result));
-  if (failure) {  // after the time limit: `cancelled`
+  if (failure) {  // `cancelled` if the timer expired first
     std::cout << "not sent: " << failure.what() << '\n';
   } else {
     std::cout << "sent: offset " << std::get<1>(std::get<0>(first)).offset << '\n';
@@ -33,13 +33,13 @@ asio::awaitable<void> work(std::string brokers) {
   co_await send(producer, "milk");
   co_await send(producer, std::string(2'000'000, 'm'));
   const bool is_soon = std::chrono::steady_clock::now() - begin < std::chrono::seconds(20);
-  std::cout << (is_soon ? "before" : "after") << " the time limit\n";
+  std::cout << (is_soon ? "before" : "after") << " the timeout\n";
 
   kafka::async::consumer consumer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   consumer.assign({{.topic = "notes", .partition = 0, .from = kafka::position::at(1)}});
-  asio::steady_timer limit(executor, std::chrono::milliseconds(50));
-  const auto first = co_await (consumer.async_poll(as_result) || limit.async_wait(as_result));
-  std::cout << (first.index() == 1 ? "nothing new" : "a record or an error") << '\n';
+  // Give a poll its own timeout. Combining it with || could discard records.
+  const kafka::records records = co_await consumer.async_poll(std::chrono::milliseconds(50));
+  std::cout << (records.empty() ? "no new records" : "unexpected records") << '\n';
 }
 
 int main(int argc, char** argv) {

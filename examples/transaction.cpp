@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads orders and writes invoices in transactions: either all invoices of a transaction become visible or none,
-// whatever fails in between. Consumers with read_committed never see invoices of an aborted transaction.
+// Reads orders and writes invoices in transactions. Either all invoices of a transaction become visible or none do,
+// even after a failure. Consumers with read_committed never see invoices from an aborted transaction.
 #include <chrono>
 #include <iostream>
 #include <kafka/consumer.hpp>
@@ -9,7 +9,7 @@
 
 namespace {
 
-/// Writes an invoice for each order. Returns false if the transaction was aborted; the caller may then try again.
+/// Writes an invoice for each order. Returns false if the transaction was aborted, so that the caller can retry.
 bool write_invoices(kafka::producer& producer, const kafka::records& orders) {
   kafka::error failure;
   producer.begin(failure);
@@ -23,14 +23,14 @@ bool write_invoices(kafka::producer& producer, const kafka::records& orders) {
       failure = refused;
     }
   }
-  // Waits for every record. If the call itself timed out, the outcome is unknown, and only commit may be called again.
+  // commit waits for every record. If it times out, the outcome is unknown and the only valid call is another commit.
   while (!failure) {
     producer.commit(failure);
     if (!failure) return true;
     if (failure == kafka::client_errc::timed_out && failure.retriable()) failure = {};
   }
   if (failure.severity() == kafka::error_class::fatal) throw failure;  // for example, another producer uses this id
-  std::cerr << "taken back: " << failure.what() << '\n';
+  std::cerr << "aborting: " << failure.what() << '\n';
   producer.abort();
   return false;
 }
@@ -42,8 +42,8 @@ int main(int argc, char** argv) try {
   kafka::producer orders({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (const char* order : {"apples", "pears", "plums"}) orders.send("orders", order, order);
 
-  // Each part of the work has its own transactional id. A new producer with the same id ends the transaction that the
-  // previous one left open.
+  // Each instance needs its own transactional id. A new producer with the same id aborts any transaction that its
+  // predecessor left open.
   kafka::producer producer(
       {.bootstrap_servers = brokers, .transactional_id = "invoices-0", .log = kafka::log_to_stderr});
   producer.init_transactions();
@@ -59,7 +59,7 @@ int main(int argc, char** argv) try {
     written += read.size();
   }
 
-  // The transaction of this invoice is aborted.
+  // This invoice is written in a transaction that is then aborted.
   producer.begin();
   producer.send("invoices", "melons", "invoice for melons, by mistake");
   producer.abort();

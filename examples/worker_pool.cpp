@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A queue with a share group: eight threads take pictures from one partition. Further processes with the same group
-// would share the work, whatever the number of partitions.
+// A work queue with a share group: eight threads process pictures from a single partition. Other processes in the same
+// group would share the work, regardless of the number of partitions.
 #include <atomic>
 #include <iostream>
 #include <kafka/admin.hpp>
