@@ -73,6 +73,6 @@ endif()
 kafka_example(documented_producing EXPECT
   "written: offset 0.*written: offset 1.*written: offset 2.*not written: cancelled.*unit: celsius.*trace: null.*3 records read")
 kafka_example(documented_errors EXPECT
-  "too large: record_too_large.*topic missing is not known.*: retry later.*committed")
+  "too large: record_too_large.*topic missing was not found in the metadata.*: retry later.*committed")
 kafka_example(documented_consuming EXPECT "3 records in.*10 records, then a clean shutdown")
 kafka_example(documented_group EXPECT "20 shipped.*20 shipped.*20 packed.*offsets committed for 20 parcels")
