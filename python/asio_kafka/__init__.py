@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Runs confluent-kafka, and what is built on it, on asio-kafka in place of librdkafka.
+"""Makes confluent-kafka, and packages built on it, use asio-kafka instead of librdkafka.
 
 Call install() before anything imports confluent_kafka:
 
@@ -20,25 +20,26 @@ _installed = False
 
 
 def install() -> None:
-    """Makes confluent_kafka use asio-kafka in this process and in those that it forks.
+    """Makes confluent_kafka use asio-kafka in this process and its forks.
 
-    Does nothing if that is already so. Raises RuntimeError, and changes nothing, if librdkafka has been loaded before,
-    or if confluent-kafka needs a function that this version lacks.
+    Does nothing if asio-kafka is already in use. Raises RuntimeError, without changing anything, if librdkafka is
+    already loaded or if confluent-kafka needs a function that this version of asio-kafka lacks.
     """
     global _installed
     if is_installed():
         return
     for copy in _loaded_copies():
         raise RuntimeError(
-            f"asio_kafka.install() is too late: this process has already loaded {copy}. Call it before the first import "
-            "of confluent_kafka or of a package that imports it, or start the program with asio-kafka-run."
+            f"asio_kafka.install() was called too late: this process has already loaded {copy}. "
+            "Call it before the first import of confluent_kafka or of any package that imports it, "
+            "or start the program with asio-kafka-run."
         )
-    # Calls of a missing function would reach the copy in confluent-kafka's wheel, with objects of this library.
+    # A call to a missing function would pass this library's objects to the librdkafka in confluent-kafka's wheel.
     missing = _functions_of_confluent_kafka() - _functions(_LIBRARY, defined=True)
     if missing:
         raise RuntimeError(
-            f"this confluent-kafka is newer than asio-kafka, which lacks {', '.join(sorted(missing))}: "
-            "upgrade asio-kafka, or install an older confluent-kafka"
+            f"confluent-kafka needs functions that this version of asio-kafka lacks: {', '.join(sorted(missing))}. "
+            "Upgrade asio-kafka or install an older confluent-kafka."
         )
     # The library exports only librdkafka's functions, so nothing else in the process binds to it.
     ctypes.CDLL(str(_LIBRARY), os.RTLD_GLOBAL)
@@ -46,7 +47,7 @@ def install() -> None:
 
 
 def is_installed() -> bool:
-    """Whether install() has succeeded, or asio-kafka-run has replaced a librdkafka that this process loaded."""
+    """Returns True if install() has succeeded, or if this process has loaded asio-kafka through asio-kafka-run."""
     copies = _loaded_copies()
     return _installed or (bool(copies) and all((copy.parent / "asio-kafka-audit.so").exists() for copy in copies))
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The command asio-kafka-run. The real one stays in this package, where it finds its library."""
+"""Entry point for asio-kafka-run. The launcher script stays inside this package so that it can find the library."""
 import os
 import signal
 import sys

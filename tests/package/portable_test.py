@@ -240,7 +240,7 @@ class Wheel:
 
     def test_install_after_the_import_of_confluent_kafka_says_that_it_is_too_late(self):
         done = start(self.python, "-c", self.PRODUCER + self.INSTALL)
-        self.assertRegex(done.stdout, r"RuntimeError: asio_kafka.install\(\) is too late.*before the first import of confluent_kafka")
+        self.assertRegex(done.stdout, r"RuntimeError: asio_kafka.install\(\) was called too late.*before the first import of confluent_kafka")
 
     def test_install_rejects_a_confluent_kafka_that_needs_an_unknown_function(self):
         package = self.work / "newer/confluent_kafka"
@@ -248,7 +248,7 @@ class Wheel:
         (package / "__init__.py").write_text("")
         (package / "cimpl.c").write_text("void rd_kafka_new(), rd_kafka_novelty(); void call() { rd_kafka_new(); rd_kafka_novelty(); }")
         output(COMPILER, "-shared", "-fPIC", package / "cimpl.c", "-o", package / "cimpl.so")
-        self.assertIn("which lacks rd_kafka_novelty:", start(self.python, "-c", self.INSTALL, PYTHONPATH=str(package.parent)).stdout)
+        self.assertIn("asio-kafka lacks: rd_kafka_novelty.", start(self.python, "-c", self.INSTALL, PYTHONPATH=str(package.parent)).stdout)
 
     def test_python_keeps_its_openssl_when_it_imports_ssl_last(self):
         which = "import ssl; print('ssl:', ssl.OPENSSL_VERSION, {w for w in open('/proc/self/maps').read().split() if '/libssl.so' in w})"
