@@ -31,9 +31,9 @@ bool commit_or_abort(kafka::producer& producer) {
   kafka::error failure;
   do {
     producer.commit(failure);
-  } while (failure.retriable());  // a time-out: the outcome is open, and only another commit can tell it
+  } while (failure.retriable());  // timed out: only a retry can determine the outcome
   if (!failure) return true;
-  if (failure.severity() == kafka::error_class::fatal) throw failure;  // this producer cannot go on
+  if (failure.severity() == kafka::error_class::fatal) throw failure;  // this producer is unusable
   std::cerr << failure.what() << '\n';
   do {
     producer.abort(failure);

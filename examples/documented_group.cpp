@@ -65,7 +65,7 @@ void ship(const std::string& brokers) {
     try {
       if (!parcels.empty()) shipper.commit(parcels);
     } catch (const kafka::error& failure) {
-      std::cerr << failure.what() << '\n';  // not stored: these records are read again after a rebalance or restart
+      std::cerr << failure.what() << '\n';  // these records are read again after a rebalance or restart
     }
   }
   shipper.close();
@@ -104,7 +104,7 @@ int main(int argc, char** argv) try {
   };
   kafka::consumer packer({.bootstrap_servers = brokers,
                           .group_id = "packing",
-                          .offset_reset = kafka::offset_reset::earliest,  // where the group has stored no offset yet
+                          .offset_reset = kafka::offset_reset::earliest,  // if the group has no committed offset
                           .log = log_problems});
   packer.subscribe({"parcels"});
   packer.run(pack, stop, [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });

@@ -19,9 +19,9 @@ void report(const kafka::delivery_result& result) {
   if (result) {
     std::cout << "written: offset " << result.delivery().offset << '\n';
   } else if (result.error().outcome() == kafka::write_outcome::not_written) {
-    std::cout << "not written: " << result.error().what() << '\n';  // to send it again cannot duplicate it
+    std::cout << "not written: " << result.error().what() << '\n';  // safe to resend
   } else {
-    std::cout << "unknown: " << result.error().what() << '\n';  // to send it again may write it twice
+    std::cout << "unknown: " << result.error().what() << '\n';  // resending may create a duplicate
   }
 }
 

@@ -9,7 +9,7 @@ int main(int argc, char** argv) try {
   const kafka::delivery sent = producer.send("orders", "customer-7", "three apples");
   std::cout << "partition " << sent.partition << ", offset " << sent.offset << '\n';
 
-  // Everything a record can have; a null value is a tombstone.
+  // A record with headers and an explicit partition. A null value is a tombstone.
   const kafka::header headers[] = {{"trace", "4711"}, {"trace", nullptr}};
   const kafka::message record{
       .topic = "orders", .key = "customer-8", .value = nullptr, .headers = headers, .partition = 0};

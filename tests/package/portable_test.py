@@ -186,7 +186,7 @@ class OldSystem(Case):
             self.assertIn(text, said)
 
     def test_the_certificates_of_the_usual_distributions_are_trusted(self):
-        self.assertIn("no list of trusted authorities", start(*self.sending()).stdout)
+        self.assertIn("no trusted CA certificates", start(*self.sending()).stdout)
         for path in ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
                      "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"):
             with self.subTest(path):
