@@ -25,7 +25,7 @@ asio::awaitable<void> relay(std::string brokers) {  // by value, because a corou
           .topic = "out", .key = record.key(), .value = record.value(), .headers = record.headers()};
       while (!producer.try_send(copy)) co_await producer.async_room();
     }
-    co_await producer.async_flush();  // throws unless all of them were acknowledged
+    co_await producer.async_flush();  // throws unless every record was acknowledged
     copied += records.size();
   }
   std::cout << copied << " records relayed\n";

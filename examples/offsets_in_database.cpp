@@ -102,12 +102,12 @@ int main(int argc, char** argv) try {
   ledger.run("CREATE TABLE IF NOT EXISTS balance (account TEXT PRIMARY KEY, sum INTEGER)");
   ledger.run("CREATE TABLE IF NOT EXISTS unreadable (key TEXT, value TEXT)");
 
-  bool in_place = true;  // whether the consumer's positions match the database
+  bool in_sync = true;  // whether the consumer's positions match the database
   kafka::consumer consumer({
       .bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
       .group_id = "ledger",
       .session_timeout = std::chrono::seconds(10),  // how long a crashed member keeps its partitions
-      .on_rebalance = {.on_assigned = [&](const std::vector<kafka::topic_partition>&) { in_place = false; }},
+      .on_rebalance = {.on_assigned = [&](const std::vector<kafka::topic_partition>&) { in_sync = false; }},
       .offset_reset = kafka::offset_reset::none,
       .read_committed = true,
       .log = kafka::log_to_stderr,
@@ -116,13 +116,13 @@ int main(int argc, char** argv) try {
   while (!stopping) {
     try {
       const kafka::records payments = consumer.poll(std::chrono::seconds(1));
-      if (in_place) in_place = book(ledger, consumer, payments);
+      if (in_sync) in_sync = book(ledger, consumer, payments);
     } catch (const kafka::error& failure) {
-      if (in_place && failure != kafka::client_errc::topic_recreated) throw;
-      in_place = false;
+      if (in_sync && failure != kafka::client_errc::topic_recreated) throw;
+      in_sync = false;
     }
-    if (!in_place) seek_to_progress(ledger, consumer);
-    in_place = true;
+    if (!in_sync) seek_to_progress(ledger, consumer);
+    in_sync = true;
   }
   if (const kafka::error late = consumer.close()) std::cerr << late.what() << '\n';
   return 0;
