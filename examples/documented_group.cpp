@@ -108,7 +108,7 @@ int main(int argc, char** argv) try {
                           .log = log_problems});
   packer.subscribe({"parcels"});
   packer.run(pack, stop, [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
-  if (const kafka::error late = packer.close()) std::cerr << late.what() << '\n';
+  if (const kafka::error failure = packer.close()) std::cerr << failure.what() << '\n';
   std::cout << packed << " packed\n";
 
   std::int64_t stored = 0;

@@ -124,7 +124,7 @@ int main(int argc, char** argv) try {
     if (!in_sync) seek_to_progress(ledger, consumer);
     in_sync = true;
   }
-  if (const kafka::error late = consumer.close()) std::cerr << late.what() << '\n';
+  if (const kafka::error failure = consumer.close()) std::cerr << failure.what() << '\n';
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
