@@ -59,7 +59,7 @@ def anchors(page):
 
 
 def links():
-    pages = [ROOT / name for name in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md")]
+    pages = [ROOT / name for name in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")]
     for folder in ("docs", "examples", "bench", "src", "tests"):
         pages += sorted((ROOT / folder).rglob("*.md"))
     faults, linked = [], set()
