@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Copies records between topics with coroutines. Everything runs on the program's own thread, and nothing blocks.
+// Copies records between topics with coroutines. Everything runs on the main thread, and nothing blocks.
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
@@ -8,7 +8,7 @@
 
 namespace asio = boost::asio;
 
-asio::awaitable<void> relay(std::string brokers) {  // by value: a coroutine outlives its caller's temporaries
+asio::awaitable<void> relay(std::string brokers) {  // by value, because a coroutine outlives temporaries
   const auto executor = co_await asio::this_coro::executor;
   kafka::async::producer producer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (const char* word : {"one", "two", "three"}) {
@@ -25,7 +25,7 @@ asio::awaitable<void> relay(std::string brokers) {  // by value: a coroutine out
           .topic = "out", .key = record.key(), .value = record.value(), .headers = record.headers()};
       while (!producer.try_send(copy)) co_await producer.async_room();
     }
-    co_await producer.async_flush();  // throws unless all of them were acknowledged
+    co_await producer.async_flush();  // throws unless every record was acknowledged
     copied += records.size();
   }
   std::cout << copied << " records relayed\n";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Code that docs/errors.md and docs/transactions.md show: what an error says, a log handler, and how transactions end.
+// Inspecting errors, a log handler, and committing or aborting a transaction. The documentation quotes this program.
 #include <chrono>
 #include <iostream>
 #include <kafka/producer.hpp>
@@ -8,32 +8,32 @@
 
 namespace {
 
-/// Called on the client's IO thread: it must not block.
+/// Called on the client's IO thread, so it must not block.
 void log_line(kafka::log_level level, std::string_view line) {
   if (level >= kafka::log_level::info) std::clog << "kafka " << kafka::to_string(level) << ": " << line << '\n';
 }
 
-/// What to do about an error, by its class.
+/// Returns the recommended action for the error's severity.
 std::string_view advice(const kafka::error& failure) {
   switch (failure.severity()) {
     case kafka::error_class::retriable:
-      return "try again later";
+      return "retry later";
     case kafka::error_class::abortable:
       return "abort the transaction";
     case kafka::error_class::fatal:
       break;
   }
-  return "change something first";
+  return "fix the cause first";
 }
 
-/// Commits the open transaction. Returns false if it was aborted; its work can then be done again.
+/// Commits the open transaction. Returns false if it was aborted, in which case the caller can redo the work.
 bool commit_or_abort(kafka::producer& producer) {
   kafka::error failure;
   do {
     producer.commit(failure);
-  } while (failure.retriable());  // a time-out: the outcome is open, and only another commit can tell it
+  } while (failure.retriable());  // timed out: only a retry can determine the outcome
   if (!failure) return true;
-  if (failure.severity() == kafka::error_class::fatal) throw failure;  // this producer cannot go on
+  if (failure.severity() == kafka::error_class::fatal) throw failure;  // this producer is unusable
   std::cerr << failure.what() << '\n';
   do {
     producer.abort(failure);

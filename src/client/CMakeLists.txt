@@ -54,8 +54,8 @@ kafka_sources(asio_kafka_fast GROUP machines
   consume/group_stalls.cpp
   consume/group_status.cpp
   consume/group_subscription.cpp
-  consume/handled_beyond.cpp
   consume/offset_lookups.cpp
+  consume/processed_ranges.cpp
   consume/skip_filter.cpp
   consume/topic_history.cpp
   consume/whole_topics.cpp

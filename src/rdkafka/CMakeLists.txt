@@ -58,8 +58,8 @@ kafka_sources(asio_kafka_rdkafka GROUP admin
 kafka_sources(asio_kafka_rdkafka GROUP mock
   mock/mock.cpp
   mock/mock_functions.cpp
-  share/share_functions.cpp
-  share/sharing.cpp)
+  share/share_consumer.cpp
+  share/share_functions.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1

@@ -96,6 +96,11 @@ class Files(Case):
         files = [file for file in self.package.rglob("*") if file.is_file()]
         self.assertEqual([file for file in files if bytes(FOLDER) in file.read_bytes()], [])
 
+    def test_the_archive_contains_the_manual_page_with_all_levels_of_commands(self):
+        page = (self.package / "share/man/man1/kafka-cli.1").read_text(encoding="utf-8")
+        self.assertIn(".SS kafka\\-cli groups reset\\-offsets\n", page)
+        self.assertIn("\\-\\-to\\-earliest", page)
+
     def test_each_part_has_its_licence(self):
         sizes = {file.stem: file.stat().st_size for file in self.package.glob("share/doc/asio-kafka/licences/*")}
         self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "snappy", "zlib", "zstd"})
@@ -181,7 +186,7 @@ class OldSystem(Case):
             self.assertIn(text, said)
 
     def test_the_certificates_of_the_usual_distributions_are_trusted(self):
-        self.assertIn("no list of trusted authorities", start(*self.sending()).stdout)
+        self.assertIn("no trusted CA certificates", start(*self.sending()).stdout)
         for path in ("/etc/ssl/certs/ca-certificates.crt", "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
                      "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"):
             with self.subTest(path):
@@ -240,7 +245,7 @@ class Wheel:
 
     def test_install_after_the_import_of_confluent_kafka_says_that_it_is_too_late(self):
         done = start(self.python, "-c", self.PRODUCER + self.INSTALL)
-        self.assertRegex(done.stdout, r"RuntimeError: asio_kafka.install\(\) is too late.*before the first import of confluent_kafka")
+        self.assertRegex(done.stdout, r"RuntimeError: asio_kafka.install\(\) was called too late.*before the first import of confluent_kafka")
 
     def test_install_rejects_a_confluent_kafka_that_needs_an_unknown_function(self):
         package = self.work / "newer/confluent_kafka"
@@ -248,7 +253,7 @@ class Wheel:
         (package / "__init__.py").write_text("")
         (package / "cimpl.c").write_text("void rd_kafka_new(), rd_kafka_novelty(); void call() { rd_kafka_new(); rd_kafka_novelty(); }")
         output(COMPILER, "-shared", "-fPIC", package / "cimpl.c", "-o", package / "cimpl.so")
-        self.assertIn("which lacks rd_kafka_novelty:", start(self.python, "-c", self.INSTALL, PYTHONPATH=str(package.parent)).stdout)
+        self.assertIn("asio-kafka lacks: rd_kafka_novelty.", start(self.python, "-c", self.INSTALL, PYTHONPATH=str(package.parent)).stdout)
 
     def test_python_keeps_its_openssl_when_it_imports_ssl_last(self):
         which = "import ssl; print('ssl:', ssl.OPENSSL_VERSION, {w for w in open('/proc/self/maps').read().split() if '/libssl.so' in w})"

@@ -89,21 +89,22 @@ std::vector<obstacle> obstacles() {
   return {
       {classic, api_key::join_group, failing(broker_errc::rebalance_in_progress), "REBALANCE_IN_PROGRESS"},
       {classic, api_key::join_group, failing(broker_errc::unknown_member_id), "UNKNOWN_MEMBER_ID"},
-      {classic, api_key::join_group, unanswered, "JoinGroup to 127.0.0.1:9092 (id 1) is not answered"},
+      {classic, api_key::join_group, unanswered, "JoinGroup to 127.0.0.1:9092 (id 1) has received no response"},
       {classic, api_key::sync_group, failing(broker_errc::rebalance_in_progress), "REBALANCE_IN_PROGRESS"},
-      {classic, api_key::sync_group, unanswered, "SyncGroup to 127.0.0.1:9092 (id 1) is not answered"},
-      {classic, api_key::sync_group, assigning_nothing, "nobody has t-0", false},
+      {classic, api_key::sync_group, unanswered, "SyncGroup to 127.0.0.1:9092 (id 1) has received no response"},
+      {classic, api_key::sync_group, assigning_nothing, "no member is assigned t-0", false},
       {classic, api_key::find_coordinator, unanswered, "FindCoordinator"},
-      {classic, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) is not answered"},
+      {classic, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) has received no response"},
       {modern, api_key::consumer_group_heartbeat, unanswered, "ConsumerGroupHeartbeat to 127.0.0.1:9092"},
       {modern, api_key::consumer_group_heartbeat, failing(broker_errc::unknown_member_id), "UNKNOWN_MEMBER_ID"},
-      {modern, api_key::consumer_group_heartbeat, assigning_nothing, "nobody has t-0", false},
+      {modern, api_key::consumer_group_heartbeat, assigning_nothing, "no member is assigned t-0", false},
       {modern, api_key::find_coordinator, unanswered, "FindCoordinator"},
-      {modern, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) is not answered"},
+      {modern, api_key::offset_fetch, unanswered, "OffsetFetch to 127.0.0.1:9092 (id 1) has received no response"},
   };
 }
 
-TEST_CASE("a member that waits in vain says so once within ten seconds, with its group and the last answer") {
+TEST_CASE(
+    "a member that cannot make progress reports that once within ten seconds, with its group and the last response") {
   for (const obstacle& one : obstacles()) {
     CAPTURE(static_cast<int>(one.protocol), to_string(one.key), one.cause);
     patient_group self(one.protocol);
@@ -123,7 +124,7 @@ TEST_CASE("a member that waits in vain says so once within ten seconds, with its
   }
 }
 
-TEST_CASE("a member without partitions is no fault while others have them all") {
+TEST_CASE("a member without partitions is not stalled while other members own them all") {
   patient_group self(GENERATE(group_protocol::classic, group_protocol::consumer));
   for (int count = 0; count < 4; ++count) (void)self.add_member();
   self.pass(10min);
@@ -131,7 +132,7 @@ TEST_CASE("a member without partitions is no fault while others have them all") 
   CHECK(self.requests(api_key::describe_groups) + self.requests(api_key::consumer_group_describe) < 40);
 }
 
-TEST_CASE("a member that waits for another one to join is told nothing") {
+TEST_CASE("a member that waits for another member to join reports no error") {
   patient_group self(group_protocol::classic);
   const simulated_member& slow = self.add_member();
   self.pass(5s);

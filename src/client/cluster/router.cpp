@@ -85,7 +85,7 @@ error encode_request(const any_request& request, std::int16_t version, protocol:
 
 void router::submit(outgoing request) {
   if (pacer_.admits(request)) return enqueue(std::move(request));
-  held_.push_back({std::move(request)});
+  delayed_.push_back({std::move(request)});
 }
 
 void router::enqueue(outgoing&& request) {
@@ -94,7 +94,7 @@ void router::enqueue(outgoing&& request) {
 }
 
 bool router::take_back(request_id id) {
-  if (std::erase_if(held_, [id](const held_request& one) { return one.request.id == id; }) != 0) return true;
+  if (std::erase_if(delayed_, [id](const delayed_request& one) { return one.request.id == id; }) != 0) return true;
   for (auto& [where, waiting] : waiting_) {
     if (std::erase_if(waiting, [id](const outgoing& one) { return one.id == id; }) != 0) return true;
   }
@@ -232,7 +232,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   const auto version = link.versions.best(key, request.version_max);
   if (!version) {
     return fail(std::move(request), directory_.describe(node_id),
-                {client_errc::unsupported_version, "the broker supports no version that can carry this request"},
+                {client_errc::unsupported_version, "the broker supports no API version that can encode this request"},
                 write_outcome::not_written);
   }
   fit_to_version(request.request, *version);
@@ -283,8 +283,9 @@ void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
       continue;
     }
     const error& last = directory_.last_failure();
-    const char* otherwise = muted_until_.contains({node_id, next->lane}) ? "the broker throttles this client (a quota)"
-                                                                         : "no connection became ready in time";
+    const char* otherwise = muted_until_.contains({node_id, next->lane})
+                                ? "the broker is throttling this client (quota exceeded)"
+                                : "no connection became ready in time";
     error why(client_errc::request_timed_out, last ? last.message() : otherwise);
     fail(std::move(*next), node_id == any_node ? "any broker" : directory_.describe(node_id), std::move(why),
          write_outcome::not_written);
@@ -306,7 +307,7 @@ void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_
   for (outgoing& request : ready) {
     if (state == broker_directory::state::unknown) {
       fail(std::move(request), directory_.describe(node_id),
-           {client_errc::connect_failed, "metadata does not name this broker"}, write_outcome::not_written);
+           {client_errc::connect_failed, "the broker is not in the cluster metadata"}, write_outcome::not_written);
     } else {
       send_one(std::move(request), node_id, on, now);
     }
@@ -329,21 +330,21 @@ void router::send_to_any(steady_time now) {
   }
 }
 
-void router::release_held(steady_time now) {
+void router::release_delayed(steady_time now) {
   pacer_.set_time(now);
-  for (auto next = held_.begin(); next != held_.end();) {
+  for (auto next = delayed_.begin(); next != delayed_.end();) {
     if (next->due == never) next->due = pacer_.due(pacer::question_of(next->request), now);
     if (next->due > now && next->request.deadline > now) {
       ++next;
       continue;
     }
     enqueue(std::move(next->request));  // flush() fails it if its deadline has passed
-    next = held_.erase(next);
+    next = delayed_.erase(next);
   }
 }
 
 void router::flush(steady_time now) {
-  release_held(now);
+  release_delayed(now);
   std::erase_if(muted_until_, [&](const auto& entry) { return entry.second <= now; });
   for (auto& [where, waiting] : waiting_) {
     if (where.node_id != any_node && !waiting.empty()) send_waiting(where.node_id, where.lane, waiting, now);
@@ -354,7 +355,7 @@ void router::flush(steady_time now) {
 
 steady_time router::deadline() const {
   steady_time first = never;
-  for (const held_request& one : held_) first = std::min({first, one.due, one.request.deadline});
+  for (const delayed_request& one : delayed_) first = std::min({first, one.due, one.request.deadline});
   for (const auto& [where, waiting] : waiting_) {
     if (waiting.empty()) continue;
     for (const outgoing& request : waiting) first = std::min(first, request.deadline);

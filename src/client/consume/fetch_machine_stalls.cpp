@@ -4,7 +4,7 @@
 
 namespace kafka::client {
 
-steady_time fetch_machine::answer_due(const partition_state& state) const {
+steady_time fetch_machine::answer_due(const fetch_state& state) const {
   if (state.asked_by == 0) return never;
   if (state.now == phase::fetching) {
     const auto from = sources_.find(state.source);
@@ -18,9 +18,9 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
                                  steady_time now) const {
   const auto& [where, state] = partition;
   const topic_view* topic = cluster.view().find(where.topic);
-  if (!topic || state.held) {
+  if (!topic || state.deferred) {
     const error& why = cluster.last_failure();
-    return why ? why : error(client_errc::timed_out, "no broker has described the topic");
+    return why ? why : error(client_errc::timed_out, "no broker has returned metadata for the topic");
   }
   if (topic->failure) return topic->failure;
   const partition_view* known = cluster.view().find(where.topic, where.partition);
@@ -29,31 +29,33 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
   const std::int32_t node_id = state.now == phase::fetching && state.source >= 0 ? state.source : known->leader;
   const std::string broker = brokers.describe(node_id);
   if (brokers.throttles(node_id, now))
-    return {broker_errc::throttling_quota_exceeded, broker + " throttles this client"};
+    return {broker_errc::throttling_quota_exceeded, broker + " is throttling this client"};
   const char* request = state.now == phase::looking_up ? "ListOffsets to "
                         : state.now == phase::checking ? "OffsetForLeaderEpoch to "
                                                        : "Fetch to ";
   const steady_time due = answer_due(state);
-  if (due != never && due + stall_check <= now) return {client_errc::timed_out, request + broker + " is not answered"};
+  if (due != never && due + stall_check <= now)
+    return {client_errc::timed_out, request + broker + " has received no response"};
   if (state.last_error) return state.last_error;
   if (state.now != phase::fetching || state.end < 0) {
-    return {client_errc::timed_out, request + broker + " is answered without a word about it"};
+    return {client_errc::timed_out, request + broker + ": the response omits this partition"};
   }
   if (config_.read_committed && state.stable_end <= state.offset) {
-    return {client_errc::timed_out, "a transaction is open since offset " + std::to_string(state.offset)};
+    return {client_errc::timed_out,
+            "waiting for an open transaction that begins at offset " + std::to_string(state.offset)};
   }
-  return {client_errc::timed_out, request + broker + " brings no records from offset " + std::to_string(state.offset) +
-                                      " on, but the end is " + std::to_string(state.end)};
+  return {client_errc::timed_out, request + broker + " returns no records from offset " + std::to_string(state.offset) +
+                                      ", although the end offset is " + std::to_string(state.end)};
 }
 
-void fetch_machine::count_turns(partition_state& state, bool is_at_end) const {
+void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
   const auto from = sources_.find(state.source);
   if (from == sources_.end()) return;
   // At the end, any response will do. Before it, other partitions may take all the room of the responses for a while.
   const turns_seen now{state.source, is_at_end, is_at_end ? from->second.responses : from->second.full_responses};
   const turns_seen before = std::exchange(state.seen_turns, now);
   const bool has_records =
-      !state.last_error && !state.held && !(config_.read_committed && state.stable_end <= state.offset);
+      !state.last_error && !state.deferred && !(config_.read_committed && state.stable_end <= state.offset);
   if (before.source != now.source || before.at_end != now.at_end || !(is_at_end || has_records)) return;
   state.turns_of_others += now.count - before.count;
 }
@@ -61,7 +63,7 @@ void fetch_machine::count_turns(partition_state& state, bool is_at_end) const {
 void fetch_machine::check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                                  steady_time::duration step, std::vector<found_stall>& out) {
   for (entry& partition : states_) {
-    partition_state& state = partition.second;
+    fetch_state& state = partition.second;
     const bool fetches = state.now == phase::fetching;
     const bool is_wanted = !state.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;

@@ -49,7 +49,7 @@ std::vector<node> group_session::on_coordinator(const reply& answer, steady_time
   }
   // A JoinGroup may wait at the former coordinator for minutes, in vain.
   if (member_asks_.node != coordinator_.node_id()) {
-    forget_member_request({client_errc::connection_lost, "the group has another coordinator now"}, now);
+    forget_member_request({client_errc::connection_lost, "the group's coordinator has changed"}, now);
   }
   if (!protocol_chosen_ && !member_->is_gone()) {
     protocol_chosen_ = true;
@@ -87,7 +87,7 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   const asked what = sent->second.what;
   in_flight_.erase(sent);
   if (what == asked::status) {
-    stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), held_in());
+    stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), awaited_in());
     return {};
   }
   if (error refused = refusal_in(answer)) stalls_.on_refusal(std::move(refused));

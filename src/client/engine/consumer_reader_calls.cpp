@@ -19,14 +19,14 @@ error consumer_reader::subscribe_matching(std::string pattern, topic_matcher own
   if (pattern.empty()) return {client_errc::invalid_argument, "an empty pattern matches no topic"};
   std::string problem;
   if (config_.group_protocol != group_protocol::consumer && !own && !matcher_of(pattern, problem)) {
-    return {client_errc::invalid_argument, "the pattern " + pattern + ": " + problem};
+    return {client_errc::invalid_argument, "invalid pattern " + pattern + ": " + problem};
   }
   return join_group({{}, std::move(pattern), std::move(own)});
 }
 
 error consumer_reader::join_group(event::topics_subscribed wanted) {
   if (error ended = end_of_use()) return ended;
-  if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing needs group.id"};
+  if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing requires group.id"};
   if (error refused = prepare_subscription(wanted.topics)) return refused;
   runtime_->post(std::move(wanted));
   return {};
@@ -92,8 +92,8 @@ void consumer_reader::take_stored(group::offsets::committed& done) {
 operation_id consumer_reader::commit(group::offsets::positions what, steady_time deadline,
                                      std::function<void(error)> done, const std::stop_token& stop) {
   group::offsets::positions replaced;
-  tenures heard = locked([&] {
-    tenures out = tenures_of(what);
+  ownership_ids heard = locked([&] {
+    ownership_ids out = ownership_ids_of(what);
     replaced = partitions_.on_commit_requested(what);
     return out;
   });
@@ -107,7 +107,7 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
 }
 
-operation_id consumer_reader::request_commit(group::offsets::positions what, tenures heard, steady_time deadline,
+operation_id consumer_reader::request_commit(group::offsets::positions what, ownership_ids heard, steady_time deadline,
                                              std::function<void(error)> done, const std::stop_token& stop) {
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
@@ -120,8 +120,8 @@ operation_id consumer_reader::request_commit(group::offsets::positions what, ten
   return 0;
 }
 
-event::commit_requested consumer_reader::commit_of(group::offsets::positions what, tenures heard, steady_time deadline,
-                                                   std::function<void(error)> done) {
+event::commit_requested consumer_reader::commit_of(group::offsets::positions what, ownership_ids heard,
+                                                   steady_time deadline, std::function<void(error)> done) {
   const bool counts = !what.empty();
   const steady_time begun = std::chrono::steady_clock::now();
   const operation_id id = commits_.add([this, counts, begun, done = std::move(done)](error failure) {
