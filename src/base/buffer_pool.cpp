@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/buffer_pool.hpp"
 
+#include <sys/mman.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <atomic>
 #include <bit>
+#include <memory>
 #include <mutex>
 #include <new>
 #include <utility>
@@ -23,6 +27,31 @@ constexpr std::size_t class_count = static_cast<std::size_t>(std::bit_width(larg
 std::size_t class_of(std::size_t capacity) noexcept {
   return static_cast<std::size_t>(std::bit_width(capacity) - std::bit_width(smallest));
 }
+
+/// Freeing a block is not enough: allocators keep its pages as long as other memory surrounds it.
+void release_pages(base::block& block) noexcept {
+  static const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
+  void* first = block.data();
+  std::size_t bytes = block.capacity;
+  if (std::align(page, page, first, bytes)) ::madvise(first, bytes / page * page, MADV_DONTNEED);
+}
+
+/// The idle blocks of one size, linked through block::owner. The last one that was returned is lent first.
+struct idle_list {
+  void push(base::block* block) noexcept {
+    block->owner = std::exchange(first, block);
+    ++count;
+  }
+  [[nodiscard]] base::block* pop() noexcept {
+    unused = std::min(unused, --count);
+    return std::exchange(first, static_cast<base::block*>(first->owner));
+  }
+
+  base::block* first = nullptr;
+  std::size_t count = 0;
+  /// The lowest count since buffer_pool::free_unused() was called.
+  std::size_t unused = 0;
+};
 
 }  // namespace
 
@@ -44,14 +73,18 @@ struct buffer_pool::state {
     return was_free;
   }
 
+  /// Called under the lock.
+  void publish_held() noexcept { held.store(retained + lent, std::memory_order_relaxed); }
+
   process_origin origin;
   std::atomic<bool> was_free{false};
   mutable std::mutex mutex;
-  std::array<base::block*, class_count> idle{};  // linked through block::owner
+  std::array<idle_list, class_count> idle{};
   std::size_t retained = 0;
   std::size_t retained_max;
   std::size_t lent = 0;
   std::size_t held_max;
+  std::atomic<std::size_t> held{0};               // retained + lent, for readers without the lock
   std::size_t holders = 1;                        // the pool itself and every lent block
   void (*free)(base::block*) noexcept = nullptr;  // frees a block from allocate_block
 };
@@ -64,14 +97,15 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
     const std::lock_guard lock(mutex);
     ++holders;
     lent += capacity;
-    if (base::block* block = idle[index]) {
-      idle[index] = static_cast<base::block*>(block->owner);
+    if (idle[index].first) {
+      base::block* const block = idle[index].pop();
       retained -= block->capacity;
       block->owner = this;
       block->references.store(1, std::memory_order_relaxed);
       return block;
     }
     surplus = trim(held_max);
+    publish_held();
     free_it = free;
   }
   base::block* made = nullptr;
@@ -82,6 +116,7 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
     const std::lock_guard lock(mutex);
     --holders;  // never the last one: the pool itself still counts
     lent -= capacity;
+    publish_held();
     throw;
   }
   const std::lock_guard lock(mutex);
@@ -92,9 +127,9 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
 
 base::block* buffer_pool::state::trim(std::size_t limit) noexcept {
   base::block* out = nullptr;
-  for (base::block*& list : idle) {
-    while (list && retained + lent > limit) {
-      base::block* block = std::exchange(list, static_cast<base::block*>(list->owner));
+  for (idle_list& list : idle) {
+    while (list.first && retained + lent > limit) {
+      base::block* const block = list.pop();
       retained -= block->capacity;
       block->owner = std::exchange(out, block);
     }
@@ -116,9 +151,10 @@ void buffer_pool::state::take_back(base::block* block) noexcept {
     keep = block->capacity <= self->retained_max && self->retained <= self->retained_max - block->capacity &&
            self->retained + self->lent + block->capacity <= self->held_max;
     if (keep) {
-      block->owner = std::exchange(self->idle[class_of(block->capacity)], block);
+      self->idle[class_of(block->capacity)].push(block);
       self->retained += block->capacity;
     }
+    self->publish_held();
     last = --self->holders == 0;
   }
   if (!keep) free_it(block);
@@ -126,7 +162,7 @@ void buffer_pool::state::take_back(base::block* block) noexcept {
 }
 
 void buffer_pool::state::close() noexcept {
-  std::array<base::block*, class_count> lists{};
+  std::array<idle_list, class_count> lists{};
   void (*free_it)(base::block*) noexcept = nullptr;
   bool last = false;
   {
@@ -137,8 +173,8 @@ void buffer_pool::state::close() noexcept {
     retained_max = 0;  // blocks returned later are freed
     last = --holders == 0;
   }
-  for (base::block* block : lists) {
-    while (block) free_it(std::exchange(block, static_cast<base::block*>(block->owner)));
+  for (idle_list& list : lists) {
+    while (list.first) free_it(list.pop());
   }
   if (last) delete this;
 }
@@ -159,12 +195,28 @@ unique_buffer buffer_pool::take(std::size_t capacity) {
   return unique_buffer(state_->lend(capacity_of(capacity)));
 }
 
-void buffer_pool::free_idle() noexcept {
+void buffer_pool::free_unused() noexcept {
+  idle_list surplus;
   std::unique_lock lock(state_->mutex);
-  base::block* surplus = state_->trim(0);
+  for (idle_list& list : state_->idle) {
+    for (std::size_t left = list.unused; left > 0; --left) {
+      surplus.push(list.pop());
+      state_->retained -= surplus.first->capacity;
+    }
+    list.unused = list.count;
+  }
+  state_->publish_held();
   const auto free_it = state_->free;
   lock.unlock();
-  while (surplus) free_it(std::exchange(surplus, static_cast<base::block*>(surplus->owner)));
+  while (surplus.first) {
+    base::block* const block = surplus.pop();
+    release_pages(*block);
+    free_it(block);
+  }
+}
+
+std::size_t buffer_pool::held_bytes() const noexcept {
+  return state_->held.load(std::memory_order_relaxed);
 }
 
 std::size_t buffer_pool::retained_bytes() const {

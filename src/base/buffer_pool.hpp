@@ -29,8 +29,10 @@ class buffer_pool {
 
   /// Bytes of idle blocks that the pool holds.
   [[nodiscard]] std::size_t retained_bytes() const;
-  /// Frees these blocks.
-  void free_idle() noexcept;
+  /// Bytes of idle and lent blocks together. Takes no lock.
+  [[nodiscard]] std::size_t held_bytes() const noexcept;
+  /// Returns to the system the blocks that have been idle ever since the previous call.
+  void free_unused() noexcept;
 
  private:
   struct state;

@@ -53,6 +53,7 @@ class connection_pool::implementation final : public connection_owner {
     const auto found = connections_.find(id);
     return found == connections_.end() ? nullptr : found->second.get();
   }
+  [[nodiscard]] buffer_pool& response_buffers() const noexcept { return *options_->session.buffers; }
   [[nodiscard]] std::size_t size() const noexcept { return connections_.size(); }
   [[nodiscard]] bool is_idle() const noexcept {
     return std::all_of(connections_.begin(), connections_.end(), [](const auto& one) { return one.second->is_idle(); });
@@ -131,6 +132,10 @@ void connection_pool::close(connection_id connection, const error& why) {
 
 bool connection_pool::is_idle() const noexcept {
   return implementation_->is_idle();
+}
+
+buffer_pool& connection_pool::response_buffers() const noexcept {
+  return implementation_->response_buffers();
 }
 
 std::size_t connection_pool::size() const noexcept {

@@ -87,6 +87,8 @@ class connection_pool {
 
   /// Whether all connections are ready and have no unanswered request.
   [[nodiscard]] bool is_idle() const noexcept;
+  /// The memory for large responses.
+  [[nodiscard]] buffer_pool& response_buffers() const noexcept;
   /// The number of connections that did not report `closed` yet.
   [[nodiscard]] std::size_t size() const noexcept;
 

@@ -26,6 +26,7 @@ kafka_add_test(sim_core
     core_fetch_test.cpp
     core_followers_test.cpp
     core_late_test.cpp
+    core_linger_test.cpp
     core_outcomes_test.cpp
     core_positions_test.cpp
     core_produce_test.cpp

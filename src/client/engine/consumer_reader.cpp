@@ -48,6 +48,8 @@ void consumer_reader::start(const core_config& settings, const consumer_rules& r
   budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
     if (const auto alive = running.lock()) alive->wake();
   });
+  runtime_->sweep(pool_);
+  if (unpacker_) runtime_->sweep(unpacker_->pool());
   runtime_->start(std::move(machine), sink_of(weak_from_this()));
 }
 

@@ -77,8 +77,6 @@ class offering_engine final : public consumer_reader {
   }
   /// Whether fetching has stopped because too many bytes wait.
   [[nodiscard]] bool is_full() const noexcept { return budget_->is_full(); }
-  /// The memory of decompressed batches.
-  [[nodiscard]] buffer_pool& buffers() noexcept { return pool_; }
 
  private:
   void take_group_changes(actions& step) override;

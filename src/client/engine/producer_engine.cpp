@@ -30,10 +30,10 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
       identity_(next_identity.fetch_add(1, std::memory_order_relaxed)),
       runtime_(std::move(running)),
       pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
-      records_(
-          config_, pool_,
-          {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); }, [this] { report_change(); }},
-          notes.rules),
+      records_(config_, pool_,
+               {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); },
+                [this] { report_change(); }, [this](steady_time when) { runtime_->wake_by(when); }},
+               notes.rules),
       on_result_(std::move(notes.on_result)),
       table_(std::make_shared<const route_table>()),
       uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
@@ -51,6 +51,7 @@ void producer_engine::start(const core_config& settings) {
   auto machine = std::make_unique<core>(settings);
   machine->add_producer(config_, records_, pool_);
   machine_ = machine.get();
+  runtime_->sweep(pool_);
   runtime_->start(std::move(machine), sink_of(weak_from_this()));
 }
 

@@ -55,6 +55,7 @@ std::shared_ptr<share_engine> share_engine::make(consumer_config config, decisio
   auto whole = std::make_unique<core>(checked_core_config(config, config.allow_auto_create_topics));
   auto made = std::make_shared<share_engine>(std::move(config), std::move(on_decided), std::move(running));
   whole->attach(made->machine_);
+  made->runtime_->sweep(made->machine_.buffers());
   made->runtime_->start(std::move(whole), sink_of(made->weak_from_this()));
   return made;
 }

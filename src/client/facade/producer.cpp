@@ -35,7 +35,7 @@ class producer_facade {
     const auto try_append = [&] {
       return engine_->try_append({&record, 1}, &done, true, failure).status == engine_status::accepted;
     };
-    if (!engine_->running().run_here(try_append, [&] { return result->is_set(); })) {
+    if (!engine_->running().run_here(try_append, [&] { return result->is_set(); }, never)) {
       failure = {};
       if (!engine_->append({&record, 1}, &done, true, failure)) return {};
     }

@@ -221,7 +221,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
                                                delivery_callback* done, bool urgent) {
   std::vector<batch_ptr> full;  // allocates only when a batch is closed
   append_result result;
-  bool changed = false;
+  steady_time due = never;
   {
     const std::lock_guard lock(to.mutex_);
     if (is_closed()) return {append_status::closed, 0};
@@ -233,13 +233,14 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       ++result.count;
     }
     to.appended_ += result.count;
-    changed = to.open_.get() != before || !full.empty();
-    if (urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true)) changed = true;
+    if (to.open_.get() != before) due = needed_by(to);
+    const bool is_hurried = urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true);
+    if (is_hurried || !full.empty()) due = steady_time::min();
   }
   // Compression and CRC run here, on the appending thread and outside the lock. The batches keep their places
   // meanwhile.
   for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
-  if (changed) announce(to);
+  if (due != never) announce(to, due);
   if (result.status == append_status::no_room) {
     refused_bytes_.store(result.wanted_bytes, std::memory_order_relaxed);
     bool hurry = false;
@@ -256,7 +257,7 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
                                                steady_time since) {
   std::vector<batch_ptr> full;
   append_result result;
-  bool changed = false;
+  steady_time due = never;
   {
     const std::lock_guard lock(to.mutex_);
     if (is_closed()) return {append_status::closed, 0};
@@ -271,17 +272,19 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
       batch.add_note(record, note);
       result.count = 1;
       ++to.appended_;
-      changed = batch.writer.record_count() == 1;
+      const bool is_first = batch.writer.record_count() == 1;
       if (has_waited) {
-        if (changed) batch.opened_at = since;
+        if (is_first) batch.opened_at = since;
         note_records(batch, since);
       }
+      if (is_first) due = needed_by(to);
       if (to.open_ && batch.writer.record_count() >= rules_.batch_records_max)
         full.push_back(close_early(to, hooks_.clock()));
     }
   }
   for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
-  if (changed || !full.empty()) announce(to);
+  if (!full.empty()) due = steady_time::min();
+  if (due != never) announce(to, due);
   return result;
 }
 
@@ -295,14 +298,18 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
   batch.sealed.store(true, std::memory_order_release);
 }
 
-void accumulator::announce(queue& changed) {
+steady_time accumulator::needed_by(const queue& in) const noexcept {
+  if (!in.open_ || !hooks_.wake_by || in.settings_->linger.count() == 0) return steady_time::min();
+  return in.open_->opened_at + in.settings_->linger;
+}
+
+void accumulator::announce(queue& changed, steady_time by) {
   {
     const std::lock_guard lock(mutex_);
-    if (changed.announced_) return;
-    changed.announced_ = true;
-    changed_.push_back(&changed);
+    if (changed.announced_for_ <= by) return;
+    if (std::exchange(changed.announced_for_, by) == never) changed_.push_back(&changed);
   }
-  hooks_.wake();
+  by == steady_time::min() ? hooks_.wake() : hooks_.wake_by(by);
 }
 
 void accumulator::hurry() {
@@ -332,7 +339,7 @@ bool accumulator::hurry_if_stuck() {
   if (hurried_before_.load(std::memory_order_relaxed) >= next_batch_) return false;
   hurried_before_.store(next_batch_, std::memory_order_relaxed);
   for (const auto& [where, one] : queues_) {
-    if (!std::exchange(one->announced_, true)) changed_.push_back(one.get());
+    if (std::exchange(one->announced_for_, steady_time::min()) == never) changed_.push_back(one.get());
   }
   return true;
 }
@@ -378,11 +385,11 @@ void accumulator::close() {
 
 std::vector<accumulator::queue*> accumulator::take_changes() {
   const std::lock_guard lock(mutex_);
-  for (queue* changed : changed_) changed->announced_ = false;
+  for (queue* changed : changed_) changed->announced_for_ = never;
   return std::exchange(changed_, {});
 }
 
-accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, bool is_busy) {
+accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, lingering waits) {
   head out;
   {
     const std::lock_guard lock(from.mutex_);
@@ -396,13 +403,16 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     if (!from.open_) return out;
     note_records(*from.open_, now);
     const steady_time due = from.open_->opened_at + from.settings_->linger;
-    const steady_time until = is_busy ? due + std::min(7 * from.settings_->linger, busy_linger_max) : due;
+    steady_time until = waits == lingering::none ? now : due;
+    if (waits == lingering::busy) until += std::min(7 * from.settings_->linger, busy_linger_max);
+    if (waits == lingering::blocked) until += open_time(*from.settings_);
     flush_before = std::max(flush_before, hurried_before_.load(std::memory_order_relaxed));
     if (from.open_->id >= flush_before && !from.open_->urgent && until > now) {
       out.linger_until = until;
-      out.waits_for_broker = due <= now;
+      out.waits_for_broker = waits == lingering::busy && due <= now;
       return out;
     }
+    out.has_lingered = due <= now;
     from.last_size_ = from.open_->writer.size();
     from.last_count_ = from.open_->writer.record_count();
     out.ready = std::exchange(from.open_, nullptr);

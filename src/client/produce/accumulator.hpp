@@ -123,7 +123,8 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
 using batch_ptr = std::shared_ptr<producer_batch>;
 
 /// The place where user threads put records. It has one open batch per partition, and a record is encoded into it at
-/// once, under a lock held only for that. The strand is woken when a batch is opened or closed, never per record.
+/// once, under a lock held only for that. The strand is woken when a batch is closed or its linger time ends, never per
+/// record.
 ///
 /// Thread-safe. The clock is read when a batch is opened.
 class accumulator {
@@ -143,6 +144,8 @@ class accumulator {
     std::function<steady_time()> clock;
     /// Memory was released. Called without any lock, on the strand. May be null.
     std::function<void()> room = nullptr;
+    /// Like `wake`, but the call may come as late as this. If it is null, `wake` is used.
+    std::function<void(steady_time)> wake_by = nullptr;
   };
 
   accumulator(const producer_config& config, buffer_pool& pool, hooks with, const produce_rules& rules = {});
@@ -170,8 +173,8 @@ class accumulator {
     std::atomic<bool> is_suspended_{false};
     std::mutex mutex_;
     batch_ptr open_;
-    std::deque<batch_ptr> closed_;  // sealed or being sealed
-    bool announced_ = false;
+    std::deque<batch_ptr> closed_;       // sealed or being sealed
+    steady_time announced_for_ = never;  // guarded by the accumulator's mutex
     std::size_t bytes_limit_ = SIZE_MAX;
     std::size_t last_size_ = 0;  // of the batch closed last: the expected size of the next
     std::int32_t last_count_ = 1;
@@ -255,11 +258,20 @@ class accumulator {
     steady_time linger_until = never;
     /// The open batch waits only because the broker is busy.
     bool waits_for_broker = false;
+    /// `ready` was the open batch, and its linger time is over.
+    bool has_lingered = false;
+  };
+  /// How long an open batch waits for more records.
+  enum class lingering : std::uint8_t {
+    none,     ///< A request leaves for its broker anyway.
+    usual,    ///< For its linger time.
+    busy,     ///< Somewhat longer, because the broker has enough to do.
+    blocked,  ///< For open_time() longer, because it could not be sent now.
   };
   /// Takes the queue's oldest batch if it is sealed. If no batch is closed, takes the open one when its linger time is
   /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand.
-  /// `is_busy`: the broker has enough to do, so that the open batch may linger longer.
-  [[nodiscard]] head take_head(queue& from, std::uint64_t flush_before, steady_time now, bool is_busy = false);
+  [[nodiscard]] head take_head(queue& from, std::uint64_t flush_before, steady_time now,
+                               lingering waits = lingering::usual);
   /// For a queue whose earlier batches are held up. Closes the open batch once it is so old that further records would
   /// delay the timeout of its first ones noticeably. Returns when to call it again.
   [[nodiscard]] steady_time close_if_old(queue& of, steady_time now);
@@ -307,7 +319,10 @@ class accumulator {
   /// If only lingering batches can release memory, ends their linger time. Call it under the lock. If it returns true,
   /// wake the strand.
   [[nodiscard]] bool hurry_if_stuck();
-  void announce(queue& changed);
+  /// When the strand must see a batch that was just opened, if nothing else has changed. With the lock of the queue.
+  [[nodiscard]] steady_time needed_by(const queue& in) const noexcept;
+  /// Makes the strand look at the queue, by this time at the latest.
+  void announce(queue& changed, steady_time by = steady_time::min());
 
   producer_config config_;
   const produce_limits limits_;

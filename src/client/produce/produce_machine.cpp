@@ -15,7 +15,7 @@ constexpr std::size_t batch_framing = 48;
 /// The limit for bytes in flight to one broker. Further batches wait in the accumulator, where they still fill, and not
 /// in the socket.
 constexpr std::size_t node_bytes_max = 24U << 20U;
-/// A broker handles the requests of a connection one after the other. With this many under way, larger batches are
+/// A broker handles the requests of a connection one after the other. With this many waiting there, larger batches are
 /// worth more than another request.
 constexpr std::size_t busy_requests = 5;
 /// A broker forgets an idle producer (after producer.id.expiration.ms, by default a day) and then accepts any first
@@ -52,8 +52,9 @@ produce_machine::sent_request produce_machine::take_request(
     std::unordered_map<request_id, sent_request>::iterator found) {
   sent_request request = std::move(found->second);
   in_flight_.erase(found);
-  node_bytes_[request.node_id] -= request.bytes;
-  --node_requests_[request.node_id];
+  broker_load& load = loads_[request.node_id];
+  load.bytes -= request.bytes;
+  --load.requests;
   answered_ = true;
   for (const sent_batch& sent : request.batches) sent.state->rests = false;
   return request;
@@ -141,15 +142,29 @@ void produce_machine::end_failed_batches(produce_state& state, steady_time now) 
   if (identity_.producer_id() == ended.producer_id && identity_.epoch() == ended.epoch) identity_.bump();
 }
 
-batch_ptr produce_machine::next_batch(produce_state& state, steady_time now) {
+accumulator::lingering produce_machine::lingering_of(const produce_state& state) const {
+  using enum accumulator::lingering;
+  // A batch that was closed now would only make later records wait for one more response.
+  if (!state.line.may_send(config_.in_flight_max) && state.line.oldest_unreported()) return blocked;
+  const auto load = loads_.find(state.node_id);
+  const std::chrono::milliseconds linger = state.queue.settings().linger;
+  if (load == loads_.end() || load->second.requests < busy_requests || linger.count() == 0) return usual;
+  // A steady producer sends one request per linger time. Those on the network do not keep the broker busy.
+  const auto travelling = load->second.round_trip.value_or(steady_time::duration{}) / linger;
+  return load->second.requests >= busy_requests + static_cast<std::size_t>(travelling) ? busy : usual;
+}
+
+batch_ptr produce_machine::next_batch(produce_state& state, steady_time now, bool ends_linger, bool& has_lingered) {
   while (true) {
     batch_ptr batch = state.line.next();
     if (!batch) {
-      const auto there = node_requests_.find(state.node_id);
-      const bool is_busy = there != node_requests_.end() && there->second >= busy_requests;
-      accumulator::head head = records_.take_head(state.queue, flush_before_, now, is_busy);
+      const auto waits = ends_linger ? accumulator::lingering::none : lingering_of(state);
+      accumulator::head head = records_.take_head(state.queue, flush_before_, now, waits);
       state.wake_at = std::min(state.wake_at, head.linger_until);
       state.waits_for_broker = head.waits_for_broker;
+      // A request holds only one batch per partition.
+      state.lingers = head.linger_until != never && waits != accumulator::lingering::blocked && state.next_request == 0;
+      has_lingered = head.has_lingered;
       if (!head.ready) return nullptr;
       batch = std::move(head.ready);
       state.line.push(batch);
@@ -227,15 +242,16 @@ const error* produce_machine::hopeless(const producer_batch& batch) {
   return nullptr;
 }
 
-bool produce_machine::advance(produce_state& state, metadata& cluster, steady_time now, plans& out) {
+bool produce_machine::advance(produce_state& state, metadata& cluster, steady_time now, plans& out, bool ends_linger) {
   state.wake_at = never;
   state.rests = true;
-  state.waits_for_broker = false;
+  state.waits_for_broker = state.lingers = false;
   state.next_request = 0;
   expire(state, now);
   while (true) {
     end_failed_batches(state, now);
-    batch_ptr batch = next_batch(state, now);
+    bool has_lingered = false;
+    batch_ptr batch = next_batch(state, now, std::exchange(ends_linger, false), has_lingered);
     if (!batch) break;
     if (const error* why = hopeless(*batch)) {
       give_up(state, batch, *why, now);
@@ -248,13 +264,15 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
     if (leader && state.line.is_stuck()) continue;  // the topic was recreated
     if (!leader || !state.line.may_send(config_.in_flight_max)) break;
     if (state.line.under_way() > 0 && leader->leader != state.node_id) break;  // batches could overtake each other
-    std::size_t& under_way = node_bytes_[leader->leader];
+    std::size_t& under_way = loads_[leader->leader].bytes;
     if (under_way > 0 && under_way + batch->sealed_bytes.size() > node_bytes_max) {
       state.rests = false;
       break;
     }
     under_way += batch->sealed_bytes.size();
-    add_to_plan(state, std::move(batch), leader->leader, now, out[leader->leader]);
+    broker_plan& planned = out[leader->leader];
+    planned.has_lingered = planned.has_lingered || has_lingered;
+    add_to_plan(state, std::move(batch), leader->leader, now, planned.requests);
     if (state.line.under_way() >= static_cast<std::size_t>(config_.in_flight_max)) break;
   }
   end_failed_batches(state, now);
@@ -292,6 +310,24 @@ void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::in
   state.next_request = at + 1;
 }
 
+/// Full batches take nothing along: a producer at full speed would otherwise send the other partitions' batches long
+/// before they are full.
+void produce_machine::take_along(metadata& cluster, steady_time now, plans& out) {
+  if (std::none_of(out.begin(), out.end(), [](const auto& one) { return one.second.has_lingered; })) return;
+  std::erase_if(active_, [&](produce_state* state) {
+    if (!state->lingers || now < state->retry_at || state->queue.is_suspended()) return false;
+    std::int32_t node_id = state->node_id;
+    if (node_id < 0) {
+      const topic_partition& where = state->queue.partition();
+      if (const partition_view* known = cluster.view().find(where.topic, where.partition)) node_id = known->leader;
+    }
+    const auto planned = out.find(node_id);
+    if (planned == out.end() || !planned->second.has_lingered) return false;
+    state->active = advance(*state, cluster, now, out, true);
+    return !state->active;
+  });
+}
+
 void produce_machine::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   if (given_up_) return fail_all(given_up_, now);  // for batches that an appending thread was still sealing
   if (const std::uint64_t hurried = records_.hurried_before(); hurried > flush_before_) flush_before(hurried);
@@ -306,9 +342,10 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
     state->active = advance(*state, cluster, now, requests);
     return !state->active;
   });
+  take_along(cluster, now, requests);
   identity_.step(next_id, now, out);
   for (auto& [node_id, planned] : requests) {
-    for (request_plan& plan : planned) send(node_id, std::move(plan), cluster, next_id++, now, out);
+    for (request_plan& plan : planned.requests) send(node_id, std::move(plan), cluster, next_id++, now, out);
   }
 }
 
@@ -359,7 +396,7 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
   sent.lane = lane::produce;
   for (const sent_batch& one : plan.batches) one.batch->request = id;
   in_flight_[id] = {std::move(plan.batches), node_id, plan.bytes, now};
-  ++node_requests_[node_id];
+  ++loads_[node_id].requests;
   out.push_back(std::move(sent));
 }
 
@@ -393,8 +430,7 @@ void produce_machine::fail_all(const error& why, steady_time now) {
   active_.clear();
   states_.clear();
   in_flight_.clear();
-  node_bytes_.clear();
-  node_requests_.clear();
+  loads_.clear();
 }
 
 steady_time produce_machine::deadline() const {

@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -107,6 +108,8 @@ class produce_machine {
     bool rests = false;
     /// A batch is due, but waits for fewer requests to be under way to the broker.
     bool waits_for_broker = false;
+    /// It has an open batch that could be sent now, and goes with the next request to its broker.
+    bool lingers = false;
     /// The version of the view that proved wrong. The partition waits for a newer one, not for a time; 0: not waiting.
     std::uint64_t waits_for_metadata_after = 0;
     /// During a step: the first request that may take the partition's next batch.
@@ -135,19 +138,36 @@ class produce_machine {
     std::size_t bytes = 0;
     steady_time sent_at{};
   };
-  using plans = std::map<std::int32_t, std::vector<request_plan>>;
+  /// What a step sends to one broker.
+  struct broker_plan {
+    std::vector<request_plan> requests;
+    /// One of the batches is sent because its linger time is over.
+    bool has_lingered = false;
+  };
+  using plans = std::map<std::int32_t, broker_plan>;
+  /// The requests in flight to one broker.
+  struct broker_load {
+    std::size_t bytes = 0;
+    std::size_t requests = 0;
+    /// The time of the fastest response so far: the distance of the broker, without any waiting there.
+    std::optional<steady_time::duration> round_trip;
+  };
 
   void adopt_changes();
   /// Adds to `out` what this partition may send now. False: it has nothing to do until the accumulator announces it
-  /// again.
-  bool advance(produce_state& state, metadata& cluster, steady_time now, plans& out);
+  /// again. `ends_linger`: its open batch is sent, too.
+  bool advance(produce_state& state, metadata& cluster, steady_time now, plans& out, bool ends_linger = false);
+  /// Adds the batches that still linger for brokers to which `out` sends a batch whose linger time is over.
+  void take_along(metadata& cluster, steady_time now, plans& out);
+  [[nodiscard]] accumulator::lingering lingering_of(const produce_state& state) const;
   void expire(produce_state& state, steady_time now);
   void end_failed_batches(produce_state& state, steady_time now);
   /// Why the batch will never be sent: its producer has failed for good, or was refused an id. Null while it may be
   /// sent.
   [[nodiscard]] const error* hopeless(const producer_batch& batch);
   void on_batch_failed(const error& why);
-  [[nodiscard]] batch_ptr next_batch(produce_state& state, steady_time now);
+  /// `has_lingered` is set if the batch was closed because its linger time is over.
+  [[nodiscard]] batch_ptr next_batch(produce_state& state, steady_time now, bool ends_linger, bool& has_lingered);
   [[nodiscard]] bool may_send(produce_state& state, const producer_batch& batch, steady_time now);
   [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);
@@ -194,9 +214,8 @@ class produce_machine {
   std::unordered_map<accumulator::queue*, std::unique_ptr<produce_state>> states_;
   std::vector<produce_state*> active_;  // partitions that have, or may soon have, something to send
   std::unordered_map<request_id, sent_request> in_flight_;
-  std::unordered_map<std::int32_t, std::size_t> node_bytes_;     // in flight, by broker
-  std::unordered_map<std::int32_t, std::size_t> node_requests_;  // the same in requests
-  std::unordered_map<std::int32_t, steady_time> paused_until_;   // because of a quota, by broker
+  std::unordered_map<std::int32_t, broker_load> loads_;
+  std::unordered_map<std::int32_t, steady_time> paused_until_;  // because of a quota, by broker
   std::unordered_map<std::int32_t, std::uint64_t> node_retries_;
   std::vector<completed_batch> completed_;
   std::vector<observed_request> observed_;

@@ -217,6 +217,10 @@ std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, st
   const auto* written = get_if<protocol::produce_response>(&answer.response);
   observed_.push_back({request.node_id, request.bytes, now - request.sent_at, static_cast<bool>(answer.failure),
                        written ? written->throttle_time_ms : 0});
+  if (written) {
+    auto& fastest = loads_[request.node_id].round_trip;
+    fastest = std::min(fastest.value_or(steady_time::duration::max()), now - request.sent_at);
+  }
   if (written && written->throttle_time_ms > 0) {
     paused_until_[request.node_id] = now + std::chrono::milliseconds(written->throttle_time_ms);
   }

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/system/system_error.hpp>
 #include <optional>
@@ -13,9 +12,11 @@
 #include <thread>
 #include <utility>
 
+#include "base/pool_sweeper.hpp"
 #include "base/process.hpp"
 #include "base/signals.hpp"
 #include "client/config/config_table.hpp"
+#include "client/runtime/alarm.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
@@ -28,19 +29,25 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// The driver itself. Everything except post, wake, inside and shut_down happens on `strand_`.
+/// The driver itself. Everything except post, wake, wake_by, inside and shut_down happens on `strand_`.
 class driver final : public runtime, public net::connection_observer, public std::enable_shared_from_this<driver> {
  public:
   using strand = asio::strand<asio::any_io_executor>;
 
-  driver(const asio::any_io_executor& executor, runtime_options options)
-      : strand_(executor), options_(std::move(options)), timer_(strand_) {
+  /// `serial` never runs two handlers at once: it is a `strand`, or only one thread at a time runs its context.
+  driver(asio::any_io_executor serial, runtime_options options)
+      : strand_(std::move(serial)), options_(std::move(options)) {
     bound_waits(options_.connection);
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
   }
 
+  void sweep(buffer_pool& pool) override { sweeper_.add(pool); }
+
   void start(std::unique_ptr<core> machine, action_sink sink) override {
+    alarm_ = std::make_shared<alarm>(strand_, [running = weak_from_this()] {
+      if (const auto alive = running.lock()) alive->begin(event::tick{});
+    });
     core_ = std::move(machine);
     core_->take_back_with([this](connection_id connection, request_id request) {
       if (!pool_ || !pool_->take_back(connection, request)) return false;
@@ -58,6 +65,7 @@ class driver final : public runtime, public net::connection_observer, public std
     }
     asio::dispatch(strand_, [self = shared_from_this()] {
       self->pool_ = std::make_unique<net::connection_pool>(self->strand_, std::move(self->connecting_.options), *self);
+      self->sweeper_.add(self->pool_->response_buffers());
       self->step(self->options_.observer ? self->options_.observer->on_start() : any_event(event::tick{}));
     });
   }
@@ -68,6 +76,7 @@ class driver final : public runtime, public net::connection_observer, public std
     });
   }
 
+  void wake_by(steady_time when) override { alarm_->ring_by(when); }
   void wake_at(steady_time when) override { sink_due_ = std::min(sink_due_, when); }
 
   void call(std::function<void()> what) override {
@@ -84,8 +93,9 @@ class driver final : public runtime, public net::connection_observer, public std
     });
   }
 
-  bool inside() const override { return strand_.running_in_this_thread(); }
-  [[nodiscard]] asio::any_io_executor executor() const { return strand_.get_inner_executor(); }
+  // These three are only for a driver on a `strand`.
+  bool inside() const override { return strand_.target<strand>()->running_in_this_thread(); }
+  [[nodiscard]] asio::any_io_executor executor() const { return strand_.target<strand>()->get_inner_executor(); }
   [[nodiscard]] asio::any_io_executor own_strand() const { return strand_; }
 
   /// Whether nothing is in flight, nor due within this time. Only for the thread that runs the strand, also between two
@@ -101,7 +111,7 @@ class driver final : public runtime, public net::connection_observer, public std
         self->pool_.reset();
         self->connecting_.tokens.reset();
         self->core_.reset();
-        self->timer_.cancel();
+        self->alarm_->stop();
         self->sink_ = nullptr;
         if (self->options_.observer) self->options_.observer->on_end();
       }
@@ -126,7 +136,11 @@ class driver final : public runtime, public net::connection_observer, public std
   /// Passes an event to the core, which has one overload for those of connections.
   template <class... Event>
   void step(Event&&... event) {
-    if (core_) carry_out(core_->next(std::forward<Event>(event)..., std::chrono::steady_clock::now()));
+    if (!core_) return;
+    const steady_time now = std::chrono::steady_clock::now();
+    carry_out(core_->next(std::forward<Event>(event)..., now));
+    sweeper_.step(now);
+    alarm_->ring_by(deadline());
   }
 
   void carry_out(actions& wanted) {
@@ -143,31 +157,15 @@ class driver final : public runtime, public net::connection_observer, public std
     sink_due_ = never;
     if (sink_) sink_(wanted);
     wanted.clear();
-    arm_timer();
   }
 
-  [[nodiscard]] steady_time deadline() const { return std::min(core_->deadline(), sink_due_); }
+  [[nodiscard]] steady_time deadline() const { return std::min({core_->deadline(), sink_due_, sweeper_.deadline()}); }
 
-  /// Waits for the deadline. A timer that ends earlier anyway is left alone.
-  void arm_timer() {
-    const steady_time wanted = deadline();
-    if (wanted == never || wanted >= armed_for_) return;
-    armed_for_ = wanted;
-    timer_.expires_at(wanted);
-    timer_.async_wait([self = weak_from_this()](const boost::system::error_code& cancelled) {
-      if (cancelled) return;
-      if (const auto alive = self.lock()) {
-        alive->armed_for_ = never;
-        alive->begin(event::tick{});
-      }
-    });
-  }
-
-  strand strand_;
+  asio::any_io_executor strand_;
   runtime_options options_;
   connection_supply connecting_;  // the options until start
-  asio::steady_timer timer_;
-  steady_time armed_for_ = never;
+  std::shared_ptr<alarm> alarm_;
+  pool_sweeper sweeper_;
   steady_time sink_due_ = never;
   std::unique_ptr<core> core_;
   action_sink sink_;
@@ -205,6 +203,7 @@ class threaded_runtime final : public runtime {
   threaded_runtime(const threaded_runtime&) = delete;
   threaded_runtime& operator=(const threaded_runtime&) = delete;
 
+  void sweep(buffer_pool& pool) override { driver_->sweep(pool); }
   void start(std::unique_ptr<core> machine, action_sink sink) override {
     driver_->start(std::move(machine), std::move(sink));
   }
@@ -213,6 +212,10 @@ class threaded_runtime final : public runtime {
     const auto loop = loop_;
     driver_->post(std::move(event), std::move(stop));
     loop->attend();
+  }
+  /// A thread that has stepped aside returns by itself within the shortest linger time.
+  void wake_by(steady_time when) override {
+    if (!origin_.is_inherited()) driver_->wake_by(when);
   }
   void wake_at(steady_time when) override { driver_->wake_at(when); }
   void call(std::function<void()> what) override {
@@ -232,12 +235,12 @@ class threaded_runtime final : public runtime {
     driver_->shut_down(std::move(why), std::move(done));
     loop->attend();
   }
-  [[nodiscard]] asio::any_io_executor executor() const { return driver_->executor(); }
+  [[nodiscard]] asio::any_io_executor executor() const { return loop_->context().get_executor(); }
   bool inside() const override { return loop_->inside(); }
   void expect_call() override { loop_->expect_call(); }
-  bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over) override {
+  bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over, steady_time until) override {
     const auto loop = loop_;
-    return loop->run_here(begin, over);
+    return loop->run_here(begin, over, until);
   }
 
  private:
@@ -268,7 +271,7 @@ std::shared_ptr<runtime> make_threaded_runtime(runtime_options options) {
 }
 
 std::shared_ptr<runtime> make_runtime_on(const asio::any_io_executor& executor, runtime_options options) {
-  return make<driver>(executor, std::move(options));
+  return make<driver>(driver::strand(executor), std::move(options));
 }
 
 asio::any_io_executor executor_of(const runtime& running) {

@@ -9,6 +9,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 
+#include "base/buffer_pool.hpp"
 #include "client/core.hpp"
 
 namespace kafka::net {
@@ -51,6 +52,9 @@ class runtime {
 
   virtual ~runtime() = default;
 
+  /// Frees the unused blocks of this pool from time to time. Call it before start(). The pool must live as long as the
+  /// core.
+  virtual void sweep(buffer_pool& pool) = 0;
   /// Starts to run `machine`, which nobody else may access from then on.
   virtual void start(std::unique_ptr<core> machine, action_sink sink) = 0;
   /// Passes an event to the core. Any thread. Ignored after shut_down, and if a stop is requested before the strand
@@ -59,6 +63,9 @@ class runtime {
   void post(any_event event) { post(std::move(event), {}); }
   /// Passes a tick to the core soon. Any thread. Several calls may become one tick.
   virtual void wake() = 0;
+  /// Passes a tick to the core at this time or earlier. Any thread. Cheaper than wake(), because the thread that runs
+  /// the core can sleep on until then.
+  virtual void wake_by(steady_time when) = 0;
   /// Only inside the sink: its next call comes at this time at the latest.
   virtual void wake_at(steady_time when) = 0;
   /// Calls the function on the strand, never inside this call. Any thread. Dropped with the runtime.
@@ -68,8 +75,11 @@ class runtime {
   /// A caller that waited has just received its result, and will soon call again. Call it on the strand.
   virtual void expect_call() {}
   /// Does the IO thread's work on the calling thread, if the IO thread has stepped aside. Calls `begin` and, if that
-  /// returns true, works until `over` returns true. Returns false if nothing was begun. Any thread.
-  virtual bool run_here(const std::function<bool()>& /*begin*/, const std::function<bool()>& /*over*/) { return false; }
+  /// returns true, works until `over` returns true or until `until`. Returns false if nothing was begun. Any thread.
+  virtual bool run_here(const std::function<bool()>& /*begin*/, const std::function<bool()>& /*over*/,
+                        steady_time /*until*/) {
+    return false;
+  }
   /// Ends the core with `why`, delivers what that completes, closes all connections and releases the sink. Any thread.
   /// `done` is called on the strand at the end, even if the runtime was shut down before.
   virtual void shut_down(error why, std::function<void()> done) = 0;

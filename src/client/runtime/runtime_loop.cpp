@@ -52,7 +52,7 @@ void runtime_loop::attend() {
   back_.notify_one();
 }
 
-bool runtime_loop::run_here(const std::function<bool()>& begin, const std::function<bool()>& over) {
+bool runtime_loop::run_here(const std::function<bool()>& begin, const std::function<bool()>& over, steady_time until) {
   if (runner_.load() != runner::nobody) return false;
   {
     const std::lock_guard lock(mutex_);
@@ -69,7 +69,7 @@ bool runtime_loop::run_here(const std::function<bool()>& begin, const std::funct
     }
   } const until_the_end{*this};
   if (!begin()) return false;
-  while (!over() && context_.run_one() != 0) {
+  while (!over() && (until == never ? context_.run_one() : context_.run_one_until(until)) != 0) {
   }
   return true;
 }

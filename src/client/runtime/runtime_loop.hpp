@@ -10,6 +10,8 @@
 #include <functional>
 #include <mutex>
 
+#include "base/time.hpp"
+
 namespace kafka::client {
 
 /// An io_context and the thread that runs it: its own thread or, while that has stepped aside, a caller that waits for
@@ -39,8 +41,9 @@ class runtime_loop {
   void attend();
 
   /// If the thread has stepped aside: calls `begin`, which may post, and, if that returns true, runs the loop until
-  /// `over` returns true. `over` is called after each handler. Returns false if nothing was begun. Any thread.
-  bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over);
+  /// `over` returns true or until `until`. `over` is called after each handler. Returns false if nothing was begun. Any
+  /// thread.
+  bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over, steady_time until = never);
 
  private:
   enum class runner : std::uint8_t { thread, thread_leaving, nobody, caller };

@@ -55,6 +55,8 @@ class share_machine final : public attached_machine {
   std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) override;
   [[nodiscard]] steady_time deadline() const override { return context_.deadline; }
   void fail_all(const error& why) override;
+  /// The memory for decompressed batches.
+  [[nodiscard]] buffer_pool& buffers() noexcept { return pool_; }
 
  private:
   struct waiting_flush {

@@ -27,12 +27,11 @@ std::string broker_state::name() const {
 /// Follows the connections of one runtime, on its thread.
 class broker_table::observer final : public client::runtime_observer {
  public:
-  observer(broker_table& table, step_handler on_step, std::shared_ptr<buffer_pool> responses)
-      : table_(table), client_(table.client_), on_step_(std::move(on_step)), responses_(std::move(responses)) {}
+  observer(broker_table& table, step_handler on_step)
+      : table_(table), client_(table.client_), on_step_(std::move(on_step)) {}
 
   void prepare(net::connection_options& options) override {
     table_.connector_->prepare(options);
-    options.session.buffers = responses_;
     options.session.on_written = [this](client::request_id id) { on_written(id); };
   }
   client::any_event on_start() override {
@@ -229,7 +228,6 @@ class broker_table::observer final : public client::runtime_observer {
   broker_table& table_;
   rd_kafka_t& client_;
   const step_handler on_step_;
-  const std::shared_ptr<buffer_pool> responses_;
   std::optional<announced_thread> thread_;
   std::map<client::connection_id, link> links_;
   notices notices_;
@@ -278,10 +276,9 @@ void broker_table::reconnect() {
   }
 }
 
-std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_options options, step_handler on_step,
-                                                            std::shared_ptr<buffer_pool> responses) {
+std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_options options, step_handler on_step) {
   const bool connects = on_step != nullptr;
-  options.observer = std::make_shared<observer>(*this, std::move(on_step), std::move(responses));
+  options.observer = std::make_shared<observer>(*this, std::move(on_step));
   std::shared_ptr<client::runtime> out = client::make_threaded_runtime(std::move(options));
   const std::lock_guard lock(mutex_);
   runtimes_.emplace_back(out, connects);

@@ -56,10 +56,8 @@ class broker_table {
   /// Asks for metadata, which makes a connection if there is none; also to brokers that have rejected a login.
   void reconnect();
   using step_handler = std::function<void(const client::actions& step, const client::core& machine)>;
-  /// A runtime whose connections count here. With `on_step`, it connects at once. `responses`: the memory for
-  /// large responses; null: its own.
-  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step,
-                                                              std::shared_ptr<buffer_pool> responses = nullptr);
+  /// A runtime whose connections count here. With `on_step`, it connects at once.
+  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step);
   /// Nothing calls the application afterwards, once the runtimes have ended.
   void end();
 

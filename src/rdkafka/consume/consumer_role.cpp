@@ -34,10 +34,8 @@ void consumer_role::start() {
   config.on_partition_end = [this](const topic_partition& where, std::int64_t end) { feeder_.on_end(where, end); };
   const auto running =
       brokers_of(context_.client)
-          .make_runtime(
-              client::runtime_options_of(config),
-              [this](const client::actions& step, const client::core& machine) { on_step(step, machine); },
-              feeder_.response_buffers());
+          .make_runtime(client::runtime_options_of(config),
+                        [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
   context_.start(
       std::move(config), consumer_rules_of(context_.client.conf->texts), running, [this] { group_.advance(); },
       [this] { feeder_.feed(); });

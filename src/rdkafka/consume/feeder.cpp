@@ -15,10 +15,6 @@ namespace kafka::rdkafka {
 namespace {
 
 constexpr std::chrono::seconds feeder_period{1};
-/// Enough for two of the largest responses, and for the smaller blocks from which they grew.
-constexpr std::size_t idle_response_bytes_max = 144U << 20U;
-/// So much is kept even while little is fetched.
-constexpr std::size_t idle_bytes_kept = 4U << 20U;
 
 /// The bytes of keys and values.
 std::uint64_t payload_bytes_of(const client::record_chunk& batch) noexcept {
@@ -36,8 +32,7 @@ feeder::feeder(consumer_context& context, assignment& partitions)
     : context_(context),
       partitions_(partitions),
       reports_ends_(context.client.conf->texts.flag("enable.partition.eof")),
-      counts_bytes_(context.client.conf->texts.number("statistics.interval.ms") > 0),
-      responses_(std::make_shared<buffer_pool>(idle_response_bytes_max)) {}
+      counts_bytes_(context.client.conf->texts.number("statistics.interval.ms") > 0) {}
 
 void feeder::feed() {
   constexpr int polls_max = 16;  // then connections and other calls get their turn
@@ -98,7 +93,6 @@ void feeder::on_step(const client::actions& step, const client::cluster_view& vi
   for (const client::fetched& result : step.fetches) on_result(result, view, now);
   for (const client::observed_request& fetch : step.requests) {
     if (fetch.failed) continue;
-    bytes_since_tick_ += fetch.bytes;
     broker_fetches& from = brokers_[fetch.node_id];
     from.answered_at = now;
     if (fetch.bytes > 0) from.had_records_at = now;
@@ -173,11 +167,9 @@ void feeder::on_resumed(const assignment::partitions& which) {
 steady_time feeder::tick(steady_time now) {
   if (now < tick_at_) return tick_at_;
   const assignment::partitions all = partitions_.read();
-  const bool has_fetched = bytes_since_tick_ > 0;
   partitions_.drop_paused(now);
   refresh_watermarks(all, now);
-  free_buffers();
-  if (all.empty() && !has_fetched) return never;
+  if (all.empty()) return never;
   return tick_at_ = now + feeder_period;
 }
 
@@ -210,14 +202,6 @@ void feeder::refresh_watermarks(const assignment::partitions& all, steady_time n
       }
     };
     engine.list_offsets(queries, is_stable_end, now + engine.config().connection.request_timeout, done);
-  }
-}
-
-/// A consumer that has caught up returns the memory of its backlog.
-void feeder::free_buffers() {
-  const std::size_t needed = std::max(std::exchange(bytes_since_tick_, 0), idle_bytes_kept);
-  for (buffer_pool* const pool : {responses_.get(), &context_.engine().buffers()}) {
-    if (pool->retained_bytes() > needed) pool->free_idle();
   }
 }
 

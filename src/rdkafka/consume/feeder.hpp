@@ -19,9 +19,6 @@ class feeder {
  public:
   feeder(consumer_context& context, assignment& partitions);
 
-  /// For the engine's connections.
-  [[nodiscard]] const std::shared_ptr<buffer_pool>& response_buffers() const noexcept { return responses_; }
-
   /// Moves batches as far as the queues have room; on the engine's thread.
   void feed();
   /// All records before `end` are in the buffer. Called by the engine, inside feed().
@@ -43,18 +40,15 @@ class feeder {
   void on_result(const client::fetched& result, const client::cluster_view& view, steady_time now);
   void report_ends();
   void refresh_watermarks(const assignment::partitions& all, steady_time now);
-  void free_buffers();
 
   consumer_context& context_;
   assignment& partitions_;
   const bool reports_ends_;
   const bool counts_bytes_;
-  const std::shared_ptr<buffer_pool> responses_;
   std::map<std::int32_t, broker_fetches> brokers_;
   /// Those that have reached their end, and may have left it since.
   std::set<consumed_partition*> at_end_;
   steady_time tick_at_{};
-  std::size_t bytes_since_tick_ = 0;
   int open_queries_ = 0;
 };
 

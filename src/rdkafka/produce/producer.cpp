@@ -24,6 +24,8 @@ using std::chrono::steady_clock;
 
 /// How long a topic that has failed is looked up every second.
 constexpr auto asking_time = 5min;
+/// A flush waits in turns of this length, between which it serves callbacks.
+constexpr auto flush_turn = 10ms;
 
 bytes_view view_of(const void* bytes, std::size_t size) noexcept {
   return bytes ? bytes_view(std::string_view(static_cast<const char*>(bytes), size)) : bytes_view();
@@ -275,6 +277,8 @@ void producer::on_step(const client::actions& step, const client::core& machine)
 }
 
 void producer::on_result(client::completed_batch& done) {
+  if (is_flushed_.load(std::memory_order_relaxed) && is_flushed_.exchange(false, std::memory_order_relaxed))
+    engine_->running().expect_call();
   const error& why = done.failure;
   delivery_outcome outcome = outcome_of(done);
   if (outcome.partition < 0) {
@@ -293,19 +297,36 @@ void producer::on_result(client::completed_batch& done) {
   if (is_wanted) client_.main->push(std::move(made));
 }
 
+/// An application that flushes after each message would spend most of its time on waking the engine's thread, and on
+/// being woken by it. While that thread is idle, the caller therefore sends the batches and reads the responses.
+void producer::start_flush(steady_time end) {
+  client::accumulator& records = engine_->records();
+  const std::uint64_t before = records.next_batch_id();
+  const auto hurry = [&] { return records.hurry(), true; };
+  const auto is_over = [&] { return records.oldest_batch_id() >= before; };
+  const steady_time now = steady_clock::now();
+  // Interceptors may rely on the threads that were announced to them.
+  if (!is_intercepted_ && end > now && !is_over()) {
+    is_flushed_.store(true, std::memory_order_relaxed);
+    if (engine_->running().run_here(hurry, is_over, std::min(end, now + flush_turn))) return;
+  }
+  records.hurry();
+}
+
 rd_kafka_resp_err_t producer::flush(steady_time end) {
   // No thread of this process would ever send them.
   if (client_.origin.is_inherited()) return waiting() == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__STATE;
   const bool has_events = !has_callback_ && client_.wants(RD_KAFKA_EVENT_DR);  // which another thread takes
   const bool waits_for_reports = has_callback_ && reports_successes_;
   yields = false;
-  engine_->records().hurry();
+  start_flush(end);
   if (!has_events) (void)serve(client_, *client_.main, 0);
   while (waiting() > 0 && !yields) {
     engine_->records().hurry();  // for what callbacks and other threads have sent meanwhile
     const steady_time now = steady_clock::now();
     if (end <= now) break;
-    const auto turn = std::chrono::ceil<std::chrono::milliseconds>(std::min<steady_clock::duration>(end - now, 10ms));
+    const auto turn =
+        std::chrono::ceil<std::chrono::milliseconds>(std::min<steady_clock::duration>(end - now, flush_turn));
     if (!waits_for_reports) (void)budget_->wait_until_empty(now + turn);
     if (!has_events) (void)serve(client_, *client_.main, waits_for_reports ? static_cast<int>(turn.count()) : 0);
   }

@@ -2,6 +2,7 @@
 // Sends the messages of a client and reports what became of them.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -48,6 +49,8 @@ class producer final : public client_role {
   [[nodiscard]] rd_kafka_resp_err_t submit(const outgoing& what, const sent_message& as) noexcept;
   [[nodiscard]] rd_kafka_resp_err_t submit_intercepted(const outgoing& what, sent_message as) noexcept;
 
+  /// Ends the linger time of all batches. May wait for their results, but not beyond `end`.
+  void start_flush(steady_time end);
   /// Returns when the engine's thread has done what was posted to it before.
   void wait_for_engine();
 
@@ -66,7 +69,8 @@ class producer final : public client_role {
   const std::shared_ptr<client::record_budget> budget_;
   transactions transaction_;
   producer_statistics statistics_;
-  steady_time ask_again_at_{};  // only for tick()
+  std::atomic<bool> is_flushed_{false};  // a flush has begun since the last result
+  steady_time ask_again_at_{};           // only for tick()
 
   std::mutex mutex_;
   /// With the time until which tick() asks for them. Later, only a message for the topic does.

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/pool_sweeper.hpp"
 #include "support/catch.hpp"
 
 namespace {
@@ -49,15 +50,39 @@ TEST_CASE("a block that was given back is lent again") {
   CHECK(other_class.data() != first);
 }
 
-TEST_CASE("freeing the idle blocks leaves the lent ones, and the pool keeps blocks again afterwards") {
+TEST_CASE("free_unused frees only the blocks that nobody has used since its previous call") {
   kafka::buffer_pool pool;
   kafka::shared_bytes lent = filled(pool, 1000, 1);
-  (void)filled(pool, 2000, 2);
-  REQUIRE(pool.retained_bytes() == 2048);
-  pool.free_idle();
-  CHECK(pool.retained_bytes() == 0);
+  (void)std::vector{filled(pool, 100'000, 2), filled(pool, 100'000, 3), filled(pool, 100'000, 4)};
+  pool.free_unused();
+  REQUIRE(pool.retained_bytes() == 3 * 131072);
+  (void)filled(pool, 100'000, 5);
+  pool.free_unused();
+  CHECK(pool.retained_bytes() == 131072);
+  pool.free_unused();
+  CHECK(pool.held_bytes() == 1024);
   lent = {};
   CHECK(pool.retained_bytes() == 1024);
+}
+
+TEST_CASE("a sweeper empties a large pool within two periods of its last use, and then needs no more calls") {
+  using kafka::pool_sweeper;
+  kafka::buffer_pool pool;
+  pool_sweeper sweeper;
+  sweeper.add(pool);
+  const kafka::steady_time start(std::chrono::hours(1));
+  (void)filled(pool, 1000, 1);
+  sweeper.step(start);
+  CHECK(sweeper.deadline() == kafka::never);
+  kafka::shared_bytes lent = filled(pool, 2 * pool_sweeper::small_bytes, 2);
+  sweeper.step(start);
+  REQUIRE(sweeper.deadline() == start + pool_sweeper::period);
+  sweeper.step(sweeper.deadline());
+  lent = {};  // on another thread, this would cause no step
+  sweeper.step(sweeper.deadline());
+  sweeper.step(sweeper.deadline());
+  CHECK(pool.held_bytes() == 0);
+  CHECK(sweeper.deadline() == kafka::never);
 }
 
 TEST_CASE("a block stays lent until its last slice lets go") {

@@ -35,6 +35,20 @@ TEST_CASE_METHOD(fixture, "the strand is woken when a batch opens or closes, not
   REQUIRE(records.take_changes().empty());
 }
 
+TEST_CASE_METHOD(fixture, "a new batch wakes the strand at the end of its linger time, an urgent one at once") {
+  std::vector<steady_time> times;
+  accumulator records(config, pool,
+                      {.wake = [this] { ++wakes; },
+                       .clock = [] { return start; },
+                       .wake_by = [&](steady_time when) { times.push_back(when); }});
+  for (int index = 0; index < 3; ++index) REQUIRE(append(records, "v") == status::appended);
+  CHECK(times == std::vector<steady_time>{start + config.linger});
+  CHECK(wakes == 0);
+  REQUIRE(append(records, "v", true) == status::appended);
+  CHECK(wakes == 1);
+  CHECK(records.take_changes().size() == 1);
+}
+
 TEST_CASE_METHOD(fixture, "a full batch is closed and sealed by the thread that filled it") {
   config.batch_bytes_max = 1000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});

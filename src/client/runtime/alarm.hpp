@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/system/error_code.hpp>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <utility>
+
+#include "base/time.hpp"
+
+namespace kafka::client {
+
+/// Calls a function on an executor at the earliest of the times that were requested. A request is forgotten once the
+/// function has been called for an earlier one, so the function must make it again if it still applies. Thread-safe.
+/// Where the reactor has a timer descriptor, a request from another thread does not wake the executor's thread.
+///
+/// Moving an Asio timer forward cancels its wait, and that does wake the thread. With two timers, a distant deadline
+/// keeps one of them while the near ones, such as the end of each linger time, use the other.
+class alarm : public std::enable_shared_from_this<alarm> {
+ public:
+  alarm(const boost::asio::any_io_executor& executor, std::function<void()> ring)
+      : ring_(std::move(ring)), timers_{boost::asio::steady_timer(executor), boost::asio::steady_timer(executor)} {}
+
+  /// Makes sure that the function is called at `when` or earlier.
+  void ring_by(steady_time when) {
+    const std::lock_guard lock(mutex_);
+    if (is_stopped_ || when >= std::min(due_[0], due_[1])) return;
+    const std::size_t later = due_[0] < due_[1] ? 1 : 0;
+    due_[later] = when;
+    timers_[later].expires_at(when);
+    timers_[later].async_wait([weak = weak_from_this(), later, when](const boost::system::error_code& cancelled) {
+      if (cancelled) return;
+      if (const auto self = weak.lock()) self->on_expiry(later, when);
+    });
+  }
+
+  /// Cancels all requests, and ignores later ones.
+  void stop() {
+    const std::lock_guard lock(mutex_);
+    is_stopped_ = true;
+    for (boost::asio::steady_timer& timer : timers_) timer.cancel();
+  }
+
+ private:
+  void on_expiry(std::size_t index, steady_time when) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (is_stopped_) return;
+      if (due_[index] == when) due_[index] = never;  // otherwise the timer was set again after it had expired
+    }
+    ring_();
+  }
+
+  const std::function<void()> ring_;
+  std::mutex mutex_;  // guards the members below
+  std::array<boost::asio::steady_timer, 2> timers_;
+  std::array<steady_time, 2> due_{never, never};
+  bool is_stopped_ = false;
+};
+
+}  // namespace kafka::client
