@@ -52,6 +52,7 @@ endif()
 # Replaces operator new, so it stands alone.
 kafka_add_test(fake_volume SOURCES
     consumer_volume_test.cpp
+    idle_memory_test.cpp
     producer_volume_test.cpp
     relayed_headers_test.cpp
     ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp)

@@ -123,6 +123,27 @@ TEST_CASE("the bytes of a message count against the queue until its report is se
   CHECK(rd_kafka_outq_len(producer.get()) == 0);
 }
 
+TEST_CASE("a flush after each message delivers them in order, and keeps its timeout when the broker stops responding") {
+  const cluster brokers;
+  const auto client = brokers.producer({{"linger.ms", "60000"}, {"log_level", "0"}});
+  for (int number = 0; number < 200; ++number) {
+    REQUIRE(cluster::send(client.get(), std::to_string(number)) == 0);
+    REQUIRE(rd_kafka_flush(client.get(), 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
+  }
+  const auto reader = brokers.consumer();
+  REQUIRE(rd_kafka_assign(reader.get(), list_of({{0, 0}}).get()) == 0);
+  for (int number = 0; number < 200; ++number) {
+    const auto one = next_message(reader.get());
+    REQUIRE(std::string(static_cast<const char*>(one->payload), one->len) == std::to_string(number));
+  }
+  for (const int round_trip_ms : {0, 0, 600'000}) {
+    REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, round_trip_ms) == 0);
+    REQUIRE(cluster::send(client.get(), "last") == 0);
+    CHECK(rd_kafka_flush(client.get(), round_trip_ms == 0 ? 30'000 : 20) ==
+          (round_trip_ms == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__TIMED_OUT));
+  }
+}
+
 TEST_CASE("the legacy delivery callback gets the payload and opaque, and yield ends the poll after it") {
   const cluster brokers;
   std::string seen;
