@@ -551,7 +551,8 @@ TEST_CASE_METHOD(group_fixture, "a pattern finds the topics that there are, and 
   cluster.create_topic("tin", 2);
   REQUIRE(until({&reader}, [&] { return reader.assigned().size() == 5; }));
   cluster.append("tin", 1, {{-1, 1000, std::nullopt, "late", {}}});
-  REQUIRE(read({&reader}, 1).contains("late"));
+  // The records of "t" may not have been read yet.
+  for (lines got; !got.contains("late");) REQUIRE_FALSE((got = read({&reader}, 1)).empty());
   const bool remote = protocol == group_protocol::consumer;
   std::size_t whole = 0;
   for (const recorded_request& one : cluster.requests()) whole += one.key == api_key::metadata ? 1U : 0U;
