@@ -11,6 +11,9 @@ add_library(kafka_bench_parts STATIC
   producer_options.cpp
   reading_goal.cpp
   report.cpp
+  steady.cpp
+  steady_report.cpp
+  steady_roles.cpp
   stopwatch.cpp)
 target_include_directories(kafka_bench_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_bench_parts PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)

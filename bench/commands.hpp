@@ -10,5 +10,6 @@ int consume(int argc, char** argv);
 int growth(int argc, char** argv);
 int produce(int argc, char** argv);
 int latency(int argc, char** argv);
+int steady(int argc, char** argv);
 
 }  // namespace kafka::bench

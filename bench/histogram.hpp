@@ -10,9 +10,10 @@
 
 namespace kafka::bench {
 
-/// Counts durations in nanoseconds. A bucket is at most 1/128 as wide as its values, so a percentile is at most that
-/// much too high. The maximum is exact. `add` neither allocates nor divides.
-class histogram {
+/// Counts durations in nanoseconds. A bucket is at most 2 / 2^ExactBits as wide as its values, so a percentile is at
+/// most that much too high. The maximum is exact. `add` neither allocates nor divides.
+template <unsigned ExactBits>
+class basic_histogram {
  public:
   void add(std::int64_t nanoseconds) noexcept {
     const auto value = static_cast<std::uint64_t>(std::max<std::int64_t>(nanoseconds, 0));
@@ -37,8 +38,8 @@ class histogram {
   }
 
  private:
-  // Each value below 256 has its own bucket. Above that, each power of two has 128 buckets.
-  static constexpr unsigned exact_bits = 8;
+  // Each value below 2 * half has its own bucket. Above that, each power of two has `half` buckets.
+  static constexpr unsigned exact_bits = ExactBits;
   static constexpr unsigned half = 1U << (exact_bits - 1);
 
   static constexpr std::size_t bucket_of(std::uint64_t value) noexcept {
@@ -57,5 +58,10 @@ class histogram {
   std::uint64_t count_ = 0;
   std::uint64_t max_ = 0;
 };
+
+/// Exact to one part in 128.
+using histogram = basic_histogram<8>;
+/// Exact to one part in 4,096, for a few milliseconds on top of a long round trip.
+using fine_histogram = basic_histogram<13>;
 
 }  // namespace kafka::bench

@@ -22,6 +22,7 @@ constexpr std::array commands{
     command{"produce", "producer throughput and CPU usage", kafka::bench::produce},
     command{"consume", "consumer throughput and CPU usage", kafka::bench::consume},
     command{"latency", "producer latency, one record at a time", kafka::bench::latency},
+    command{"steady", "CPU usage, requests and latency at a given rate", kafka::bench::steady},
     command{"growth", "overhead of many mostly idle topics or partitions", kafka::bench::growth},
 };
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// franz_bench: franz-go doing what kafka-bench produce, latency and consume do; one line of JSON with the same fields.
+// franz_bench: franz-go doing what kafka-bench produce, latency, consume and steady do; one line of JSON with the same fields.
 package main
 
 import (
@@ -252,8 +252,12 @@ func (o options) client() *kgo.Client {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "steady" {
+		steady(os.Args[2:])
+		return
+	}
 	if len(os.Args) < 2 || (os.Args[1] != "produce" && os.Args[1] != "latency" && os.Args[1] != "consume") {
-		die("usage", "franz_bench produce|latency|consume [options]")
+		die("usage", "franz_bench produce|latency|consume|steady [options]")
 	}
 	job := os.Args[1]
 	r := run{options: parse(os.Args[2:])}
