@@ -14,6 +14,7 @@
 #include "cli/commands/client_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/text/line_reader.hpp"
+#include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -37,6 +38,8 @@ struct fake_options {
   std::string client_files;
   /// Standard input says which nodes to stop and to start.
   bool takes_commands = false;
+  /// The round-trip time, as a duration.
+  std::string delay = "0ms";
 };
 
 /// Splits NAME=VALUE. `complaint` is the error if there is no name. It must not repeat a value that may be secret.
@@ -76,6 +79,9 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
   // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
   wanted.cluster_id = "wVwCiewtSpGn7I5loY3rvg";
   wanted.seed = std::random_device()();
+  const auto delay = parse_duration(options.delay == "0" ? "0ms" : options.delay);
+  if (!delay) throw usage_error("--delay: \"" + options.delay + "\" is not a duration such as 30ms");
+  wanted.delay = *delay;
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");
     wanted.broker_configs.insert_or_assign(std::move(key), std::move(value));
@@ -154,6 +160,7 @@ void declare_fake(command_set& program) {
            "Port of node 1 (default: 9092). The other nodes use the following ports. Pass 0 to use any free ports.");
   fake.add("--nodes", options->nodes, "Number of nodes (default: 1)").between(1, 100);
   fake.repeatable("--config", options->configs, "Set a broker property, as key=value (repeatable)");
+  fake.add("--delay", options->delay, "Simulate a network with this round-trip time, such as 30ms (default: none)");
   fake.add("--protocol", options->protocol, "Security protocol: PLAINTEXT (default), SSL, SASL_PLAINTEXT or SASL_SSL")
       .one_of_any_case({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"});
   fake.repeatable(

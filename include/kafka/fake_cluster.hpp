@@ -51,6 +51,10 @@ struct fake_cluster_options {
   fake_security security = {};
   /// The id that brokers report for the cluster. Empty: the seed decides.
   std::string cluster_id = {};
+  /// The round-trip time between clients and nodes, up to one hour. Bytes take half of it in each direction, so
+  /// requests in flight overlap as on a real network. A new connection takes one round trip before its first bytes
+  /// leave.
+  std::chrono::milliseconds delay = {};
 };
 
 struct fake_topic_options {

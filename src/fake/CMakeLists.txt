@@ -59,6 +59,7 @@ target_sources(asio_kafka_fake PRIVATE
   share/share_partition.cpp
   share/share_settings.cpp
   tcp_server.cpp
+  tcp_server_link.cpp
   tcp_server_tls.cpp
   topic_creation.cpp
   topic_settings.cpp

@@ -19,6 +19,7 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <system_error>
 #include <thread>
@@ -28,6 +29,7 @@
 
 #include "base/process.hpp"
 #include "base/signals.hpp"
+#include "fake/tcp_server_link.hpp"
 #include "fake/tcp_server_tls.hpp"
 
 namespace kafka::fake {
@@ -118,10 +120,10 @@ class listener {
 };
 
 struct session {
-  session(connection_id its_id, tcp::socket its_socket) : id(its_id), socket(std::move(its_socket)) {}
+  session(connection_id its_id, server_socket its_socket) : id(its_id), socket(std::move(its_socket)) {}
 
   connection_id id;
-  tcp::socket socket;
+  server_socket socket;
   std::unique_ptr<tls_socket> tls;  // null: plain
   std::deque<shared_bytes> unsent;
   std::size_t unsent_bytes = 0;
@@ -159,7 +161,7 @@ class tcp_server::impl {
 
  private:
   void accept_on(listener& from);
-  void take_client(listener& from, tcp::socket socket);
+  void take_client(listener& from, server_socket socket);
   void read_when_ready(const session_pointer& client);
   void read(const session_pointer& client);
   void read_tls(const session_pointer& client, error_code& failure);
@@ -177,6 +179,7 @@ class tcp_server::impl {
   asio::executor_work_guard<asio::io_context::executor_type> work_{context_.get_executor()};
   cluster cluster_;
   std::shared_ptr<const net::tls_context> tls_;
+  std::chrono::milliseconds delay_;
   std::deque<listener> listeners_;
   std::map<connection_id, session_pointer> sessions_;
   /// Sessions that are not read, because the cluster has enough input from them.
@@ -189,7 +192,10 @@ class tcp_server::impl {
 };
 
 tcp_server::impl::impl(const fake_cluster_options& options, std::shared_ptr<const net::tls_context> tls)
-    : cluster_(options), tls_(std::move(tls)) {
+    : cluster_(options), tls_(std::move(tls)), delay_(options.delay) {
+  if (delay_ < delay_.zero() || delay_ > std::chrono::hours(1)) {
+    throw std::invalid_argument("fake cluster: the delay must be between zero and one hour");
+  }
   error_code failure;
   const auto address = asio::ip::make_address(options.host, failure);
   if (failure) throw std::system_error(failure.value(), std::system_category(), "fake cluster: host " + options.host);
@@ -235,9 +241,13 @@ void tcp_server::impl::accept_on(listener& from) {
   });
 }
 
-void tcp_server::impl::take_client(listener& from, tcp::socket socket) {
+void tcp_server::impl::take_client(listener& from, server_socket socket) {
   error_code failure;
   socket.set_option(tcp::no_delay(true), failure);
+  if (delay_ != delay_.zero()) {
+    socket = through_delayed_link(std::move(socket), delay_, failure);
+    if (failure) return;
+  }
   socket.non_blocking(true, failure);
   const auto id = cluster_.connect(from.node(), read_clocks());
   if (failure || !id) return;
@@ -250,7 +260,7 @@ void tcp_server::impl::take_client(listener& from, tcp::socket socket) {
 void tcp_server::impl::read_when_ready(const session_pointer& client) {
   if (client->reading || client->closing) return;
   client->reading = true;
-  client->socket.async_wait(tcp::socket::wait_read, [this, client](const error_code& stopped) {
+  client->socket.async_wait(server_socket::wait_read, [this, client](const error_code& stopped) {
     client->reading = false;
     if (!stopped && !client->closing) read(client);
   });
@@ -319,7 +329,7 @@ void tcp_server::impl::write(const session_pointer& client) {
 void tcp_server::impl::write_when_ready(const session_pointer& client) {
   if (client->writing) return;
   client->writing = true;
-  client->socket.async_wait(tcp::socket::wait_write, [this, client](const error_code& stopped) {
+  client->socket.async_wait(server_socket::wait_write, [this, client](const error_code& stopped) {
     client->writing = false;
     if (stopped || !client->socket.is_open()) return;
     const bool was_full = client->unsent_bytes > unsent_bytes_max;

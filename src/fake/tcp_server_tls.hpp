@@ -2,7 +2,6 @@
 #pragma once
 
 #include <boost/asio/buffer.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <functional>
@@ -11,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "fake/tcp_server_link.hpp"
 #include "net/tls/tls_channel.hpp"
 
 namespace kafka::fake {
@@ -18,7 +18,7 @@ namespace kafka::fake {
 /// The TLS layer of a client's connection. It works on the client's non-blocking socket, but does not own it.
 class tls_socket {
  public:
-  using socket = boost::asio::ip::tcp::socket;
+  using socket = server_socket;
   using error_code = boost::system::error_code;
 
   explicit tls_socket(std::shared_ptr<const net::tls_context> context) : channel_(std::move(context)) {

@@ -44,6 +44,7 @@ if(TARGET kafka-cli)
   include(cli.cmake)
 endif()
 kafka_add_test(fake_cluster SOURCES
+    fake_cluster_delay_test.cpp
     fake_cluster_kcat_test.cpp
     fake_cluster_tcp_test.cpp)
 if(KAFKA_HAVE_TLS)

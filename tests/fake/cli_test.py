@@ -761,6 +761,20 @@ class Terminal(CliTest):
 
 
 class FakeAndDemo(unittest.TestCase):
+    def test_fake_with_a_delay_responds_after_that_time(self):
+        fake = Fake("--delay", "200ms")
+        self.addCleanup(fake.end)
+        began = time.monotonic()
+        subprocess.run([CLI, "topics", "list", "-b", fake.brokers], timeout=PATIENCE, check=True)
+        self.assertGreaterEqual(time.monotonic() - began, 0.6)  # connecting, ApiVersions and Metadata
+
+    def test_fake_rejects_an_invalid_delay(self):
+        for delay, complaint in (("30", "such as 30ms"), ("2h", "one hour")):
+            done = subprocess.run([CLI, "fake", "--port", "0", "--delay", delay], capture_output=True, text=True,
+                                  timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 2)
+            self.assertIn(complaint, done.stderr)
+
     def test_fake_serves_on_consecutive_ports_until_a_signal(self):
         fake = Fake("--nodes", "2")
         self.assertRegex(fake.brokers, r"^127\.0\.0\.1:\d+,127\.0\.0\.1:\d+$")

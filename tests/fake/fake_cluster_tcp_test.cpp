@@ -7,7 +7,7 @@
 #include <system_error>
 #include <thread>
 
-#include "base/buffer_pool.hpp"
+#include "fake/fake_cluster_requests.hpp"
 #include "fake/fake_cluster_wire.hpp"
 #include "protocol/messages/classic_members.hpp"
 #include "protocol/messages/fetch.hpp"
@@ -15,45 +15,11 @@
 #include "protocol/messages/produce.hpp"
 #include "protocol/messages/transactions.hpp"
 #include "protocol/records/record_batch_reader.hpp"
-#include "protocol/records/record_batch_writer.hpp"
 
 namespace kafka {
 namespace {
 
 using namespace std::chrono_literals;
-
-shared_bytes a_batch(std::string_view value, const protocol::producer_stamp& producer = {}) {
-  static buffer_pool buffers;
-  protocol::record_batch_writer writer(buffers, {});
-  REQUIRE(writer.append(1000, bytes_view(), value));
-  protocol::sealed_batch batch;
-  protocol::record_batch_seal seal;
-  seal.producer = producer;
-  REQUIRE_FALSE(writer.seal(seal, batch));
-  return batch.bytes();
-}
-
-protocol::produce_request producing(const uuid& topic, std::string_view value) {
-  protocol::produce_request out;
-  out.acks = -1;
-  out.timeout_ms = 10'000;
-  out.topic_data = {{"", topic, {{0, a_batch(value), {}}}, {}}};
-  return out;
-}
-
-protocol::fetch_request fetching(const uuid& topic, std::int64_t offset, std::chrono::milliseconds wait) {
-  protocol::fetch_request out;
-  out.max_wait_ms = static_cast<std::int32_t>(wait.count());
-  out.min_bytes = 1;
-  out.topics = {{"", topic, {{}}, {}}};
-  out.topics[0].partitions[0].fetch_offset = offset;
-  out.topics[0].partitions[0].partition_max_bytes = 64U << 20U;
-  return out;
-}
-
-broker_errc code_of(const protocol::produce_response& response) {
-  return static_cast<broker_errc>(response.responses.at(0).partition_responses.at(0).error_code);
-}
 
 std::vector<std::string> values_of(const std::vector<fake_record>& records) {
   std::vector<std::string> out;

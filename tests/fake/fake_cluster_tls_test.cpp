@@ -2,6 +2,7 @@
 // Listeners with TLS, as a client sees them that shares nothing with them but the channel.
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <kafka/fake_cluster.hpp>
 #include <stdexcept>
 
@@ -104,6 +105,22 @@ TEST_CASE("a TLS cluster serves clients that trust its CA, also through an inter
       CHECK(topics_seen_by(client) == 1);
     }
   }
+}
+
+TEST_CASE("with a delay, the TLS handshake costs a round trip, and a large response arrives complete") {
+  constexpr std::chrono::milliseconds round_trip{30};
+  fake_cluster cluster({.security = {.protocol = security_protocol::ssl}, .delay = round_trip});
+  const uuid topic = cluster.create_topic("t", 1, {.configs = {{"max.message.bytes", "30000000"}}});
+  constexpr std::size_t size = 10'000'000;
+  cluster.append("t", 0, {{.value = std::string(size, 'v')}});
+  const security_config security = trusting(cluster);
+  const auto before = std::chrono::steady_clock::now();
+  tls_wire_connection client(cluster.port(1), security);
+  CHECK(std::chrono::steady_clock::now() - before >= 2 * round_trip);
+  protocol::fetch_request question;
+  question.topics = {{"", topic, {{}}, {}}};
+  question.topics[0].partitions[0].partition_max_bytes = 1U << 30U;
+  CHECK(client.ask(question).responses.at(0).partitions.at(0).records->size() > size);
 }
 
 TEST_CASE("responses larger than the socket buffer arrive complete over TLS") {

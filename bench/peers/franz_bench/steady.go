@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"math"
 	"os"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -148,11 +149,12 @@ func draw(state *uint64) uint64 {
 	return mixed ^ mixed>>31
 }
 
-// waitUntil makes the system call of the other clients' programs. time.Sleep wakes up only once per millisecond.
+// waitUntil makes the system call of the other clients' programs. It hides the call from Go's scheduler, whose monitor
+// thread would otherwise wake up for it. That is also cheaper than time.Sleep, but it occupies one of GOMAXPROCS.
 func waitUntil(due int64) {
 	const realtime, absolute = 0, 1
 	for until := syscall.NsecToTimespec(due); time.Now().UnixNano() < due; {
-		_, _, _ = syscall.Syscall6(syscall.SYS_CLOCK_NANOSLEEP, realtime, absolute, uintptr(unsafe.Pointer(&until)), 0, 0, 0)
+		_, _, _ = syscall.RawSyscall6(syscall.SYS_CLOCK_NANOSLEEP, realtime, absolute, uintptr(unsafe.Pointer(&until)), 0, 0, 0)
 	}
 }
 
@@ -193,6 +195,7 @@ func (s *steadyRun) sendAtOnce(count int) {
 }
 
 func (s *steadyRun) produce() {
+	runtime.GOMAXPROCS(max(runtime.GOMAXPROCS(0), 2))
 	s.keyState = ^s.seed
 	s.spare.New = func() any {
 		return &kgo.Record{Topic: s.topic, Key: make([]byte, 8), Value: []byte(strings.Repeat("x", s.size))}

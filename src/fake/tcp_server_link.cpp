@@ -1,0 +1,144 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "fake/tcp_server_link.hpp"
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <boost/asio/buffer.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cerrno>
+#include <cstddef>
+#include <deque>
+#include <memory>
+#include <utility>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace kafka::fake {
+
+namespace {
+
+/// One direction of a delayed link. Its pending operations keep it alive.
+class delay_line : public std::enable_shared_from_this<delay_line> {
+ public:
+  using socket_pointer = std::shared_ptr<server_socket>;
+  /// What the end of the stream does at the destination.
+  enum class ending : bool { shutdown, close };
+
+  /// Nothing leaves before `opens`.
+  delay_line(socket_pointer from, socket_pointer to, std::chrono::nanoseconds delay, steady_time opens, ending at_end)
+      : from_(std::move(from)),
+        to_(std::move(to)),
+        delay_(delay),
+        opens_(opens),
+        at_end_(at_end),
+        timer_(from_->get_executor()) {}
+
+  void read() {
+    if (reading_ || has_ended_ || held_bytes_ >= window_bytes) return;
+    reading_ = true;
+    from_->async_read_some(boost::asio::buffer(buffer_),
+                           [self = shared_from_this()](const boost::system::error_code& failure, std::size_t count) {
+                             self->on_read(failure ? 0 : count);
+                           });
+  }
+
+ private:
+  /// About the largest window of Linux's TCP.
+  static constexpr std::size_t window_bytes = 4U << 20U;
+
+  struct segment {
+    steady_time due;
+    /// Empty: the end of the stream.
+    std::vector<std::byte> bytes;
+    std::size_t written = 0;
+  };
+
+  void on_read(std::size_t count) {
+    reading_ = false;
+    has_ended_ = count == 0;
+    held_bytes_ += count;
+    const steady_time leaves = std::max(std::chrono::steady_clock::now(), opens_);
+    in_flight_.push_back({leaves + delay_, {buffer_.data(), buffer_.data() + count}});
+    if (in_flight_.size() == 1) wait_for_first();
+    read();
+  }
+
+  void wait_for_first() {
+    timer_.expires_at(in_flight_.front().due);
+    timer_.async_wait([self = shared_from_this()](const boost::system::error_code&) { self->write_first(); });
+  }
+
+  void write_first() {
+    const segment& first = in_flight_.front();
+    if (first.bytes.empty()) return end();
+    to_->async_write_some(boost::asio::buffer(first.bytes) + first.written,
+                          [self = shared_from_this()](const boost::system::error_code& failure, std::size_t count) {
+                            self->on_written(static_cast<bool>(failure), count);
+                          });
+  }
+
+  /// Bytes for a side that has gone are dropped. The other direction reports that, after the bytes that it still holds.
+  void on_written(bool failed, std::size_t count) {
+    segment& first = in_flight_.front();
+    first.written += count;
+    if (!failed && first.written < first.bytes.size()) return write_first();
+    held_bytes_ -= first.bytes.size();
+    in_flight_.pop_front();
+    if (!in_flight_.empty()) wait_for_first();
+    read();
+  }
+
+  void end() {
+    boost::system::error_code ignored;
+    if (at_end_ == ending::close) {
+      to_->close(ignored);
+    } else {
+      to_->shutdown(server_socket::shutdown_send, ignored);
+    }
+  }
+
+  socket_pointer from_;
+  socket_pointer to_;
+  std::chrono::nanoseconds delay_;
+  steady_time opens_;
+  ending at_end_;
+  boost::asio::steady_timer timer_;
+  /// The first one is being waited for or written.
+  std::deque<segment> in_flight_;
+  std::size_t held_bytes_ = 0;
+  bool reading_ = false;
+  bool has_ended_ = false;
+  std::array<std::byte, 64U << 10U> buffer_{};
+};
+
+}  // namespace
+
+server_socket through_delayed_link(server_socket client, std::chrono::nanoseconds round_trip,
+                                   boost::system::error_code& failure) {
+  server_socket broker(client.get_executor());
+  const auto inner = std::make_shared<server_socket>(client.get_executor());
+  // Asio's connect_pair would make descriptors that child processes of the application inherit.
+  std::array<int, 2> ends{};
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
+    failure = {errno, boost::system::system_category()};
+    return broker;
+  }
+  const boost::asio::generic::stream_protocol local(AF_UNIX, 0);
+  broker.assign(local, ends[0], failure);
+  if (!failure) inner->assign(local, ends[1], failure);
+  if (!broker.is_open()) ::close(ends[0]);
+  if (!inner->is_open()) ::close(ends[1]);
+  if (failure) return broker;
+
+  const auto outer = std::make_shared<server_socket>(std::move(client));
+  const steady_time now = std::chrono::steady_clock::now();
+  std::make_shared<delay_line>(outer, inner, round_trip / 2, now + round_trip, delay_line::ending::shutdown)->read();
+  std::make_shared<delay_line>(inner, outer, round_trip / 2, now, delay_line::ending::close)->read();
+  return broker;
+}
+
+}  // namespace kafka::fake

@@ -1,0 +1,22 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <boost/asio/generic/stream_protocol.hpp>
+#include <boost/system/error_code.hpp>
+#include <chrono>
+
+namespace kafka::fake {
+
+/// A TCP socket, or the broker's end of a delayed link.
+using server_socket = boost::asio::generic::stream_protocol::socket;
+
+/// Puts a link with this round-trip time in front of a client that has just connected, and returns the broker's end of
+/// it. The link runs on the socket's executor until the broker's end is closed and everything has been delivered.
+///
+/// Bytes and the end of the stream take half the time in each direction and keep their order. The client's first bytes
+/// start after one round trip, which its connect would have taken. Each direction holds a limited number of bytes, like
+/// a TCP window, so a side that does not read still stops the other one.
+[[nodiscard]] server_socket through_delayed_link(server_socket client, std::chrono::nanoseconds round_trip,
+                                                 boost::system::error_code& failure);
+
+}  // namespace kafka::fake
