@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The programs that a comparison runs: the peers, kafka-cli and the embedded cluster."""
+
+import functools
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+PATIENCE = 300
+
+
+@functools.cache
+def peers_folder() -> Path:
+    """Builds the peers' programs if necessary."""
+    script = Path(__file__).resolve().parents[1] / "peers" / "build"
+    return Path(subprocess.run([script], stdout=subprocess.PIPE, text=True, check=True).stdout.strip())
+
+
+def run_cli(folder: Path, brokers: str, *arguments: str) -> str:
+    """The output of kafka-cli. Ends the comparison if it fails."""
+    done = subprocess.run([folder / "kafka-cli", *arguments, "-b", brokers, "--timeout", "60"], capture_output=True, text=True,
+                          timeout=PATIENCE, check=False)
+    if done.returncode != 0:
+        sys.exit(f"compare: {done.stderr.strip()}")
+    return done.stdout
+
+
+@contextmanager
+def embedded_cluster(folder: Path, *options: str) -> Iterator[str]:
+    """Runs kafka-cli fake and yields its addresses."""
+    command = [str(folder / "kafka-cli"), "fake", "--port", "0", "--quiet", *options]
+    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as fake:
+        try:
+            assert fake.stdout
+            yield fake.stdout.readline().strip() or sys.exit(f"compare: {' '.join(command)} did not start")
+        finally:
+            fake.send_signal(signal.SIGTERM)

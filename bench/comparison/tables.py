@@ -1,0 +1,139 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Results as text: everything for a terminal, and a selection as the Markdown tables of bench/README.md."""
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from .results import BASELINE, LIBRARY, OURS, PEERS, Summary
+
+CPU, THROUGHPUT = "cpu_seconds_per_million_records", "records_per_second"
+COLUMNS = (OURS, LIBRARY, BASELINE, *PEERS, "java")
+HEADINGS = {LIBRARY: "our `librdkafka.so.1`", "java": "Java"}
+
+
+def each_role(figure: str) -> tuple[str, str]:
+    return f"producer_{figure}", f"consumer_{figure}"
+
+
+# For each table, its rows: the job or the beginning of its name, the label, in which {} describes the job, and the figures.
+TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
+    "One record at a time": [
+        ("latency", "{}: median, µs", ["p50_us"]),
+        ("first_ack", "{}: ms", ["first_ack_ms"]),
+    ],
+    "Steady": [
+        ("steady-", "{}: CPU per record, producer / consumer, µs", each_role("cpu_us_per_record")),
+        ("steady-", "{}: Produce / Fetch requests per second", each_role("requests_per_second")),
+        ("steady-", "{}: until read, p50 / p99, ms", ["read_p50_ms", "read_p99_ms"]),
+        ("idle-", "{}: CPU per minute, ms", ["cpu_ms_per_minute"]),
+        ("pause", "{}: pause of moved partitions, ms", ["pause_ms"]),
+    ],
+    "Far": [
+        ("far-", "{}: until acknowledged, p90, ms", ["acknowledged_p90_ms"]),
+        ("far-", "{}: until read, p90, ms", ["read_p90_ms"]),
+        ("start", "round trips until the first acknowledgement", ["producer_round_trips"]),
+        ("start", "round trips until a group's first record, without / with committed offsets",
+         ["new_group_round_trips", "known_group_round_trips"]),
+    ],
+    "Memory": [
+        ("memory", "before the burst, producer / consumer, MiB", each_role("before_mib")),
+        ("memory", "peak, MiB", each_role("peak_mib")),
+        ("memory", "after {}, MiB", each_role("after_mib")),
+        ("memory", "growth, MiB", each_role("growth_mib")),
+    ],
+    "librdkafka's interface": [
+        ("flush-each", "{}: CPU per record, µs", ["cpu_us_per_record"]),
+        ("flush-each", "{}: time per record, µs", ["us_per_record"]),
+    ],
+}
+
+
+def shown(value: float) -> str:
+    """At least three significant digits of a figure that is at least 0.1; counts are exact."""
+    if abs(value) >= 100 or value == round(value):
+        return f"{value:,.0f}"
+    return f"{value:.1f}" if abs(value) >= 10 else f"{value:.2f}" if abs(value) >= 1 else f"{value:.3f}"
+
+
+def conditions(run: dict[str, Any]) -> str:
+    machine, load = run["machine"], run["load_average"]
+    parts = [f"{broker}: medians of {runs} rounds (least-most); " for broker, runs in
+             ((run["broker"], run["runs"]), ("service jobs on embedded clusters", run["service_runs"])) if runs]
+    return (f"{''.join(parts)}{machine['cores']} cores of {machine['cpu']}; "
+            f"load average {load['before']:.1f} before, {load['after']:.1f} after")
+
+
+def verdict_text(target: dict[str, Any]) -> str:
+    whose = "" if target["client"] == OURS else f" of {target['client']}"
+    if "value" in target:
+        value = shown(target["value"])
+    else:
+        value = f"{target['ratio']:.3f} of {target['to']}'s" if target["ratio"] is not None else f"0 for {target['to']}"
+    return f"{'met' if target['met'] else 'MISSED'}: {target['figure']}{whose} is {value}, wanted {target['wanted']}"
+
+
+def plain(result: Summary) -> str:
+    """All figures of a job with their ranges, and its targets."""
+    clients = result["clients"]
+    lines = [f"{result['job']}: {result['about']}", f"  {'':32}" + "".join(f"{client:>28}" for client in clients) + "   ours : better peer"]
+    for figure in next(iter(clients.values())):
+        line = f"  {figure:32}"
+        for figures in clients.values():
+            each = figures[figure]
+            line += f"{shown(each['median']):>12} {'(' + shown(each['least']) + '-' + shown(each['most']) + ')':>15}"
+        if ratio := result.get("ratios", {}).get(figure):
+            line += f"   {ratio['ratio']:.3f} of {ratio['to']}"
+        lines.append(line)
+    return "\n".join([*lines, *(f"  {verdict_text(target)}" for target in result["targets"]), ""])
+
+
+def medians(result: Summary, client: str, figures: Iterable[str]) -> str:
+    found = result["clients"].get(client)
+    return " / ".join(shown(found[figure]["median"]) for figure in figures) if found else ""
+
+
+def ratios(result: Summary, figures: Sequence[str]) -> str:
+    found = result.get("ratios", {})
+    # Differences can be zero or negative, which makes their ratios meaningless.
+    if not all(figure in found and "growth" not in figure for figure in figures):
+        return ""
+    return " / ".join(f"{found[figure]['ratio']:.2f}" for figure in figures)
+
+
+def targets(result: Summary, figures: Sequence[str]) -> str:
+    """The bounds of the client that the ratio is about."""
+    subject = OURS if OURS in result["clients"] else LIBRARY
+    met: dict[str, bool] = {}
+    for target in result["targets"]:
+        if target["figure"] in figures and target["client"] == subject:
+            text = ("ratio " if "ratio" in target else "") + target["wanted"].replace("<=", "≤").replace(">=", "≥")
+            met[text] = met.get(text, True) and target["met"]
+    return ", ".join(text if is_met else f"{text} (missed)" for text, is_met in met.items())
+
+
+def grid(title: str, headings: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
+    """Leaves out the columns that are empty, and the whole table if it has no rows."""
+    if not rows:
+        return ""
+    kept = [index for index in range(len(headings)) if any(row[index] for row in rows)]
+    head, *body = ("| " + " | ".join(row[index] for index in kept) + " |" for row in (headings, *rows))
+    return "\n".join([f"### {title}", "", head, "|---|" + "--:|" * (len(kept) - 1), *body, "", ""])
+
+
+def flat_out_row(result: Summary) -> list[str]:
+    ours = result["clients"].get(OURS)
+    return [f"`{result['job']}`: {result['about']}", *(medians(result, client, [CPU]) for client in COLUMNS), ratios(result, [CPU]),
+            f"{ours[THROUGHPUT]['median'] / 1e6:.1f}" if ours else "", ratios(result, [THROUGHPUT])]
+
+
+def markdown(run: dict[str, Any]) -> str:
+    results = run["results"]
+    clients = [HEADINGS.get(client, client) for client in COLUMNS]
+    text = grid("Flat out", ["CPU seconds per million records", *clients, "ratio", "million records per second", "ratio"],
+                [flat_out_row(result) for result in results if CPU in next(iter(result["clients"].values()))])
+    for title, rows in TABLES.items():
+        text += grid(title, ["", *clients, "ratio", "target"],
+                     [[label.format(result["about"]), *(medians(result, client, figures) for client in COLUMNS),
+                       ratios(result, figures), targets(result, figures)]
+                      for job, label, figures in rows for result in results if result["job"].startswith(job)])
+    return text + conditions(run).replace(" (least-most)", "") + "\n"
