@@ -152,9 +152,10 @@ int steady(int argc, char** argv) {
       ->check(CLI::Range(0, 1'000'000));
   app.add_option("--seed", load.seed, "Decides the times and the keys");
   app.add_option("--burst", load.burst, "Records to send as fast as possible when the measurement starts");
-  app.add_option("--linger-ms", options.linger_ms, "The producer's linger.ms");
+  app.add_option("--linger-ms", options.linger_ms, "The producer's linger.ms")->check(CLI::Range(0, 1'000'000));
   app.add_option("-g,--group", options.group, "The consumer's group; default: the name of the topic");
-  app.add_option("--fetch-wait-ms", options.fetch_wait_ms, "The consumer's fetch.max.wait.ms");
+  app.add_option("--fetch-wait-ms", options.fetch_wait_ms, "The consumer's fetch.max.wait.ms")
+      ->check(CLI::Range(0, 1'000'000));
   app.add_option("--assignor", options.assignor, "The consumer's assignor")
       ->check(CLI::IsMember({"range", "cooperative-sticky"}));
   app.add_option("--timeout", load.timeout_seconds, "Seconds to wait for the first record and the last response")

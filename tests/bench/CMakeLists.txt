@@ -2,16 +2,19 @@
 if(NOT TARGET kafka-bench)
   return()
 endif()
-kafka_add_test(bench_parts SOURCES histogram_test.cpp offset_check_test.cpp payload_test.cpp
+kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp payload_test.cpp
   reading_goal_test.cpp report_test.cpp LIBS kafka_bench_parts kafka_boost_json)
 
 # kafka-bench from the outside, on the fake cluster; a test for each class, so that they run side by side.
 if(TARGET kafka-cli)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  foreach(class IN ITEMS Produce Latency Consume Endings)
+  foreach(class IN ITEMS Produce Latency Consume Steady Endings)
     add_test(NAME fake_bench/${class}
       COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/bench_test.py" $<TARGET_FILE:kafka-bench>
         $<TARGET_FILE:kafka-cli> ${class})
     set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
   endforeach()
+  add_test(NAME fake_bench/Compare
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/compare_test.py" $<TARGET_FILE_DIR:kafka-bench>)
+  set_tests_properties(fake_bench/Compare PROPERTIES LABELS fake TIMEOUT 300)
 endif()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""kafka-bench produce, latency and consume from the outside, on the fake cluster.
+"""kafka-bench produce, latency, consume and steady from the outside, on the fake cluster.
 
 Usage: bench_test.py KAFKA_BENCH KAFKA_CLI [unittest's own arguments]
 """
@@ -27,9 +27,9 @@ OWN_FIELDS = {"produce": {"latency_us"}, "latency": {"latency_us"}, "consume": {
 class Fake:
     """A fake cluster in a process of its own."""
 
-    def __init__(self):
-        self.process = subprocess.Popen([CLI, "fake", "--port", "0"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
-                                        text=True)
+    def __init__(self, *options):
+        self.process = subprocess.Popen([CLI, "fake", "--port", "0", *options], stdout=subprocess.PIPE,
+                                        stderr=subprocess.DEVNULL, text=True)
         self.brokers = self.process.stdout.readline().strip()
 
     def end(self):
@@ -290,6 +290,90 @@ class Consume(BenchTest):
     def test_a_topic_that_is_not_there_is_named(self):
         _, told = self.run_bench("consume", "-t", "nowhere", "--timeout", "1", code=1)
         self.assertIn("nowhere", told)
+
+
+class Steady(BenchTest):
+    QUICK = ("--warm-up", "0", "--seconds", "0.3", "--json")
+
+    def roles(self, *arguments, **more):
+        """The results by role."""
+        out, _ = self.run_bench("steady", *self.QUICK, *arguments, **more)
+        return {line["role"]: line for line in map(json.loads, out.splitlines())}
+
+    def test_both_roles_create_the_topic_and_report_separately(self):
+        roles = self.roles("-t", "new", "-X", "linger.ms=1", "-X", "fetch.min.bytes=2")
+        self.assertEqual(set(roles), {"producer", "consumer"})
+        ends = self.ends("new")
+        self.assertEqual(len(ends), 12)
+        self.assertGreater(min(ends), 0)
+        self.assertEqual(sum(ends), roles["producer"]["records"] + 1)  # the first record is not measured
+        self.assertGreater(roles["producer"]["requests_per_second"], 0)
+        for line in roles.values():
+            self.assertAlmostEqual(line["cpu_us_per_record"] * line["records"], line["cpu_ms"] * 1000, places=3)
+            self.assertGreater(line["rss_kib"], 1000)
+            latencies = [line["latency_us"][name] for name in ("p50", "p90", "p99", "max")]
+            self.assertGreater(latencies[0], 0)
+            self.assertEqual(latencies, sorted(latencies))
+
+    def test_the_seed_decides_how_many_records_are_sent(self):
+        topic = self.topic()
+        counts = [self.roles("-t", topic, "--role", "producer", "--rate", "10000", "--seed", seed)["producer"]["records"]
+                  for seed in ("1", "1", "2")]
+        self.assertEqual(counts[0], counts[1])
+        self.assertNotEqual(counts[0], counts[2])
+        self.assertAlmostEqual(counts[0], 3000, delta=250)
+
+    def test_latency_includes_the_network_delay(self):
+        far = Fake("--delay", "20ms")
+        self.addCleanup(far.end)
+        roles = self.roles("-t", "far", brokers=far.brokers)
+        self.assertGreaterEqual(roles["producer"]["latency_us"]["p50"], 20_000)
+        self.assertGreaterEqual(roles["consumer"]["latency_us"]["p50"], 20_000)
+
+    def test_latency_counts_from_the_intended_time_when_the_producer_is_held_up(self):
+        process = subprocess.Popen([BENCH, "steady", "-t", self.topic(), "--role", "producer", "--warm-up", "0", "--seconds", "1",
+                                    "--rate", "50", "--events", "--json", "-b", self.fake.brokers, "-X", "buffer.memory=1000000",
+                                    "-X", "batch.size=100000", "--size", "400000"], stdout=subprocess.PIPE, text=True)
+        self.addCleanup(self.put_away, process)
+        self.assertEqual(process.stdout.readline(), "first_record\n")
+        # Only two records fit into the buffer, so the others are handed over after the pause.
+        self.fake.process.send_signal(signal.SIGSTOP)
+        try:
+            with self.assertRaises(subprocess.TimeoutExpired):
+                process.wait(0.9)
+        finally:
+            self.fake.process.send_signal(signal.SIGCONT)
+        self.assertGreater(json.loads(process.stdout.readline())["latency_us"]["p90"], 100_000)
+
+    def test_a_burst_is_counted_and_reported_as_an_event(self):
+        topic = self.topic()
+        out, _ = self.run_bench("steady", "-t", topic, "--role", "producer", "--burst", "5000", "--warm-up", "0", "--seconds", "0",
+                                "--events", "--json")
+        *events, line = out.splitlines()
+        self.assertEqual(events, ["first_record", "burst"])
+        self.assertEqual(json.loads(line)["records"], 5000)
+        self.assertEqual(self.ends(topic), [5001])
+
+    def test_without_json_each_role_prints_a_table(self):
+        out, told = self.run_bench("steady", "-t", self.topic(), "--warm-up", "0", "--seconds", "0.1")
+        self.assertRegex(out, r"(?m)^  until acknowledged, ms +p50 [\d.]+,")
+        self.assertRegex(out, r"(?m)^  Fetch requests/s +[\d.]+$")
+        self.assertEqual(told, "")
+
+    def test_a_consumer_without_records_fails_after_the_timeout(self):
+        out, told = self.run_bench("steady", "-t", self.topic(), "--role", "consumer", "--timeout", "0.3", code=1)
+        self.assertEqual(out, "")
+        self.assertIn("--timeout", told)
+
+    def test_a_failing_producer_ends_both_roles(self):
+        _, told = self.run_bench("steady", "-t", self.topic(), "--size", "5000000", code=1)
+        self.assertIn("large", told)
+
+    def test_invalid_options_exit_with_two(self):
+        for options in (("--rate", "0"), ("--size", "7"), ("--role", "observer"), ("-X", "nothing"), ("-X", "x=y"),
+                        ("--linger-ms", "-1"), ("--fetch-wait-ms", "-1")):
+            out, _ = self.run_bench("steady", "-t", "invalid", *options, code=2)
+            self.assertEqual(out, "", options)
 
 
 class Endings(BenchTest):

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: Apache-2.0
+"""bench/compare and its modules, without the peers: ratios, targets, tables, the chart, and short runs of the jobs.
+
+Usage: compare_test.py FOLDER_OF_KAFKA_BENCH [unittest's own arguments]
+"""
+
+import json
+import math
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+from xml.etree import ElementTree
+
+BENCH = Path(__file__).resolve().parents[2] / "bench"
+sys.path.insert(0, str(BENCH))
+from comparison import tables  # noqa: E402
+from comparison.chart import cpu_by_rate  # noqa: E402
+from comparison.results import BASELINE, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
+
+FOLDER = "."
+SVG = "{http://www.w3.org/2000/svg}"
+
+
+def rounds_of(figure, values):
+    return {client: [{figure: value} for value in each] for client, each in values.items()}
+
+
+def steady_at(rate, ours, theirs):
+    def figures(cpu):
+        return [{"producer_cpu_us_per_record": cpu, "consumer_cpu_us_per_record": cpu / 2, "producer_requests_per_second": 400,
+                 "consumer_requests_per_second": 300, "read_p50_ms": 5, "read_p99_ms": 6}]
+
+    job = f"steady-{rate}"
+    return summary(job, f"{rate} per second", {OURS: figures(ours), "librdkafka": figures(theirs), "franz-go": figures(2 * theirs)},
+                   [Target("producer_cpu_us_per_record", job, "<=", 0.5, PEERS)]) | {"rate": rate}
+
+
+def run_with(*results):
+    return {"broker": "", "machine": {"cpu": "a CPU", "cores": 2}, "load_average": {"before": 0, "after": 1}, "runs": 0,
+            "service_runs": 1, "results": results}
+
+
+def compare(*arguments):
+    return subprocess.run([sys.executable, "-B", BENCH / "compare", "--bin", FOLDER, *arguments], capture_output=True, text=True,
+                          timeout=200, check=False)
+
+
+class Results(unittest.TestCase):
+    def test_clients_take_turns_and_the_warm_up_is_discarded(self):
+        order = []
+
+        def measure(client):
+            order.append(client)
+            return {"call": len(order)}
+
+        self.assertEqual(in_turns("job", ["a", "b"], 2, measure, warm_up=True), rounds_of("call", {"a": [4, 5], "b": [3, 6]}))
+        self.assertEqual("".join(order), "abbaab")
+
+    def test_the_ratio_is_the_median_of_the_rounds_to_the_better_peer_and_never_to_our_other_builds(self):
+        results = rounds_of("cpu", {OURS: [1, 4, 9], "librdkafka": [2, 20, 10], "franz-go": [1, 30, 30], LIBRARY: [1, 1, 1],
+                                    BASELINE: [1, 1, 1]})
+        self.assertEqual(summary("job", "", results, [])["ratios"], {"cpu": {"to": "librdkafka", "ratio": 0.5}})
+
+    def test_for_throughput_the_faster_peer_is_the_better_one(self):
+        results = rounds_of("records_per_second", {OURS: [6], "librdkafka": [2], "franz-go": [3]})
+        self.assertEqual(summary("job", "", results, [])["ratios"]["records_per_second"], {"to": "franz-go", "ratio": 2})
+
+    def test_targets_bound_a_ratio_or_a_value_and_are_skipped_without_their_clients(self):
+        results = rounds_of("ms", {OURS: [40], "librdkafka": [50], LIBRARY: [60]})
+        targets = [Target("ms", "job", "<=", 36), Target("ms", "job", "<=", 1.0, PEERS), Target("ms", "job", "<=", 1.0, PEERS, LIBRARY),
+                   Target("ms", "job", "<=", 1.0, [BASELINE]), Target("ms", "other", "<=", 1)]
+        self.assertEqual([(each.get("value"), each.get("ratio"), each["met"]) for each in summary("job", "", results, targets)["targets"]],
+                         [(40, None, False), (None, 0.8, True), (None, 1.2, False)])
+
+    def test_a_peer_with_zero_gives_no_ratio_and_misses_the_target(self):
+        result = summary("job", "", rounds_of("ms", {OURS: [1], "librdkafka": [0]}), [Target("ms", "job", "<=", 1.0, PEERS)])
+        self.assertEqual(result["ratios"], {})
+        self.assertIn("MISSED", tables.plain(result))
+
+
+class Reports(unittest.TestCase):
+    def test_markdown_has_only_the_tables_and_clients_that_ran(self):
+        text = tables.markdown(run_with(steady_at(100, 120, 200)))
+        self.assertEqual([line for line in text.splitlines() if line.startswith("#")], ["### Steady"])
+        self.assertIn("|  | asio-kafka | librdkafka | franz-go | ratio | target |\n", text)
+        self.assertIn("| 120 / 60 | 200 / 100 | 400 / 200 | 0.60 / 0.60 | ratio ≤ 0.5 (missed) |\n", text)
+
+    def test_the_chart_has_a_line_per_client_and_role_on_logarithmic_axes(self):
+        chart = ElementTree.fromstring(cpu_by_rate([steady_at(10_000, 1, 2), steady_at(100, 100, 200), steady_at(1000, 10, 20)]))
+        lines = {line.get("class"): [tuple(map(float, point.split(","))) for point in line.get("points").split()]
+                 for line in chart.iter(f"{SVG}polyline") if line.get("class")}
+        self.assertEqual(set(lines), {f"{role} {client}" for role in ("producer", "consumer") for client in (OURS, *PEERS)})
+        for first, middle, last in lines.values():
+            self.assertLess(first, last)
+            self.assertLess(math.dist(middle, [(one + other) / 2 for one, other in zip(first, last)]), 0.3)
+            self.assertTrue(0 < first[1] < last[1] < float(chart.get("height")))
+        self.assertGreater(lines[f"producer {OURS}"][0][1], lines["producer librdkafka"][0][1])
+
+    def test_a_chart_without_steady_results_is_rejected(self):
+        self.assertRaises(ValueError, cpu_by_rate, [])
+
+    def test_check_fails_for_a_saved_run_only_if_it_missed_a_target(self):
+        for ours, code in ((100, 0), (101, 1)):
+            with tempfile.NamedTemporaryFile("w") as saved:
+                json.dump(run_with(steady_at(100, ours, 200)), saved)
+                saved.flush()
+                self.assertEqual(compare("--load", saved.name, "--check").returncode, code)
+
+
+class Runs(unittest.TestCase):
+    def test_a_saved_run_of_the_service_jobs_gives_the_same_tables_and_a_chart(self):
+        with tempfile.TemporaryDirectory() as folder:
+            saved, chart = Path(folder, "run.json"), Path(folder, "chart.svg")
+            done = compare("--clients", OURS, "--jobs", "service", "--runs", "1", "--seconds", "1", "--rates", "500", "--delays", "10",
+                           "--start-delay", "10", "--burst", "1000", "--rest-seconds", "0.1", "--idle-seconds", "0.1", "--markdown",
+                           "--save", saved)
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(compare("--load", saved, "--markdown", "--chart", chart).stdout, done.stdout)
+            self.assertEqual(ElementTree.parse(chart).getroot().tag, f"{SVG}svg")
+            ours = {each["job"]: each["clients"][OURS] for each in json.loads(saved.read_text(encoding="utf-8"))["results"]}
+        self.assertEqual(list(ours), ["steady-500", "far-10", "start", "pause", "memory", "idle-500", "idle-5000"])
+        self.assertGreaterEqual(ours["far-10"]["acknowledged_p90_ms"]["median"], 10)
+        self.assertGreaterEqual(ours["start"]["new_group_round_trips"]["median"], 5)
+        self.assertGreater(ours["memory"]["consumer_before_mib"]["median"], 1)
+
+    def test_a_baseline_is_a_further_client_with_targets_in_the_flat_out_jobs(self):
+        done = compare("--clients", OURS, "--fake", "--jobs", "produce,consume", "--records", "2000", "--runs", "1", "--baseline", FOLDER,
+                       "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        self.assertEqual([(list(each["clients"]), [target["to"] for target in each["targets"]]) for each in run["results"]],
+                         [([OURS, BASELINE], [BASELINE, BASELINE])] * 2)
+        self.assertIn("| CPU seconds per million records | asio-kafka | baseline |", tables.markdown(run))
+
+    def test_invalid_options_exit_with_two(self):
+        for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
+                        ("--baseline", str(BENCH / "peers"))):
+            self.assertEqual(compare(*options).returncode, 2, options)
+
+
+if __name__ == "__main__":
+    FOLDER = str(Path(sys.argv.pop(1)).resolve())
+    unittest.main(verbosity=2)
