@@ -94,7 +94,7 @@ std::string table(const steady_report& measured) {
   row("CPU, ms", "%.1f", derived.cpu_ms);
   if (measured.records != 0) row("CPU per record, us", "%.2f", derived.cpu_us_per_record);
   row(produces ? "Produce requests/s" : "Fetch requests/s", "%.1f", derived.requests_per_second);
-  row("wake-ups/s", "%.1f", derived.wakeups_per_second);
+  row("wakeups/s", "%.1f", derived.wakeups_per_second);
   row("memory, MiB", "%.1f before, %.1f after, peak %.1f", mebibytes(measured.memory_at_start.kib),
       mebibytes(measured.memory_at_end.kib), mebibytes(measured.memory_at_end.peak_kib));
   if (derived.latencies.count() != 0) {

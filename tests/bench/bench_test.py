@@ -331,19 +331,12 @@ class Steady(BenchTest):
         self.assertGreaterEqual(roles["consumer"]["latency_us"]["p50"], 20_000)
 
     def test_latency_counts_from_the_intended_time_when_the_producer_is_held_up(self):
-        process = subprocess.Popen([BENCH, "steady", "-t", self.topic(), "--role", "producer", "--warm-up", "0", "--seconds", "1",
-                                    "--rate", "50", "--events", "--json", "-b", self.fake.brokers, "-X", "buffer.memory=1000000",
-                                    "-X", "batch.size=100000", "--size", "400000"], stdout=subprocess.PIPE, text=True)
-        self.addCleanup(self.put_away, process)
-        self.assertEqual(process.stdout.readline(), "first_record\n")
-        # Only two records fit into the buffer, so the others are handed over after the pause.
-        self.fake.process.send_signal(signal.SIGSTOP)
-        try:
-            with self.assertRaises(subprocess.TimeoutExpired):
-                process.wait(0.9)
-        finally:
-            self.fake.process.send_signal(signal.SIGCONT)
-        self.assertGreater(json.loads(process.stdout.readline())["latency_us"]["p90"], 100_000)
+        far = Fake("--delay", "40ms")
+        self.addCleanup(far.end)
+        # Two records fit into the buffer, so the sixty that are due within 0.3 s take thirty round trips.
+        line = self.roles("-t", "held", "--role", "producer", "--rate", "200", "--size", "400000", "-X", "buffer.memory=1000000",
+                          "-X", "batch.size=100000", brokers=far.brokers)["producer"]
+        self.assertGreater(line["latency_us"]["p90"], 400_000)
 
     def test_a_burst_is_counted_and_reported_as_an_event(self):
         topic = self.topic()
