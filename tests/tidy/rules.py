@@ -64,14 +64,14 @@ def _matches(pattern, text):
 _LAW = (
     (r"include/kafka/async(_abi|_admin|_consumer|_producer|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
     (r"include/", dict(ours=(), boost=(), system=())),
-    (r"src/base/process\.cpp", dict(ours=("base",), boost=(), system=("posix",))),
+    (r"src/base/(process|buffer_pool)\.cpp", dict(ours=("base",), boost=(), system=("posix",))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict", "intrin"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
     (r"src/client/(runtime/|async/|diagnosis/diagnose\.|facade/(async|password_salting))", dict(ours=("base", "protocol", "group", "client", "net"), boost=("asio", "system"), system=("posix",))),
     (r"src/client/cluster/network_actions", dict(ours=("base", "protocol", "client", "net"), boost=(), system=())),
     (r"src/client/config/login_settings", dict(ours=("base", "client", "net"), boost=(), system=())),
-    (r"src/client/engine/wakeup_pipe", dict(ours=("base", "client"), boost=(), system=("posix",))),
+    (r"src/client/engine/wakeup_(flag|pipe)", dict(ours=("base", "client"), boost=(), system=("posix",))),
     (r"src/client/", dict(ours=("base", "protocol", "group", "client"), boost=(), system=())),
     (r"src/net/", dict(ours=("base", "protocol", "net"), boost=("asio", "system"), system=("openssl", "posix"))),
     (r"src/fake/tcp_server", dict(ours=("base", "protocol", "fake", "net"), boost=("asio", "system"), system=("posix",))),
@@ -118,7 +118,7 @@ _PUBLIC_BY_FLOOR = (
 _SYSTEM = (
     ("zlib", r"zlib\.h"), ("lz4", r"lz4\w*\.h"), ("zstd", r"zstd\w*\.h"), ("zdict", r"zdict\.h"), ("snappy", r"snappy[\w-]*\.h"),
     ("intrin", r"\w*intrin\.h|arm_acle\.h|sys/auxv\.h|cpuid\.h"), ("openssl", r"openssl/.*"), ("CLI", r"CLI/.*"),
-    ("posix", r"(sys|netinet|arpa|net)/.*|(unistd|netdb|fcntl|poll|signal|pthread|termios|dirent)\.h"),
+    ("posix", r"(sys|linux|netinet|arpa|net)/.*|(unistd|netdb|fcntl|poll|signal|pthread|termios|dirent)\.h"),
     ("catch", r"catch2/.*"),
 )
 

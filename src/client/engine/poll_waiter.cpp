@@ -12,7 +12,7 @@ bool poll_waiter::wait(steady_time until, const std::function<bool()>& interrupt
   // A thread that waits for records keeps polling, so that the group sees it, and positions are stored in time.
   const bool is_glance = until == steady_time::min();
   const steady_time poll_again = is_glance ? until : after(sign_interval_);
-  for (bool late = is_glance;; late = !wakeup_pipe_.wait_until(std::min(until, poll_again))) {
+  for (bool late = is_glance;; late = !wakeup_flag_.wait_until(std::min(until, poll_again))) {
     const std::lock_guard lock(mutex_);
     listening_ = false;
     if (woken_.exchange(false) || (interrupted && interrupted())) return false;
@@ -25,7 +25,7 @@ bool poll_waiter::wait(steady_time until, const std::function<bool()>& interrupt
 poll_waiter::ending poll_waiter::wait_for(const std::function<bool()>& is_over, std::uint32_t wakeups,
                                           steady_time until, const std::stop_token& stop) {
   const std::stop_callback wake(stop, [this] { nudge(); });
-  for (bool late = false;; late = !wakeup_pipe_.wait_until(until)) {
+  for (bool late = false;; late = !wakeup_flag_.wait_until(until)) {
     if (is_over()) return ending::over;
     if (wakeups_ != wakeups || stop.stop_requested()) return ending::interrupted;
     if (late) return ending::late;

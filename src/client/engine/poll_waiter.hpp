@@ -9,7 +9,7 @@
 #include <stop_token>
 
 #include "base/time.hpp"
-#include "client/engine/wakeup_pipe.hpp"
+#include "client/engine/wakeup_flag.hpp"
 
 namespace kafka::client {
 
@@ -48,7 +48,7 @@ class poll_waiter {
   /// Whether wakeup() was called since a poll last ended for it.
   [[nodiscard]] bool take_wakeup() noexcept { return woken_.exchange(false); }
   /// Makes a waiting thread check its condition again. Async-signal-safe.
-  void nudge() noexcept { wakeup_pipe_.wake(); }
+  void nudge() noexcept { wakeup_flag_.wake(); }
 
   /// Ends the loops of consumer::run, also later ones. Async-signal-safe.
   void stop_loops() noexcept {
@@ -89,7 +89,7 @@ class poll_waiter {
 
  private:
   const std::chrono::milliseconds sign_interval_;
-  wakeup_pipe wakeup_pipe_;
+  wakeup_flag wakeup_flag_;
   std::atomic<bool> woken_{false};
   std::atomic<bool> loops_stopped_{false};
   std::atomic<bool> abandoned_{false};

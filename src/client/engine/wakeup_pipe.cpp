@@ -2,12 +2,9 @@
 #include "client/engine/wakeup_pipe.hpp"
 
 #include <fcntl.h>
-#include <poll.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
-#include <limits>
 #include <system_error>
 
 #include <kafka/error.hpp>
@@ -39,20 +36,6 @@ void wakeup_pipe::wake() noexcept {
 void wakeup_pipe::silence() noexcept {
   char all[64];
   while (::read(read_end_, all, sizeof(all)) == sizeof(all)) {
-  }
-}
-
-bool wakeup_pipe::wait_until(steady_time until) noexcept {
-  for (;;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(until - std::chrono::steady_clock::now()).count();
-    const auto wait = std::clamp<decltype(left)>(left, 0, std::numeric_limits<int>::max());
-    ::pollfd rung{read_end_, POLLIN, 0};
-    if (::poll(&rung, 1, static_cast<int>(wait)) > 0) {
-      silence();
-      return true;
-    }
-    // Otherwise a signal handler ran, or the wait was longer than poll() supports.
-    if (std::chrono::steady_clock::now() >= until) return false;
   }
 }
 

@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "base/time.hpp"
-
 namespace kafka::client {
 
-/// Wakes one waiting thread, even from inside a signal handler, by means of a pipe. A ring that nobody waits for is
-/// kept for the next wait; several rings count as one.
+/// A descriptor that an event loop can wait for. Several rings count as one.
 class wakeup_pipe {
  public:
   /// Throws kafka::error if the process may open no more files.
@@ -17,8 +14,6 @@ class wakeup_pipe {
 
   /// Async-signal-safe; leaves errno alone.
   void wake() noexcept;
-  /// True when it rang, false when `until` came first.
-  [[nodiscard]] bool wait_until(steady_time until) noexcept;
   /// Readable from a ring until silence().
   [[nodiscard]] int descriptor() const noexcept { return read_end_; }
   void silence() noexcept;

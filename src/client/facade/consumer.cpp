@@ -62,7 +62,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     const auto self = shared_from_this();
     const std::stop_callback wake(stop, [this] { engine_->nudge(); });
     const auto stopped = [&] { return stop.stop_requested() || engine_->is_abandoned(); };
-    // A poll that does not wait needs neither the clock nor the wake-up pipe.
+    // A poll that does not wait needs neither the clock nor a system call.
     const steady_time until = timeout.count() <= 0 ? steady_time::min() : after(timeout);
     while (!stopped()) {
       records out = engine_->poll_now(failure, wanted_errors);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/wakeup_pipe.hpp"
+#include "client/engine/wakeup_flag.hpp"
 
 #include <pthread.h>
 
@@ -20,15 +20,15 @@ steady_time in(std::chrono::milliseconds time) {
   return std::chrono::steady_clock::now() + time;
 }
 
-std::atomic<wakeup_pipe*> rung_by_signal{nullptr};
+std::atomic<wakeup_flag*> rung_by_signal{nullptr};
 
 void on_signal(int) {
-  if (wakeup_pipe* one = rung_by_signal.load()) one->wake();
+  if (wakeup_flag* one = rung_by_signal.load()) one->wake();
 }
 
 TEST_CASE("a ring ends the wait, or the next one, and many are one") {
-  wakeup_pipe one;
-  for (int count = 0; count < 100'000; ++count) one.wake();  // more than a pipe holds
+  wakeup_flag one;
+  for (int count = 0; count < 100'000; ++count) one.wake();
   REQUIRE(one.wait_until(in(1h)));
   REQUIRE_FALSE(one.wait_until(in(0ms)));
   REQUIRE_FALSE(one.wait_until(in(20ms)));
@@ -37,14 +37,14 @@ TEST_CASE("a ring ends the wait, or the next one, and many are one") {
 }
 
 TEST_CASE("a wait ends by its time, and not before") {
-  wakeup_pipe one;
+  wakeup_flag one;
   const steady_time until = in(30ms);
   REQUIRE_FALSE(one.wait_until(until));
   REQUIRE(std::chrono::steady_clock::now() >= until);
 }
 
 TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that is not for it") {
-  wakeup_pipe one;
+  wakeup_flag one;
   struct sigaction action{};
   struct sigaction before{};
   action.sa_handler = on_signal;
@@ -68,7 +68,8 @@ TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that 
   while (std::chrono::steady_clock::now() < quiet) REQUIRE(::pthread_kill(waiter.native_handle(), SIGUSR2) == 0);
   REQUIRE_FALSE(over);
   rung_by_signal = &one;
-  REQUIRE(::pthread_kill(waiter.native_handle(), SIGUSR2) == 0);
+  // The thread sanitizer may hold a signal back until the next one interrupts the wait.
+  while (!over) ::pthread_kill(waiter.native_handle(), SIGUSR2);
   waiter.join();
   REQUIRE(rang);
   rung_by_signal = nullptr;
