@@ -7,6 +7,7 @@ kafka_sources(asio_kafka_fast GROUP client
   consume/aborted_filter.cpp
   consume/consume_metrics.cpp
   consume/fetch_machine.cpp
+  consume/fetch_machine_ahead.cpp
   consume/fetch_machine_answers.cpp
   consume/fetch_machine_renewal.cpp
   consume/fetch_machine_stalls.cpp
@@ -48,6 +49,7 @@ kafka_sources(asio_kafka_fast GROUP machines
   cluster/login_gate.cpp
   cluster/outage_reporter.cpp
   consume/coordinator_finder.cpp
+  consume/early_connections.cpp
   consume/group_assignment.cpp
   consume/group_session.cpp
   consume/group_session_answers.cpp

@@ -13,6 +13,7 @@ namespace {
 
 template <class List>
 void append(List& to, List&& from) {
+  if (from.empty()) return;
   to.insert(to.end(), std::make_move_iterator(from.begin()), std::make_move_iterator(from.end()));
 }
 
@@ -232,7 +233,9 @@ void core::learn(const std::vector<node>& brokers, bool whole_cluster) {
 }
 
 void core::deliver_replies(steady_time now) {
-  for (auto& [to, answer] : router_.take_replies()) {
+  router_.take_replies(replies_);
+  for (auto& [to, answer] : replies_) {
+    group_has_news_ = group_has_news_ || to != owner::fetcher;
     switch (to) {
       case owner::metadata:
         learn(metadata_.on_reply(answer, now), true);
@@ -261,6 +264,7 @@ void core::deliver_replies(steady_time now) {
         break;
     }
   }
+  replies_.clear();
 }
 
 void core::step_transaction(std::vector<outgoing>& out, steady_time now) {
@@ -268,30 +272,41 @@ void core::step_transaction(std::vector<outgoing>& out, steady_time now) {
   transaction_->step({records_->oldest_batch_id(), producer_->idle()}, next_request_, now, out);
 }
 
+void core::step_group(std::vector<outgoing>& out, steady_time now) {
+  group_has_news_ = group_has_news_ || now >= group_->deadline();
+  if (!group_has_news_) return;
+  if (const auto without_position = fetcher_->take_without_position(); !without_position.empty())
+    group_->look_up_positions(without_position);
+  group_->step(metadata_, next_request_, now, out);
+  if (const auto placed = group_->take_stored_positions(); !placed.empty()) fetcher_->set_positions(placed, now);
+  if (early_connections_.step(*group_, metadata_, router_.directory(), now, out_))
+    fetcher_->look_ahead(group_->membership().assigned(), metadata_, next_request_, now, out);
+}
+
+void core::step_metadata(std::vector<outgoing>& out, steady_time now) {
+  if (router_.directory().notices_silence(now)) metadata_.invalidate();
+  if (const request_id id = metadata_.replaceable_request(); id != 0 && !router_.is_sent(id) && router_.take_back(id))
+    metadata_.on_taken_back();
+  if (auto request = metadata_.next_request(next_request_, now)) {
+    ++next_request_;
+    out.push_back(std::move(*request));
+  }
+}
+
 void core::step_machines(steady_time now) {
-  std::vector<outgoing> out;
+  std::vector<outgoing>& out = requests_;
   if (producer_) producer_->step(metadata_, next_request_, now, out);
   if (transaction_) step_transaction(out, now);
-  if (group_ && !closed_) {
-    if (const auto without_position = fetcher_->take_without_position(); !without_position.empty())
-      group_->look_up_positions(without_position);
-    group_->step(metadata_, next_request_, now, out);
-    if (const auto placed = group_->take_stored_positions(); !placed.empty()) fetcher_->set_positions(placed, now);
-  }
+  if (group_ && !closed_) step_group(out, now);
   // Only then, because a request that closes a fetch session counts as reading: if a quota for that is used up, the
   // broker would let everything behind it wait.
   if (leaving_group_ && fetcher_ && (!group_ || group_->is_over())) fetcher_->end(now);
   if (fetcher_) fetcher_->step(metadata_, next_request_, now, out);
   if (attached_) attached_->step({metadata_, router_.directory(), now, next_request_, out});
   admin_.step(next_request_, router_.directory(), now, out);
-  if (!closed_) {
-    if (router_.directory().notices_silence(now)) metadata_.invalidate();
-    if (auto request = metadata_.next_request(next_request_, now)) {
-      ++next_request_;
-      out.push_back(std::move(*request));
-    }
-  }
-  for (outgoing& request : out) router_.submit(std::move(request));
+  if (!closed_) step_metadata(out, now);
+  for (outgoing& request : out) router_.submit(std::move(request), now);
+  out.clear();
 }
 
 outage_reporter::findings core::missing_topics() const {
@@ -330,6 +345,14 @@ bool core::has_work() const {
          (group_ && group_->is_wanted());
 }
 
+steady_time core::stall_check_due() const {
+  const steady_time regular = stalls_checked_at_ + stall_check;
+  if (reported_stalls_ && !closed_) return regular;
+  if (!has_work()) return never;
+  if ((producer_ && producer_->has_records()) || (group_ && group_->may_stall())) return regular;
+  return fetcher_ ? std::max(regular, fetcher_->may_stall_from()) : never;
+}
+
 void core::check_stalls(steady_time now) {
   if (now < stalls_checked_at_ + stall_check || !(has_work() || reported_stalls_)) return;
   const steady_time::duration step = now - std::exchange(stalls_checked_at_, now);
@@ -338,6 +361,7 @@ void core::check_stalls(steady_time now) {
     if (producer_) producer_->check_stalls(router_.directory(), now, step, found);
     if (fetcher_) fetcher_->check_stalls(metadata_, router_.directory(), now, step, found);
     if (group_) group_->check_stall(metadata_, router_.directory(), now, step, found);
+    group_has_news_ = true;  // it may want to ask for the group's status
   }
   outage_reporter::findings lasting;
   std::vector<stall> all;
@@ -380,6 +404,7 @@ void core::collect_group() {
 }
 
 void core::collect(steady_time now) {
+  const bool had_group_news = std::exchange(group_has_news_, false);
   if (producer_ && metadata_.view().version != published_version_) {
     published_version_ = metadata_.view().version;
     out_.view.push_back({&metadata_.view(), metadata_.take_changes()});
@@ -416,7 +441,7 @@ void core::collect(steady_time now) {
     out_.log.push_back(line_of(one));
     out_.outages.push_back(std::move(one));
   }
-  collect_group();
+  if (had_group_news || leaving_group_) collect_group();
   append(out_.calls, admin_.take_completed());
   std::erase_if(flushes_, [&](const flush& one) {
     const bool over = records_->oldest_batch_id() >= one.before;
@@ -429,6 +454,7 @@ void core::collect(steady_time now) {
 }
 
 actions& core::next(any_event event, steady_time now) {
+  group_has_news_ = true;
   visit([&](auto& typed) { take(typed, now); }, event);
   return work(now);
 }
@@ -460,7 +486,7 @@ steady_time core::deadline() const {
   if (attached_) first = std::min(first, attached_->deadline());
   first = std::min(first, outages_.deadline());
   if (group_ && !closed_) first = std::min(first, group_->deadline());
-  if (has_work() || (reported_stalls_ && !closed_)) first = std::min(first, stalls_checked_at_ + stall_check);
+  first = std::min(first, stall_check_due());
   for (const flush& one : flushes_) first = std::min(first, one.deadline);
   return first;
 }

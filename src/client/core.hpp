@@ -20,6 +20,7 @@
 #include "client/cluster/outage_reporter.hpp"
 #include "client/cluster/router.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/consume/early_connections.hpp"
 #include "client/consume/fetch_machine.hpp"
 #include "client/consume/group_session.hpp"
 #include "client/consume/whole_topics.hpp"
@@ -352,15 +353,19 @@ class core {
   [[nodiscard]] actions& work(steady_time now);
   void step_machines(steady_time now);
   void step_transaction(std::vector<outgoing>& out, steady_time now);
+  void step_group(std::vector<outgoing>& out, steady_time now);
+  void step_metadata(std::vector<outgoing>& out, steady_time now);
   void deliver_replies(steady_time now);
   /// Looks for problems that keep a consumer from its records.
   void look_for_outages(steady_time now);
   [[nodiscard]] outage_reporter::findings missing_topics() const;
   /// Whether anything could be stalled.
   [[nodiscard]] bool has_work() const;
-  /// Regularly looks for what makes no progress, whatever the brokers answer.
   void make_producer(const producer_config& config, accumulator& records, buffer_pool& pool, bool transactional);
+  /// Regularly looks for what makes no progress, whatever the brokers answer.
   void check_stalls(steady_time now);
+  /// When check_stalls() needs a step of its own. An idle consumer is not woken for it.
+  [[nodiscard]] steady_time stall_check_due() const;
   void collect(steady_time now);
   void collect_group();
   void learn(const std::vector<node>& brokers, bool whole_cluster);
@@ -368,6 +373,9 @@ class core {
   core_config config_;
   actions out_;
   router router_;
+  // Empty between steps; they are members so that their memory is reused.
+  router::replies replies_;
+  std::vector<outgoing> requests_;
   metadata metadata_;
   admin_requests admin_;
   std::optional<transaction> transaction_;
@@ -377,6 +385,10 @@ class core {
   accumulator* records_ = nullptr;
   std::optional<fetch_machine> fetcher_;
   std::optional<group_session> group_;
+  /// Whether the group needs a step before its deadline. A response to the fetcher, the most frequent event, does not
+  /// concern it.
+  bool group_has_news_ = true;
+  early_connections early_connections_;
   attached_machine* attached_ = nullptr;
   whole_topics whole_topics_;
   std::uint64_t whole_assignment_ = 0;

@@ -65,6 +65,8 @@ class consumer_member final : public member_base {
   [[nodiscard]] protocol::consumer_group_heartbeat_request make_heartbeat();
   [[nodiscard]] protocol::consumer_group_heartbeat_request make_leave() const;
   void on_accepted(const protocol::consumer_group_heartbeat_response& answer, steady_time now);
+  /// `is_reassigned`: the response has changed the target.
+  void schedule_heartbeat(bool has_joined, bool is_reassigned, steady_time now);
   bool on_refused(broker_errc code, error why, steady_time now);
   void on_left(const protocol::consumer_group_heartbeat_response* answer, const error& failure, steady_time now);
 
@@ -93,6 +95,7 @@ class consumer_member final : public member_base {
   error refused_join_;
   std::chrono::milliseconds interval_{5000};
   steady_time joined_at_{};
+  std::int32_t joined_epoch_ = 0;
 };
 
 }  // namespace kafka::group

@@ -10,6 +10,10 @@ namespace {
 
 /// How often a leaving member tries to report that. After that, the group notices it when the member's session expires.
 constexpr unsigned leaves_max = 3;
+/// How long it may take, beyond a heartbeat interval, to compute an assignment and to revoke partitions.
+constexpr std::chrono::seconds release_time{2};
+/// A group whose epoch has grown by this much since a member joined has many members joining.
+constexpr std::int32_t busy_epochs = 4;
 
 }  // namespace
 
@@ -32,11 +36,25 @@ void consumer_member::leave_first(steady_time now) {
   retry(now);
 }
 
+void consumer_member::schedule_heartbeat(bool has_joined, bool is_reassigned, steady_time now) {
+  // The coordinator leaves out the partitions that other members have yet to release, and does not say whether there
+  // are any. That is likely after a change of the target. A new member that gets nothing can count on it: the owners
+  // learn of the change with their next heartbeats, at any time within an interval.
+  if (!has_joined) early_.on_success(now);
+  if (has_joined || (is_reassigned && !early_.is_running())) early_.start(now);
+  if (has_joined && target_.empty()) early_.hold_until(now + interval_ + release_time);
+  // Many members that all keep their pauses short would be a burden on the coordinator.
+  if (has_joined) joined_epoch_ = epoch_;
+  if (std::int64_t{epoch_} - joined_epoch_ >= busy_epochs) early_.release();
+  next_heartbeat_ = early_.next(now, interval_);
+}
+
 void consumer_member::on_accepted(const protocol::consumer_group_heartbeat_response& answer, steady_time now) {
   failures_ = 0;
   maybe_joined_ = false;
   set_last_failure({});
-  if (state_ == state::joining) {
+  const bool has_joined = state_ == state::joining;
+  if (has_joined) {
     enter(state::stable, now);
     joined_at_ = now;
     report_assignment_ = true;
@@ -46,7 +64,7 @@ void consumer_member::on_accepted(const protocol::consumer_group_heartbeat_respo
   if (answer.member_id && !answer.member_id->empty()) member_id_ = *answer.member_id;
   epoch_ = answer.member_epoch;
   if (answer.heartbeat_interval_ms > 0) interval_ = std::chrono::milliseconds(answer.heartbeat_interval_ms);
-  next_heartbeat_ = now + interval_;
+  bool is_reassigned = false;
   if (answer.assignment) {
     std::set<id_partition> target;
     for (const auto& topic : answer.assignment->topic_partitions) {
@@ -56,9 +74,11 @@ void consumer_member::on_accepted(const protocol::consumer_group_heartbeat_respo
     }
     // The member must also report that it does not own partitions that were removed from the target before it owned
     // them: the group waits for that.
-    if (target != target_) send_owned_ = true;
+    is_reassigned = target != target_;
+    if (is_reassigned) send_owned_ = true;
     set_target(std::move(target));
   }
+  schedule_heartbeat(has_joined, is_reassigned, now);
   reconcile();
 }
 

@@ -53,6 +53,9 @@ class member final : public member_base {
   [[nodiscard]] const std::set<topic_partition>& assigned() const noexcept override { return owned_; }
   [[nodiscard]] std::int32_t generation() const noexcept override { return generation_; }
   [[nodiscard]] const std::string& member_id() const noexcept override { return member_id_; }
+  [[nodiscard]] bool needs_member_id() const noexcept override {
+    return state_ == state::joining && member_id_.empty() && !settings_.instance_id;
+  }
   [[nodiscard]] bool is_stable() const noexcept override { return state_ == state::stable; }
 
  private:
@@ -65,7 +68,8 @@ class member final : public member_base {
   /// consecutive failure.
   void join_anew(steady_time now);
   void update_wanted();
-  void schedule_heartbeat(steady_time now);
+  /// After an assignment. `is_first`: the member has had none before.
+  void schedule_heartbeat(bool is_first, steady_time now);
   [[nodiscard]] bool is_member() const noexcept { return !member_id_.empty() && generation_ >= 0; }
   [[nodiscard]] bool topics_changed() const;
 
@@ -116,8 +120,6 @@ class member final : public member_base {
   bool rejoin_wanted_ = false;
   bool leaving_for_good_ = false;
   steady_time seen_{};
-  std::chrono::milliseconds heartbeat_pause_ =
-      settings_.first_heartbeat.count() > 0 ? settings_.first_heartbeat : settings_.heartbeat_interval;
 };
 
 }  // namespace kafka::group

@@ -61,10 +61,20 @@ void member::on_error(broker_errc code, error why, bool& coordinator_moved, stea
   retry(now);
 }
 
-void member::schedule_heartbeat(steady_time now) {
-  heartbeat_pause_ = std::min(heartbeat_pause_, settings_.heartbeat_interval);
-  next_heartbeat_ = now + heartbeat_pause_;
-  heartbeat_pause_ *= 2;
+void member::schedule_heartbeat(bool is_first, steady_time now) {
+  // A cooperative rebalance that revokes partitions has a second round, and the coordinator waits for every member to
+  // join it. Only the leader and the members that revoke know whether this one does.
+  const bool is_cooperative = std::any_of(settings_.assignors.begin(), settings_.assignors.end(), [&](const auto& one) {
+    return one->name() == protocol_name_ && one->supports(rebalance_protocol::cooperative);
+  });
+  const bool expects_second_round = is_cooperative && (!leader_ || may_lack_some_);
+  // After a first join, other members that were started at the same time may follow.
+  if (state_ == state::stable && (is_first || expects_second_round)) {
+    early_.start(now);
+  } else {
+    early_.stop();
+  }
+  next_heartbeat_ = early_.next(now, settings_.heartbeat_interval);
 }
 
 bool member::on_join(const protocol::join_group_response& answer, const std::string& broker, steady_time now) {
@@ -153,12 +163,12 @@ bool member::on_sync(const protocol::sync_group_response& answer, const std::str
     return false;
   }
   last_assigned_ = got.partitions;
-  last_generation_ = generation_;
+  const bool is_first = std::exchange(last_generation_, generation_) < 0;
   for (const auto& one : settings_.assignors) {
     if (one->name() == protocol_name_) one->on_assignment(got, generation_);
   }
-  schedule_heartbeat(now);
   adopt({got.partitions.begin(), got.partitions.end()}, now);
+  schedule_heartbeat(is_first, now);
   return false;
 }
 
@@ -211,10 +221,11 @@ void member::adopt(std::set<topic_partition> target, steady_time now) {
 
 bool member::on_heartbeat(const protocol::heartbeat_response& answer, const std::string& broker, steady_time now) {
   const auto code = static_cast<broker_errc>(answer.error_code);
-  schedule_heartbeat(now);
+  next_heartbeat_ = early_.next(now, settings_.heartbeat_interval);
   bool moved = false;
   if (code == broker_errc::none) {
-    failures_ = vain_joins_ = 0;
+    failures_ = 0;
+    if (early_.on_success(now)) vain_joins_ = 0;
     if (settings_.times_own_session) session_ends_ = now + settings_.session_timeout;
     set_last_failure({});
   } else if (code == broker_errc::rebalance_in_progress) {

@@ -7,6 +7,7 @@
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
+#include "group/early_heartbeats.hpp"
 #include "group/membership.hpp"
 
 namespace kafka::group {
@@ -46,11 +47,12 @@ class member_base : public membership {
   bool drop_answer_ = false;
   bool ever_polled_ = false;
   steady_time next_heartbeat_{};
+  early_heartbeats early_{settings_.first_heartbeat};
   /// See member_settings::times_own_session. Counts only while the member is stable.
   steady_time session_ends_ = never;
   steady_time retry_at_{};
   unsigned failures_ = 0;
-  /// Consecutive memberships that ended before their first successful heartbeat.
+  /// Consecutive memberships that ended before a successful heartbeat showed that they last.
   unsigned vain_joins_ = 0;
   std::vector<membership_news> news_;
 

@@ -41,8 +41,8 @@ struct member_settings {
   /// For classic groups: partitions are lost when no heartbeat has succeeded for a session timeout, before the
   /// coordinator can say so.
   bool times_own_session = false;
-  /// For classic groups: the time from the member's first assignment to its next heartbeat. It doubles with each
-  /// heartbeat, up to heartbeat_interval, so that members that start together find each other soon. 0: no early ones.
+  /// The time until the next heartbeat when the member expects its group to change; see early_heartbeats. 0: it keeps
+  /// to the heartbeat interval.
   std::chrono::milliseconds first_heartbeat{0};
 };
 
@@ -136,6 +136,8 @@ class membership {
   [[nodiscard]] virtual std::int32_t generation() const noexcept = 0;
   /// Empty while the member is in no group.
   [[nodiscard]] virtual const std::string& member_id() const noexcept = 0;
+  /// Whether the next request is a JoinGroup without a member id or an instance id.
+  [[nodiscard]] virtual bool needs_member_id() const noexcept { return false; }
   /// Whether the coordinator is expected to accept a commit with the current generation.
   [[nodiscard]] virtual bool is_stable() const noexcept = 0;
   /// Whether requests for stored offsets contain the member's id and epoch (KIP-848).

@@ -5,6 +5,7 @@ kafka_add_test(sim_client
   SOURCES
     admin_sim_test.cpp
     group_answers_test.cpp
+    group_latency_test.cpp
     group_scale_test.cpp
     group_scenarios_test.cpp
     group_sim_test.cpp

@@ -99,6 +99,19 @@ TEST_CASE_METHOD(reader, "a position of an epoch that is not in the log any more
   REQUIRE(logged("was truncated"));
 }
 
+TEST_CASE_METHOD(reader, "a position in the leader's current epoch is only checked if it is out of range") {
+  assign("t", position::at(1, 0));
+  REQUIRE(run_until_received(2, 2s));
+  REQUIRE(requests(api_key::offset_for_leader_epoch) == 0);
+  received.clear();
+  seek("t", position::at(7, 0));
+  client.run_for(2s);
+  REQUIRE(logged("has leader epoch 0 up to offset 3"));
+  write("t", {"d"});
+  REQUIRE(run_until_received(1, 2s));
+  REQUIRE(received == strings{"d"});
+}
+
 TEST_CASE_METHOD(reader, "a leader that knows nothing of an epoch leaves the position to the policy") {
   read_three();
   cluster.control(api_key::offset_for_leader_epoch, [](fake::call&) {

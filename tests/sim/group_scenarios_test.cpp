@@ -329,9 +329,12 @@ TEST_CASE_METHOD(group_story,
   REQUIRE(std::pair(first.generation(), second.generation()) == generations);
   REQUIRE(first.losses().empty());
   const api_key beats = modern ? api_key::consumer_group_heartbeat : api_key::heartbeat;
-  cluster.control(
-      beats, [](fake::call&) { return fake_verdict{fake_verdict::kind::fail, broker_errc::unknown_member_id, {}}; }, 4);
-  REQUIRE(pass_until([&] { return first.losses().size() + second.losses().size() >= 2; }, 20s));
+  const auto have_both_lost = [&] { return !first.losses().empty() && !second.losses().empty(); };
+  cluster.control(beats, [&](fake::call&) {
+    return have_both_lost() ? fake_verdict{}
+                            : fake_verdict{fake_verdict::kind::fail, broker_errc::unknown_member_id, {}};
+  });
+  REQUIRE(pass_until(have_both_lost, 20s));
   REQUIRE(pass_until([&] { return shared_out(2); }, 10s));
   const std::size_t asked = cluster.requests().size();
   pass(10s);

@@ -107,7 +107,18 @@ void simulated_client::open(const client::action::open_connection& what) {
   made.has_peer = true;
   by_peer_[*peer] = what.connection;
   network_.owners_[*peer] = this;
-  made.session->opened(now().steady, make_login());
+  made.opens_at = now().steady + round_trip_;
+  arrive(made);
+}
+
+void simulated_client::arrive(link& one) {
+  if (one.opens_at <= now().steady) {
+    one.opens_at = never;
+    one.session->opened(now().steady, make_login());
+  }
+  for (; !one.arriving.empty() && one.arriving.front().first <= now().steady; one.arriving.pop_front()) {
+    for (const shared_bytes& piece : one.arriving.front().second) one.session->receive(piece.span(), now().steady);
+  }
 }
 
 net::login_attempt simulated_client::make_login() {
@@ -122,6 +133,7 @@ net::login_attempt simulated_client::make_login() {
 
 bool simulated_client::pump_link(client::connection_id id, link& one) {
   bool moved = false;
+  arrive(one);
   net::session& session = *one.session;
   while (one.has_peer && !cut_off_ && session.wants_write()) {
     std::array<std::span<const std::byte>, 16> pieces;
@@ -163,7 +175,8 @@ bool simulated_client::pump_link(client::connection_id id, link& one) {
 
 void simulated_client::receive(fake::connection_id peer, const std::vector<shared_bytes>& pieces) {
   link& to = links_.at(by_peer_.at(peer));
-  for (const shared_bytes& piece : pieces) to.session->receive(piece.span(), now().steady);
+  to.arriving.emplace_back(now().steady + round_trip_, pieces);
+  arrive(to);
 }
 
 void simulated_client::lose(fake::connection_id peer) {
@@ -200,12 +213,16 @@ void simulated_client::post(client::any_event event) {
 steady_time simulated_client::deadline() const {
   if (stopped_) return never;
   steady_time first = core_.deadline();
-  for (const auto& [id, one] : links_) first = std::min(first, one.session->deadline());
+  for (const auto& [id, one] : links_) {
+    first = std::min({first, one.session->deadline(), one.opens_at});
+    if (!one.arriving.empty()) first = std::min(first, one.arriving.front().first);
+  }
   return first;
 }
 
 void simulated_client::tick() {
   if (stopped_) return;
+  if (core_.deadline() <= now().steady) ++ticks_;
   for (auto& [id, one] : links_) one.session->tick(now().steady);
   step(client::event::tick{});
 }

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -74,6 +75,9 @@ class simulated_client {
   [[nodiscard]] std::size_t opened() const noexcept { return opened_; }
   [[nodiscard]] std::size_t open() const noexcept { return links_.size(); }
 
+  /// How often a deadline of the core has passed. Each would have woken the IO thread.
+  [[nodiscard]] std::size_t ticks() const noexcept { return ticks_; }
+
   /// Passes an event to the core and runs everything that follows at the current time.
   void post(client::any_event event);
   void run_for(std::chrono::milliseconds duration) { network_.run_for(duration); }
@@ -88,6 +92,8 @@ class simulated_client {
 
   /// The connections take nothing more from the client, as after a cable was pulled, or with full socket buffers.
   void set_cut_off(bool cut_off) noexcept { cut_off_ = cut_off; }
+  /// From now on, opening a connection takes this long, and each response arrives this long after it was sent.
+  void set_round_trip(std::chrono::milliseconds time) noexcept { round_trip_ = time; }
   /// The next `connects` connection attempts are refused, or fail with `why`.
   void refuse(std::size_t connects, error why = {}) {
     refusals_ = connects;
@@ -112,6 +118,9 @@ class simulated_client {
     std::string address;
     fake::connection_id peer = 0;
     bool has_peer = false;
+    /// With a round trip time: when the connection is established, and the responses that are on their way.
+    steady_time opens_at = never;
+    std::deque<std::pair<steady_time, std::vector<shared_bytes>>> arriving;
   };
 
   void begin();
@@ -120,6 +129,8 @@ class simulated_client {
   [[nodiscard]] net::login_attempt make_login();
   void open(const client::action::open_connection& what);
   bool pump_once();
+  /// Ends the waits for a round trip that are over.
+  void arrive(link& one);
   bool pump_link(client::connection_id id, link& one);
   void receive(fake::connection_id peer, const std::vector<shared_bytes>& pieces);
   void lose(fake::connection_id peer);
@@ -142,6 +153,8 @@ class simulated_client {
   error refusal_;
   bool stopped_ = false;
   bool cut_off_ = false;
+  std::chrono::milliseconds round_trip_{0};
+  std::size_t ticks_ = 0;
   net::credentials who_;
   std::uint64_t logins_ = 0;
   storm_watch watch_;

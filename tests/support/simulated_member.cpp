@@ -149,7 +149,8 @@ void simulated_member::on_assigned(client::assignment_change& news) {
     heard_[where] = news.since[where];
     if (made.stored >= 0) made.position = made.stored;
     added.partitions.push_back(
-        {where, made.stored >= 0 ? position::at(made.stored) : position::oldest(), made.version});
+        {where, made.stored >= 0 ? position::at(made.stored, news.stored[where].leader_epoch) : position::oldest(),
+         made.version});
   }
   if (!added.partitions.empty()) client_.post(std::move(added));
 }

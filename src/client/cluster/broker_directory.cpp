@@ -15,6 +15,8 @@ namespace {
 constexpr auto silence_max = std::chrono::seconds(2);
 /// How long a broker that refused this client is left alone while other brokers accept it.
 constexpr auto refused_pause = std::chrono::seconds(10);
+/// How long an early connection waits for its first request. Joining a new group takes three seconds by default.
+constexpr auto unused_max = std::chrono::seconds(10);
 
 /// A broker that throttles all the time is logged this often.
 constexpr auto throttling_report_interval = std::chrono::minutes(1);
@@ -115,10 +117,13 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   if (found == brokers_.end()) return state::unknown;
   broker& entry = found->second;
   const auto open = entry.links.find(on);
-  if (open != entry.links.end()) return open->second.ready ? state::ready : state::connecting;
+  if (open != entry.links.end()) {
+    open->second.unused_until = never;
+    return open->second.ready ? state::ready : state::connecting;
+  }
   if (why_refused(node_id, now)) return state::refused;
   if (backing_off(entry, now) || is_trying_again()) return state::waiting;
-  if (node_id >= 0 && take_over(entry, on, now)) return state::ready;
+  if (node_id >= 0 && take_over(entry, on, on, now)) return state::ready;
   link& made = entry.links[on];
   made.id = next_connection_++;
   entry.last_tried = now;
@@ -133,14 +138,55 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   return state::connecting;
 }
 
-bool broker_directory::take_over(broker& entry, lane on, steady_time now) {
+void broker_directory::connect_early(std::int32_t node_id, lane on, steady_time now, network_actions& out) {
+  const auto found = brokers_.find(node_id);
+  if (found == brokers_.end() || gate_.is_in_doubt()) return;
+  broker& entry = found->second;
+  if (entry.links.contains(on) || entry.failures > 0 || entry.outdated) return;
+  if (acquire(node_id, on, now, out) != state::connecting) return;
+  out.open.back().is_early = true;
+  entry.links.at(on).unused_until = now + unused_max;
+  unused_at_ = std::min(unused_at_, now + unused_max);
+}
+
+void broker_directory::reuse_bootstrap(std::int32_t node_id, lane on, steady_time now) {
+  const auto found = brokers_.find(node_id);
+  if (found != brokers_.end() && !found->second.links.contains(on)) take_over(found->second, lane::control, on, now);
+}
+
+void broker_directory::close_unused(steady_time now, network_actions& out) {
+  if (now < unused_at_) return;
+  unused_at_ = never;
+  const bool has_control = std::any_of(brokers_.lower_bound(0), brokers_.end(), [](const auto& one) {
+    const auto open = one.second.links.find(lane::control);
+    return open != one.second.links.end() && open->second.ready && open->second.unused_until == never;
+  });
+  for (auto& [id, entry] : brokers_) {
+    for (auto next = entry.links.begin(); next != entry.links.end();) {
+      const link& open = next->second;
+      const bool is_replaced = id < 0 && has_control && open.ready && open.in_flight == 0;
+      if (now < open.unused_until && !is_replaced) {
+        unused_at_ = std::min(unused_at_, open.unused_until);
+        ++next;
+        continue;
+      }
+      out.close.push_back({open.id, {client_errc::connection_lost, "the connection is not needed"}});
+      lanes_.erase(open.id);
+      changed_.insert(id);
+      next = entry.links.erase(next);
+    }
+  }
+}
+
+bool broker_directory::take_over(broker& entry, lane from, lane to, steady_time now) {
   for (auto& [id, server] : brokers_) {
     if (id >= 0) break;  // the bootstrap servers come first
     if (server.address.host != entry.address.host || server.address.port != entry.address.port) continue;
-    const auto open = server.links.find(on);
+    const auto open = server.links.find(from);
     if (open == server.links.end() || !open->second.ready || server.throttled_until > now) continue;
-    lanes_[open->second.id] = {entry.address.id, on};
-    entry.links.insert(server.links.extract(open));
+    lanes_[open->second.id] = {entry.address.id, to};
+    entry.links[to] = std::move(open->second);
+    server.links.erase(open);
     changed_.insert(entry.address.id);
     return true;
   }
@@ -311,6 +357,8 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   // away, all its connections end together, which counts as one failure.
   const bool idle = open.in_flight == 0 && !open.let_down;
   if (open.ready && (idle || entry.failures > 0)) return where;
+  const bool is_refused = refused == refusal::protection || refused == refusal::login;
+  if (open.unused_until != never && !is_refused) return where;
   const backoff pause{config_.reconnect_backoff, config_.reconnect_backoff_max};
   entry.retry_at = now + pause.wait(entry.failures, random_);
   const error own = error_parts::without_subject(why);  // what reports it names the broker
@@ -325,7 +373,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
     last_failure_ = bootstrap_timeout_.is_made() ? reported : with_advice(reported);
   }
   entry.refused_for = {};  // who only cannot be reached is tried again after the usual pauses
-  if (refused == refusal::protection || refused == refusal::login) on_refusal(entry, refused, why, now);
+  if (is_refused) on_refusal(entry, refused, why, now);
   if (gives_names_up(why, now)) give_up(for_good(last_failure_), now);
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason
@@ -371,6 +419,7 @@ void broker_directory::throttled(broker_lane where, steady_time now, steady_time
 
 std::vector<broker_condition> broker_directory::take_conditions() {
   std::vector<broker_condition> out;
+  if (changed_.empty()) return out;
   for (const std::int32_t id : std::exchange(changed_, {})) {
     const auto found = brokers_.find(id);
     if (id < 0 || found == brokers_.end()) continue;

@@ -51,6 +51,8 @@ class broker_directory {
     steady_time due = never;
     /// Until when the broker reads nothing from this connection, because of a quota.
     steady_time paused_until{};
+    /// For a connection from connect_early() that no request has needed: when it is closed. Otherwise `never`.
+    steady_time unused_until = never;
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
@@ -81,6 +83,16 @@ class broker_directory {
   /// Returns the state of the connection to (node, lane). Starts to connect if there is none and its back-off is over.
   /// The connection to a bootstrap server becomes that of the broker at the same address, which saves a login.
   [[nodiscard]] state acquire(std::int32_t node_id, lane on, steady_time now, network_actions& out);
+  /// Opens a connection that will probably be needed soon, unless the broker has failed recently. Until acquire() is
+  /// called for it, a failure to reach the broker is not logged and causes no back-off.
+  void connect_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
+  /// If a bootstrap server has the address of this broker, moves its control connection to the broker's lane `on`.
+  void reuse_bootstrap(std::int32_t node_id, lane on, steady_time now);
+  /// Ten seconds after connect_early(), closes those of its connections that no request has needed. Also closes the
+  /// connections to bootstrap servers then, if a broker's control connection can take their requests.
+  void close_unused(steady_time now, network_actions& out);
+  /// When to call close_unused() next.
+  [[nodiscard]] steady_time unused_at() const noexcept { return unused_at_; }
   /// The connection; only after acquire() returned `ready`.
   [[nodiscard]] link& ready_link(std::int32_t node_id, lane on);
 
@@ -171,7 +183,7 @@ class broker_directory {
   void add(const node& address, network_actions& out);
   void close_all(broker& entry, const char* why, network_actions& out);
   /// Gives a broker the connection of the bootstrap server at its address. False: there is none that can be used.
-  bool take_over(broker& entry, lane on, steady_time now);
+  bool take_over(broker& entry, lane from, lane to, steady_time now);
   [[nodiscard]] bool backing_off(const broker& entry, steady_time now) const noexcept;
   void on_refusal(broker& entry, refusal refused, const error& why, steady_time now);
   /// Whether host names have failed to resolve for as long as the user allows (bootstrap_resolve_timeout).
@@ -190,6 +202,7 @@ class broker_directory {
   std::map<connection_id, broker_lane> lanes_;
   connection_id next_connection_ = 1;
   steady_time silence_at_ = never;
+  steady_time unused_at_ = never;
   error last_failure_;
   error awaited_login_;
   login_gate gate_;

@@ -175,6 +175,7 @@ std::optional<outgoing> metadata::next_request(request_id id, steady_time now) {
     ask_for_names(request, now);
   }
   in_flight_ = true;
+  request_without_topics_ = request.topics && request.topics->empty() ? id : 0;
   if (asked_ != question::ids) {
     ++questions_;
     has_new_question_ = false;

@@ -62,6 +62,13 @@ class metadata {
 
   /// The request to send now, if one is due and none is in flight.
   [[nodiscard]] std::optional<outgoing> next_request(request_id id, steady_time now);
+  /// The request in flight if it names no topic, although a topic is wanted by now; otherwise 0. While it still waits
+  /// for its connection, replacing it saves a round trip.
+  [[nodiscard]] request_id replaceable_request() const noexcept {
+    return in_flight_ && has_new_question_ ? request_without_topics_ : 0;
+  }
+  /// That request will not be sent, and gets no reply.
+  void on_taken_back() noexcept { in_flight_ = false; }
   /// Handles the reply. Returns the brokers that it names, for the directory; none after a failure.
   std::vector<node> on_reply(reply& answer, steady_time now);
   [[nodiscard]] steady_time deadline() const;
@@ -149,6 +156,7 @@ class metadata {
   enum class question : std::uint8_t { names, awaited, ids, everything };
   question asked_ = question::names;
   bool in_flight_ = false;
+  request_id request_without_topics_ = 0;  // the last request, if it named no topic
   steady_time asked_at_{};
   steady_time as_of_ = steady_time::min();
   std::uint64_t questions_ = 0;

@@ -35,6 +35,8 @@ struct open_connection {
   /// The broker to connect to, if metadata named it and its cluster (KIP-1242); empty and -1 otherwise.
   std::string cluster_id = {};
   std::int32_t node_id = -1;
+  /// No request needs the connection yet, so it is no error if the broker cannot be reached.
+  bool is_early = false;
 };
 /// A quota keeps the broker from reading from this connection for some time. The responses to requests that were sent
 /// may come that much later (KIP-219).

@@ -108,6 +108,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
 }
 
 void outage_reporter::observe(outage::subject about, const error& present, steady_time now, bool has_lasted) {
+  if (!present && lasting_.empty()) return;
   const auto known = lasting_.find({about, {}});
   if (known == lasting_.end() ? !present : present.code() == known->second.why.code()) return;
   findings all;

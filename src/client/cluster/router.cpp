@@ -83,9 +83,18 @@ error encode_request(const any_request& request, std::int16_t version, protocol:
 
 }  // namespace
 
-void router::submit(outgoing request) {
-  if (pacer_.admits(request)) return enqueue(std::move(request));
-  delayed_.push_back({std::move(request)});
+void router::submit(outgoing&& request, steady_time now) {
+  if (!pacer_.admits(request)) return delayed_.push_back({std::move(request)});
+  if (!can_send_at_once(request, now)) return enqueue(std::move(request));
+  const broker_directory::broker_lane where{request.node, request.lane};
+  send_one(std::move(request), where.node_id, where.lane, now);
+}
+
+bool router::can_send_at_once(const outgoing& request, steady_time now) {
+  const broker_directory::broker_lane where{request.node, request.lane};
+  if (request.node == any_node || request.deadline <= now) return false;
+  if (waiting_.contains(where) || muted_until_.contains(where)) return false;
+  return directory_.acquire(where.node_id, where.lane, now, out_) == broker_directory::state::ready;
 }
 
 void router::enqueue(outgoing&& request) {
@@ -176,6 +185,7 @@ void router::finish(request_id id, reply&& done) {
   }
   if (sent.from == owner::group && link) {
     const auto& versions = link->versions;
+    done.requires_member_ids = versions.at_least(api_key::join_group, 4);
     done.consumer_groups =
         versions.feature_level("group.version") >= 1 && versions.at_least(api_key::consumer_group_heartbeat, 0);
   }
@@ -189,7 +199,7 @@ void router::handle(connection_id, net::event::response& response, steady_time n
   const shared_bytes body = std::move(response.body);  // so that its memory is free before callbacks run
   const auto found = sent_.find(response.id);
   if (found == sent_.end()) return;
-  const sent_request sent = found->second;
+  const sent_request& sent = found->second;
   directory_.heard(sent.connection, now);
   reply done;
   if (sent.call) {
@@ -345,6 +355,7 @@ void router::release_delayed(steady_time now) {
 
 void router::flush(steady_time now) {
   release_delayed(now);
+  directory_.close_unused(now, out_);
   std::erase_if(muted_until_, [&](const auto& entry) { return entry.second <= now; });
   for (auto& [where, waiting] : waiting_) {
     if (where.node_id != any_node && !waiting.empty()) send_waiting(where.node_id, where.lane, waiting, now);
@@ -354,7 +365,7 @@ void router::flush(steady_time now) {
 }
 
 steady_time router::deadline() const {
-  steady_time first = never;
+  steady_time first = directory_.unused_at();
   for (const delayed_request& one : delayed_) first = std::min({first, one.due, one.request.deadline});
   for (const auto& [where, waiting] : waiting_) {
     if (waiting.empty()) continue;

@@ -30,8 +30,8 @@ class router {
   router(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed, network_actions& out)
       : directory_(config, std::move(bootstrap), seed), pacer_(config, seed + 7), out_(out) {}
 
-  /// Takes ownership of a request; the next flush() sends it.
-  void submit(outgoing request);
+  /// Sends a request if its connection is ready and nothing holds it back. Otherwise it waits for a flush().
+  void submit(outgoing&& request, steady_time now);
   /// Takes a request back that certainly has not left this client; there is no reply to it then. Otherwise returns
   /// false.
   [[nodiscard]] bool take_back(request_id id);
@@ -46,7 +46,8 @@ class router {
   void flush(steady_time now);
   [[nodiscard]] steady_time deadline() const;
 
-  [[nodiscard]] replies take_replies() { return std::exchange(replies_, {}); }
+  /// Moves the replies to an empty list, whose memory is used for later ones.
+  void take_replies(replies& empty) noexcept { empty.swap(replies_); }
   [[nodiscard]] bool has_replies() const noexcept { return !replies_.empty(); }
 
   [[nodiscard]] broker_directory& directory() noexcept { return directory_; }
@@ -79,6 +80,7 @@ class router {
   void handle(connection_id, net::event::login_wanted&, steady_time) {}  // whoever drives the session logs in
   void handle(connection_id connection, net::event::closed& closed, steady_time now);
   void enqueue(outgoing&& request);
+  [[nodiscard]] bool can_send_at_once(const outgoing& request, steady_time now);
   void release_delayed(steady_time now);
   void send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_time now);
   void send_to_any(steady_time now);

@@ -29,11 +29,15 @@ class stall_clock {
  public:
   /// `waits`: whether something should happen. `progress` differs after every progress. `step`: the time since the last
   /// check. It counts only as far as checks are regular, because a process that is stopped cannot make progress.
-  void check(bool waits, std::uint64_t progress, steady_time::duration step) noexcept {
+  /// `so_far`: how long a wait has lasted that this check is the first to see.
+  void check(bool waits, std::uint64_t progress, steady_time::duration step,
+             steady_time::duration so_far = {}) noexcept {
     const bool goes_on = std::exchange(waits_, waits) && waits && progress == progress_;
-    lasts_ = goes_on ? lasts_ + std::min<steady_time::duration>(step, 2 * stall_check) : steady_time::duration{};
+    lasts_ = goes_on ? lasts_ + std::min<steady_time::duration>(step, 2 * stall_check) : so_far;
     progress_ = progress;
   }
+  /// Whether something was awaited at the last check.
+  [[nodiscard]] bool waits() const noexcept { return waits_; }
   [[nodiscard]] std::chrono::milliseconds lasts() const noexcept {
     return std::chrono::floor<std::chrono::milliseconds>(lasts_);
   }

@@ -16,7 +16,6 @@ struct consumer_rules {
   bool patterns_match_internal_topics = false;
   /// See group::member_settings.
   bool times_own_session = false;
-  std::chrono::milliseconds first_heartbeat{0};
   group::commit_retries commit_retries = {};
   bool checks_crcs = true;
   /// The pause after a failed fetch, instead of the growing retry back-off.

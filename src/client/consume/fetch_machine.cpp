@@ -196,7 +196,10 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   if (state.now == phase::fetching && !may_fetch) return false;
   const partition_view* leader = leader_for(partition, cluster, now);
   if (!leader) return false;
-  const bool new_leader = state.offset_epoch >= 0 && leader->leader_epoch > state.checked_epoch;
+  // A leader does not truncate what it wrote in its current epoch. If the offset is out of range all the same,
+  // out_of_range() makes up for the check.
+  const bool new_leader = state.offset_epoch >= 0 && leader->leader_epoch > state.checked_epoch &&
+                          leader->leader_epoch != state.offset_epoch;
   if (state.now == phase::fetching && new_leader) state.now = phase::checking;
   switch (state.now) {
     case phase::looking_up:
@@ -230,7 +233,8 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   if (!changed_ && there == planned_for_ && now < due_) {
     if (answered_fetches_.empty() || renew(cluster, next_id, now, out)) return;
   }
-  changed_ = false;
+  use_lookups_ahead(cluster, now);
+  changed_ = is_idle_ = false;
   due_ = never;
   ++plans_;
   looks_ += states_.size();
@@ -260,7 +264,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   for (auto& [node_id, partitions] : fetches) send_fetch(node_id, partitions, cluster, share, next_id++, now, out);
 }
 
-outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request request, steady_time now,
+outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request&& request, steady_time now,
                              std::chrono::milliseconds timeout, request_id id, std::vector<outgoing>& out) {
   in_flight_[id] = {node_id, what, now, id};
   outgoing& message = out.emplace_back();
@@ -276,27 +280,48 @@ outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request req
   return message;
 }
 
-void fetch_machine::send_lookup(std::int32_t node_id, const std::vector<entry*>& partitions, request_id id,
-                                steady_time now, std::vector<outgoing>& out) {
+lane fetch_machine::lane_before_fetch(std::int32_t node_id) const {
+  // Until the first fetch, nothing on the fetch lane can delay the request, and using it saves a connection.
+  const auto from = sources_.find(node_id);
+  const bool has_fetched = from != sources_.end() && (from->second.busy || from->second.responses > 0);
+  return has_fetched ? lane::control : lane::fetch;
+}
+
+protocol::list_offsets_request fetch_machine::blank_lookup() const {
   protocol::list_offsets_request request;
   request.replica_id = -1;
   request.isolation_level = config_.read_committed ? 1 : 0;
   request.timeout_ms = static_cast<std::int32_t>(config_.connection.request_timeout.count());
-  for (entry* partition : partitions) {
-    const topic_partition& where = partition->first;
-    if (request.topics.empty() || request.topics.back().name != where.topic) {
-      request.topics.emplace_back().name = where.topic;
-    }
-    auto& asked = request.topics.back().partitions.emplace_back();
-    asked.partition_index = where.partition;
-    asked.current_leader_epoch = partition->second.asked_epoch = partition->second.leader->leader_epoch;
-    const bool is_time = partition->second.wanted.what() == position::kind::timestamp;
-    // A look-up by time needs the end of the partition first, because there may be no record that recent.
-    asked.timestamp =
-        is_time && partition->second.end_before < 0 ? latest_timestamp : lookup_timestamp(partition->second.wanted);
-    partition->second.asked_by = id;
+  return request;
+}
+
+void fetch_machine::add_to_lookup(protocol::list_offsets_request& request, const topic_partition& where,
+                                  std::int32_t leader_epoch, std::int64_t timestamp) {
+  if (request.topics.empty() || request.topics.back().name != where.topic) {
+    request.topics.emplace_back().name = where.topic;
   }
-  ask(purpose::lookup, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
+  auto& asked = request.topics.back().partitions.emplace_back();
+  asked.partition_index = where.partition;
+  asked.current_leader_epoch = leader_epoch;
+  asked.timestamp = timestamp;
+}
+
+void fetch_machine::send_lookup(std::int32_t node_id, const std::vector<entry*>& partitions, request_id id,
+                                steady_time now, std::vector<outgoing>& out) {
+  protocol::list_offsets_request request = blank_lookup();
+  bool has_time = false;  // such a look-up may take long, with tiered storage
+  for (entry* partition : partitions) {
+    fetch_state& state = partition->second;
+    const bool is_time = state.wanted.what() == position::kind::timestamp;
+    has_time = has_time || is_time;
+    state.asked_epoch = state.leader->leader_epoch;
+    state.asked_by = id;
+    // A look-up by time needs the end of the partition first, because there may be no record that recent.
+    add_to_lookup(request, partition->first, state.asked_epoch,
+                  is_time && state.end_before < 0 ? latest_timestamp : lookup_timestamp(state.wanted));
+  }
+  outgoing& sent = ask(purpose::lookup, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
+  if (!has_time) sent.lane = lane_before_fetch(node_id);
 }
 
 void fetch_machine::send_check(std::int32_t node_id, const std::vector<entry*>& partitions, request_id id,
@@ -314,7 +339,8 @@ void fetch_machine::send_check(std::int32_t node_id, const std::vector<entry*>& 
     asked.leader_epoch = partition->second.offset_epoch;
     partition->second.asked_by = id;
   }
-  ask(purpose::check, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
+  outgoing& sent = ask(purpose::check, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
+  sent.lane = lane_before_fetch(node_id);
 }
 
 protocol::fetch_request fetch_machine::blank_fetch(const source& from, std::int32_t bytes_max, steady_time now) const {
@@ -345,7 +371,7 @@ fetch_wish fetch_machine::wish_for(entry& partition, bool sends_last_epoch) cons
   return wish;
 }
 
-void fetch_machine::ask_fetch(std::int32_t node_id, protocol::fetch_request request, steady_time now, request_id id,
+void fetch_machine::ask_fetch(std::int32_t node_id, protocol::fetch_request&& request, steady_time now, request_id id,
                               std::vector<outgoing>& out) {
   source& from = sources_[node_id];
   from.busy = true;

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -91,6 +92,10 @@ class fetch_machine {
   /// Adds to the assignment, or removes from it.
   void add(const std::vector<assigned>& partitions, metadata& cluster, steady_time now);
   void remove(const std::vector<topic_partition>& partitions);
+  /// These partitions will soon be added, at the group's offsets or where consumer_config::offset_reset says. If that
+  /// is the oldest offset, it is requested now.
+  void look_ahead(const std::set<topic_partition>& partitions, const metadata& cluster, request_id& next_id,
+                  steady_time now, std::vector<outgoing>& out);
   /// Moves one partition; ignored if it is not assigned.
   void seek(const assigned& to);
   /// The partitions that start at the group's stored offset, each returned once; set_positions() takes those offsets.
@@ -129,6 +134,8 @@ class fetch_machine {
   /// Checks all partitions; `step` is the time since the last check. Appends those that make no progress.
   void check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                     steady_time::duration step, std::vector<found_stall>& out);
+  /// Before this time check_stalls() would find nothing. It lies in the future only while no partition has news.
+  [[nodiscard]] steady_time may_stall_from() const;
 
   enum class phase : std::uint8_t {
     placing,     ///< The group looks up the stored offset.
@@ -286,6 +293,15 @@ class fetch_machine {
     std::int32_t node_id = 0;
     request_id asker = 0;
   };
+  /// A request of look_ahead() that no partition has used yet.
+  struct lookup_ahead {
+    request_id id = 0;
+    std::vector<topic_partition> partitions;
+    /// The version of the metadata that it was based on.
+    std::uint64_t view = 0;
+    steady_time valid_until{};
+    std::optional<reply> answer;
+  };
   using by_node = std::map<std::int32_t, std::vector<entry*>>;
 
   void start(fetch_state& state, const assigned& from);
@@ -294,6 +310,10 @@ class fetch_machine {
   [[nodiscard]] const partition_view* leader_for(entry& partition, metadata& cluster, steady_time now);
   /// Decides what to request for a partition now, and adds it to one of the three. False: to none.
   bool plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks, by_node& fetches);
+  /// A request without partitions.
+  [[nodiscard]] protocol::list_offsets_request blank_lookup() const;
+  static void add_to_lookup(protocol::list_offsets_request& request, const topic_partition& where,
+                            std::int32_t leader_epoch, std::int64_t timestamp);
   void send_lookup(std::int32_t node_id, const std::vector<entry*>& partitions, request_id id, steady_time now,
                    std::vector<outgoing>& out);
   void send_check(std::int32_t node_id, const std::vector<entry*>& partitions, request_id id, steady_time now,
@@ -303,11 +323,13 @@ class fetch_machine {
   /// A request without partitions.
   [[nodiscard]] protocol::fetch_request blank_fetch(const source& from, std::int32_t bytes_max, steady_time now) const;
   [[nodiscard]] fetch_wish wish_for(entry& partition, bool sends_last_epoch) const;
-  void ask_fetch(std::int32_t node_id, protocol::fetch_request request, steady_time now, request_id id,
+  void ask_fetch(std::int32_t node_id, protocol::fetch_request&& request, steady_time now, request_id id,
                  std::vector<outgoing>& out);
   /// Adds the request to `out`. The caller may change the returned request until the next call.
-  outgoing& ask(purpose what, std::int32_t node_id, any_request request, steady_time now,
+  outgoing& ask(purpose what, std::int32_t node_id, any_request&& request, steady_time now,
                 std::chrono::milliseconds timeout, request_id id, std::vector<outgoing>& out);
+  /// The lane for a quick request that a fetch will follow.
+  [[nodiscard]] lane lane_before_fetch(std::int32_t node_id) const;
   void send_last(std::int32_t node_id, source& from, request_id id, steady_time now, std::vector<outgoing>& out);
   /// How many bytes a response may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(std::size_t brokers) const;
@@ -319,6 +341,13 @@ class fetch_machine {
   [[nodiscard]] bool renew(const metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out);
   [[nodiscard]] bool can_renew(const answered_fetch& last, const metadata& cluster, steady_time now) const;
 
+  // --- look-ups before their partitions are added (fetch_machine_ahead.cpp)
+
+  /// Stores the reply if it belongs to one of lookups_ahead_.
+  [[nodiscard]] bool keep_lookup_ahead(reply& answer);
+  /// Gives these look-ups to the partitions that need them by now, and drops those that are outdated.
+  void use_lookups_ahead(metadata& cluster, steady_time now);
+
   // --- responses (fetch_machine_answers.cpp)
 
   /// The partition that this request asked about; null if its position was replaced meanwhile.
@@ -329,7 +358,7 @@ class fetch_machine {
   void on_failure(request_id id, const error& why, metadata& cluster, steady_time now);
   void on_lookup(const protocol::list_offsets_response& response, const reply& answer, metadata& cluster,
                  steady_time now);
-  void on_fetch(const sent_request& sent, protocol::fetch_response& response, const reply& answer, metadata& cluster,
+  void on_fetch(const sent_request& sent, protocol::fetch_response& response, reply& answer, metadata& cluster,
                 steady_time now);
   /// The broker does not support the check: continues as if nothing were missing.
   void skip_check(request_id id);
@@ -406,6 +435,10 @@ class fetch_machine {
   steady_time due_{};
   /// Fetches that were answered since the last step. Partitions without news still name them in asked_by.
   std::vector<answered_fetch> answered_fetches_;
+  std::vector<lookup_ahead> lookups_ahead_;
+  std::vector<fetch_wish> changes_;  // only used by renew(); a member so that its memory is reused
+  /// The last check_stalls() found no partition waiting, and none has had news since.
+  bool is_idle_ = false;
   bool letting_go_ = false;
   bool ending_ = false;
   /// Requests in flight that close sessions.

@@ -68,6 +68,7 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
   const auto found = in_flight_.find(answer.id);
   if (found == in_flight_.end()) return {};
   const sent_request sent = found->second;
+  if (keep_lookup_ahead(answer)) return {};
   changed_ = changed_ || sent.what != purpose::fetch || answer.failure;
   in_flight_.erase(found);
   if (sent.what == purpose::farewell) {
@@ -168,7 +169,7 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
   }
 }
 
-void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response& response, const reply& answer,
+void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response& response, reply& answer,
                              metadata& cluster, steady_time now) {
   source& from = sources_[sent.node_id];
   if (!from.session.take(response)) {
@@ -185,7 +186,9 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   const std::size_t bytes = bytes_of(response);
   const std::size_t most = bytes + static_cast<std::size_t>(config_.partition_fetch_bytes_max);
   if (bytes > 0 && most >= static_cast<std::size_t>(from.bytes_max)) ++from.full_responses;
-  const answer_origin origin{answer.broker, std::make_shared<fetch_charge>(budget_, bytes)};
+  const answer_origin origin{std::move(answer.broker),
+                             bytes > 0 ? std::make_shared<fetch_charge>(budget_, bytes) : nullptr};
+  is_idle_ = is_idle_ && response.responses.empty();
   for (auto& topic : response.responses) {
     const std::string_view name = from.session.name_of(topic);
     for (auto& reported : topic.partitions) {
@@ -433,6 +436,10 @@ void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
   fetch_state& state = partition.second;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
+  if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch) {
+    state.now = phase::checking;  // the log may have been truncated
+    return;
+  }
   if (state.resets == 0 && reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
                                             "; resetting the position according to auto.offset.reset"});

@@ -35,14 +35,13 @@ bool fetch_machine::renew(const metadata& cluster, request_id& next_id, steady_t
   for (const answered_fetch& last : answered_fetches_) {
     source& from = sources_[last.node_id];
     looks_ += from.named.size();
-    std::vector<fetch_wish> changes;
-    changes.reserve(from.named.size());
+    changes_.clear();
     for (entry* partition : from.named) {
-      changes.push_back(wish_for(*partition, from.sent_last_epoch));
+      changes_.push_back(wish_for(*partition, from.sent_last_epoch));
       partition->second.asked_by = last.asker;
     }
     protocol::fetch_request request = blank_fetch(from, share, now);
-    from.session.renew(changes, request);
+    from.session.renew(changes_, request);
     ask_fetch(last.node_id, std::move(request), now, next_id, out);
     in_flight_[next_id++].asker = last.asker;
   }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the partitions that make no progress although there may be records to read, whatever their brokers answer.
+#include <algorithm>
+
 #include "client/consume/fetch_machine.hpp"
 
 namespace kafka::client {
@@ -60,8 +62,19 @@ void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
   state.turns_of_others += now.count - before.count;
 }
 
+steady_time fetch_machine::may_stall_from() const {
+  if (!is_idle_) return steady_time::min();
+  // The same time at which broker_directory notices a late response, so that one timer serves both.
+  steady_time first = never;
+  for (const auto& [node_id, from] : sources_) {
+    if (from.busy) first = std::min(first, from.asked_at + config_.fetch_wait_max + 2 * stall_check);
+  }
+  return first;
+}
+
 void fetch_machine::check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                                  steady_time::duration step, std::vector<found_stall>& out) {
+  const bool was_idle = std::exchange(is_idle_, true);
   for (entry& partition : states_) {
     fetch_state& state = partition.second;
     const bool fetches = state.now == phase::fetching;
@@ -69,7 +82,12 @@ void fetch_machine::check_stalls(const metadata& cluster, const broker_directory
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;
     const bool is_late = answer_due(state) <= now && !brokers.throttles(state.source, now);
     count_turns(state, is_at_end);
-    state.stalled.check(is_wanted && (!is_at_end || is_late), state.moves + state.turns_of_others, step);
+    const bool waits = is_wanted && (!is_at_end || is_late);
+    // An idle consumer may have left out the check that would have found the response late.
+    const bool was_overlooked = was_idle && waits && is_late && answer_due(state) + 2 * stall_check <= now;
+    state.stalled.check(waits, state.moves + state.turns_of_others, step,
+                        was_overlooked ? stall_check : std::chrono::seconds(0));
+    is_idle_ = is_idle_ && (!waits || is_at_end);  // may_stall_from() covers late responses
     if (state.stalled.lasts() < stall_check) continue;
     const topic_view* topic = cluster.view().find(partition.first.topic);
     const bool is_missing =

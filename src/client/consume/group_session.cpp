@@ -15,6 +15,7 @@ namespace {
 
 /// Extra time for the response to JoinGroup, which comes only when all members have joined.
 constexpr std::chrono::milliseconds join_slack{5000};
+constexpr std::chrono::milliseconds first_heartbeat{25};
 constexpr std::int16_t one_key_at_a_time = 3;     // FindCoordinator
 constexpr std::int16_t one_member_at_a_time = 2;  // LeaveGroup
 
@@ -32,7 +33,7 @@ group::member_settings settings_of(const consumer_config& config, std::vector<st
   out.assignors = std::move(assignors);
   if (!config.remote_assignor.empty()) out.remote_assignor = config.remote_assignor;
   out.times_own_session = rules.times_own_session;
-  out.first_heartbeat = rules.first_heartbeat;
+  out.first_heartbeat = first_heartbeat;
   return out;
 }
 
@@ -158,10 +159,15 @@ bool group_session::waits_for_history() const {
   return needs_history() && !history_.is_known() && member_->generation() < 0 && !assignment_.is_leaving();
 }
 
+bool group_session::holds_member_back() const {
+  // A member that joins earlier could mistake the first offsets of a new group for older ones. Asking for its id does
+  // not make it a member yet.
+  return waits_for_history() && !(requires_member_ids_ && member_->needs_member_id());
+}
+
 void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   history_.update(offsets_, needs_history());
-  // A member that joins earlier could mistake the first offsets of a new group for older ones.
-  if (waits_for_history()) return;
+  if (holds_member_back()) return;
   if (member_->is_leaving() && member_asks_.waits_for_others) {
     forget_member_request({client_errc::cancelled, "the member is leaving the group"}, now);
   }
@@ -228,7 +234,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
 }
 
 steady_time group_session::deadline() const {
-  const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
+  const steady_time turn = holds_member_back() ? member_->expiry() : member_->deadline();
   if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline()});
   // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
   return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});
@@ -256,6 +262,11 @@ void group_session::fail_all(const error& why) {
 bool group_session::is_wanted() const noexcept {
   const bool is_member = !subscription_.is_empty() && polled_at_ != never && !assignment_.is_leaving();
   return is_member || lookups_.partitions_waiting() > 0;
+}
+
+bool group_session::may_stall() const {
+  const bool is_reading = member_->stands() == group::membership::standing::stable && !member_->assigned().empty();
+  return stalls_.waits() || (is_wanted() && (!is_reading || lacks_offsets()));
 }
 
 error group_session::named(const error& why) const {

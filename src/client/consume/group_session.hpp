@@ -96,6 +96,8 @@ class group_session {
 
   /// Whether somebody waits for this group.
   [[nodiscard]] bool is_wanted() const noexcept;
+  /// Whether check_stall() could find something.
+  [[nodiscard]] bool may_stall() const;
   /// To be called regularly; `step` is the time since the last check. Appends the group if it makes no progress.
   void check_stall(const metadata& cluster, const broker_directory& brokers, steady_time now,
                    steady_time::duration step, std::vector<found_stall>& out);
@@ -106,6 +108,10 @@ class group_session {
 
   /// The subscribed topics; empty while a pattern selects them.
   [[nodiscard]] const std::set<std::string>& topics() const noexcept { return subscription_.topics(); }
+  /// The same, or the topics that the client has found to match.
+  [[nodiscard]] const std::set<std::string>& known_topics(const metadata& cluster) const noexcept {
+    return subscription_.known_topics(cluster);
+  }
   [[nodiscard]] const group::membership& membership() const noexcept { return *member_; }
   [[nodiscard]] const coordinator_finder& coordinator() const noexcept { return coordinator_; }
 
@@ -124,6 +130,8 @@ class group_session {
   /// Whether the offsets committed before an assignment decide which of its partitions are new.
   [[nodiscard]] bool needs_history() const;
   [[nodiscard]] bool waits_for_history() const;
+  /// Whether the member's next request must wait for these offsets.
+  [[nodiscard]] bool holds_member_back() const;
   /// Whether partitions cannot be read yet, because the committed offsets are not known.
   [[nodiscard]] bool lacks_offsets() const { return lookups_.partitions_waiting() > 0 || waits_for_history(); }
   /// The state in which the group may hold back the member's request in flight for minutes; empty: in none.
@@ -159,7 +167,8 @@ class group_session {
   std::unique_ptr<group::membership> member_;
   group_protocol protocol_ = group_protocol::classic;
   bool protocol_chosen_ = false;
-  bool member_is_new_ = false;  // it does not have the subscription yet
+  bool requires_member_ids_ = false;  // see reply::requires_member_ids
+  bool member_is_new_ = false;        // it does not have the subscription yet
   /// `never` before the first poll.
   steady_time polled_at_ = never;
 

@@ -54,6 +54,9 @@ class group_stalls {
   /// Why the group has made no progress for long; no error if it has.
   [[nodiscard]] const error& stalled() const noexcept { return stalled_; }
 
+  /// Whether the member was waiting for something at the last check.
+  [[nodiscard]] bool waits() const noexcept { return joining_.waits() || idle_.waits(); }
+
   /// Whether to request the group's status now.
   [[nodiscard]] bool take_status_request(steady_time now);
   /// `awaited_in`: the state in which the group may hold back the member's request in flight; empty: in none.

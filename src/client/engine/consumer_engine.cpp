@@ -119,6 +119,7 @@ consumer_metrics consumer_engine::metrics() const {
 // --- what the core reports, on the strand
 
 void consumer_engine::take_group_changes(actions& step) {
+  if (has_unreported_poll_.load() && has_unreported_poll_.exchange(false)) runtime_->post(event::user_polled{});
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
   for (auto& changed : step.group_changes) queue_group_change(changed);

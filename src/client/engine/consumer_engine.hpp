@@ -120,6 +120,8 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] bool must_notify_poll(steady_time now) const {
     return now >= poll_notified_at_ + std::min(config_.max_poll_interval / 10, std::chrono::milliseconds(500));
   }
+  /// `is_member`: the consumer is in its group, and no change of that is pending.
+  void notify_poll(steady_time now, bool is_member);
   /// Whether positions must be stored automatically.
   [[nodiscard]] bool must_store(steady_time now) const {
     return config_.auto_commit && !giving_up_ && now >= store_at_;
@@ -141,6 +143,8 @@ class consumer_engine final : public consumer_reader {
   group_inbox inbox_;  // with the lock
   // Only the polling thread.
   steady_time poll_notified_at_{};
+  /// The strand tells the group of a poll after its next step; see notify_poll().
+  std::atomic<bool> has_unreported_poll_{false};
   steady_time store_at_{};
   give_up_handler giving_up_;
   std::atomic<bool> leaving_{false};

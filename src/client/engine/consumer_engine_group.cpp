@@ -68,19 +68,29 @@ void consumer_engine::keep_alive() {
   serve_group(std::chrono::steady_clock::now(), false);
 }
 
+void consumer_engine::notify_poll(steady_time now, bool is_member) {
+  // While the poll timeout is far away, waking the IO thread is not worth it: a response or a heartbeat will soon do
+  // that. If none has by the next time, this call does.
+  const steady_time before = std::exchange(poll_notified_at_, now);
+  const bool can_wait = is_member && config_.max_poll_interval >= std::chrono::minutes(1) &&
+                        now < before + config_.max_poll_interval / 10;
+  if (can_wait && !has_unreported_poll_.exchange(true)) return;
+  has_unreported_poll_ = false;
+  runtime_->post(event::user_polled{});
+}
+
 void consumer_engine::serve_group(steady_time now, bool is_processed) {
   if (config_.group_id.empty()) return;
   std::vector<action::change_group> changes;
+  bool is_member = false;
   {
     const auto guard = lock();
     if (is_processed) partitions_.begin_poll();
     if (is_closed()) return;
     changes = inbox_.take_changes();
+    is_member = changes.empty() && inbox_.generation() >= 0;
   }
-  if (must_notify_poll(now)) {
-    poll_notified_at_ = now;
-    runtime_->post(event::user_polled{});
-  }
+  if (must_notify_poll(now)) notify_poll(now, is_member);
   const auto self = changes.empty() ? nullptr : shared_from_this();  // a listener may destroy the consumer
   for (action::change_group& one : changes) {
     if (is_closed()) return;  // by a listener

@@ -76,6 +76,7 @@ class broker_table::observer final : public client::runtime_observer {
   struct link {
     broker_state& to;
     int socket = -1;
+    bool is_early = false;
     bool is_ready = false;
     bool is_given_up = false;
     bool has_lost_requests = false;
@@ -101,7 +102,7 @@ class broker_table::observer final : public client::runtime_observer {
 
   void on_open(const client::action::open_connection& opened) {
     broker_state& broker = table_.at(opened.host, opened.port);
-    links_.emplace(opened.connection, link{broker});
+    links_.emplace(opened.connection, link{.to = broker, .is_early = opened.is_early});
     ++broker.connects;
     ++broker.connecting;
     table_.update_state(broker, notices_);
@@ -219,6 +220,8 @@ class broker_table::observer final : public client::runtime_observer {
     if (on.is_ready) ++on.to.disconnects;
     table_.update_state(on.to, notices_);
     if (!end.why || on.is_given_up) return;
+    // If a request needs the broker, the next attempt reports the failure.
+    if (on.is_early && !on.is_ready && end.refused != refusal::login && end.refused != refusal::protection) return;
     table_.on_failure(on.to, end, on.is_ready && !on.has_lost_requests, notices_);
     // An idle client connects again, too: health checks look for a broker that is up.
     const bool is_last = std::ranges::none_of(links_, [&](const auto& one) { return &one.second != &on; });

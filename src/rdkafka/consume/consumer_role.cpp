@@ -19,7 +19,6 @@ namespace {
 client::consumer_rules consumer_rules_of(const property_texts& texts) {
   client::consumer_rules out;
   out.revokes_deleted_topics = out.patterns_match_internal_topics = out.times_own_session = true;
-  out.first_heartbeat = std::chrono::milliseconds(25);
   out.commit_retries = {.unknown_topic_attempts = 3, .across_rebalances = false};
   out.checks_crcs = !texts.is_set("check.crcs") || texts.flag("check.crcs");
   if (texts.is_set("fetch.error.backoff.ms"))
@@ -57,6 +56,9 @@ void consumer_role::on_step(const client::actions& step, const client::core& mac
   const turn mine(context_);
   feeder_.on_step(step, machine.view());
   monitor_.on_step(machine);
+  const bool has_planned = std::exchange(seen_plans_, machine.fetcher()->plans()) != machine.fetcher()->plans();
+  has_news_ = has_news_ || has_planned || !step.fetches.empty() || monitor_.is_rebalancing();
+  if (has_news_ && std::exchange(is_idle_, false)) context_.client.tick_soon();
   if (std::exchange(seen_metadata_, machine.view().version) == machine.view().version) return;
   partitions_.on_metadata(machine.topics(), !group_.has_assignment());
   if (!group_.is_closing()) topics_.on_metadata(machine.topics());
@@ -64,9 +66,17 @@ void consumer_role::on_step(const client::actions& step, const client::core& mac
 
 steady_time consumer_role::tick(steady_time now) {
   const turn mine(context_);
+  const auto is_flowing = [](const consumed_partition* one) {
+    return !one->is_paused && one->flow == client::offering_engine::flow::open;
+  };
+  is_idle_ = !std::exchange(has_news_, false) && !monitor_.is_rebalancing() && !context_.engine().is_full() &&
+             std::ranges::all_of(partitions_.read(), is_flowing);
+  polls_.set_idle(is_idle_);
   const steady_time next = group_.tick(now);
   if (group_.is_closing()) return next;
-  return std::min({next, commits_.tick(now, monitor_.is_rebalancing()), feeder_.tick(now)});
+  const steady_time commit_at = commits_.tick(now, monitor_.is_rebalancing());
+  const steady_time feed_at = feeder_.tick(now);  // only has work for partitions that are held up
+  return std::min({next, commit_at, is_idle_ ? never : feed_at});
 }
 
 role_statistics consumer_role::describe() {

@@ -91,6 +91,11 @@ class consumer_role final : public client_role {
   consumer_monitor monitor_{context_, partitions_, topics_, group_};
   /// The version of the metadata that the parts have seen; 0: what they read has changed since.
   std::uint64_t seen_metadata_ = 0;
+  std::uint64_t seen_plans_ = 0;
+  /// Whether records have arrived, or the group or the partitions have changed, since the last tick.
+  bool has_news_ = true;
+  /// Nothing is going on that needs frequent ticks. The next news ends this.
+  bool is_idle_ = false;
 };
 
 /// Null: the client is no consumer, or that of a share consumer.

@@ -37,7 +37,9 @@ steady_time poll_watch::check(steady_time now) {
 
 std::chrono::milliseconds poll_watch::period() const {
   using std::chrono::milliseconds;
-  return std::clamp(context_.engine().config().max_poll_interval / 20, milliseconds(10), milliseconds(500));
+  const milliseconds limit = context_.engine().config().max_poll_interval;
+  const milliseconds usual = std::clamp(limit / 20, milliseconds(10), milliseconds(500));
+  return is_idle_ ? std::clamp(limit / 60, usual, milliseconds(5000)) : usual;
 }
 
 }  // namespace kafka::rdkafka

@@ -17,6 +17,8 @@ class poll_watch {
   void restart(steady_time now);
   /// Polls are needed only from the first assignment that the application has taken.
   void set_needed(bool is_needed) noexcept { is_needed_ = is_needed; }
+  /// An idle member with a long max.poll.interval.ms is checked less often.
+  void set_idle(bool is_idle) noexcept { is_idle_ = is_idle; }
   /// Returns when to call it again.
   steady_time check(steady_time now);
   /// How often the engine must hear of polls.
@@ -29,6 +31,7 @@ class poll_watch {
   assignment& partitions_;
   steady_time polled_at_{};
   bool is_needed_ = false;
+  bool is_idle_ = false;
   bool is_late_ = false;
 };
 

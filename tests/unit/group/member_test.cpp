@@ -394,6 +394,34 @@ TEST_CASE("early heartbeats double their pause up to the interval, and only afte
   REQUIRE(group.self.deadline() == group.now + 3s);
 }
 
+TEST_CASE("a cooperative follower sends early heartbeats after each assignment") {
+  member_settings settings = settings_with("cooperative-sticky");
+  settings.first_heartbeat = 500ms;
+  script group(settings);
+  for (int round = 0; round < 6; ++round) {
+    group.join({0});
+    for (const auto pause : {500ms, 1000ms, 2000ms, 3000ms}) {
+      REQUIRE(group.self.deadline() == group.now + pause);
+      group.now += pause;
+      group.expect<heartbeat_request>();
+      group.answer_heartbeat(pause == 3000ms ? broker_errc::rebalance_in_progress : broker_errc::none);
+    }
+  }
+}
+
+TEST_CASE("early heartbeats slow down to the interval in a group that rebalances endlessly") {
+  member_settings settings = settings_with("cooperative-sticky");
+  settings.first_heartbeat = 250ms;
+  script group(settings);
+  for (const auto pause : {250ms, 250ms, 250ms, 250ms, 500ms, 1000ms, 2000ms, 3000ms, 3000ms}) {
+    group.join({0});
+    REQUIRE(group.self.deadline() == group.now + pause);
+    group.now += pause;
+    group.expect<heartbeat_request>();
+    group.answer_heartbeat(broker_errc::rebalance_in_progress);
+  }
+}
+
 TEST_CASE("heartbeats keep the interval, and tell of a rebalance") {
   script group;
   group.join({0, 1});

@@ -36,6 +36,18 @@ TEST_CASE_METHOD(fixture, "each lane of a node has a connection of its own") {
   REQUIRE(directory.acquire(-1, lane::fetch, start, out) == state::connecting);
 }
 
+TEST_CASE_METHOD(fixture, "an early connection that fails is only reported if a request has needed it") {
+  directory.learn({{1, "c", 3, {}}}, out);
+  directory.connect_early(1, lane::fetch, start, out);
+  const bool is_needed = GENERATE(false, true);
+  if (is_needed) REQUIRE(directory.acquire(1, lane::fetch, start, out) == state::connecting);
+  REQUIRE(out.open.size() == 1);
+  REQUIRE(directory.closed(out.open[0].connection, error(client_errc::connect_failed), start, out));
+  CHECK(out.log.size() == (is_needed ? 1U : 0U));
+  CHECK(static_cast<bool>(directory.last_failure()) == is_needed);
+  CHECK(directory.acquire(1, lane::fetch, start, out) == (is_needed ? state::waiting : state::connecting));
+}
+
 TEST_CASE_METHOD(fixture, "an unreachable broker is retried with a backoff of at most one second") {
   steady_time now = start;
   auto pause = 0ms;
