@@ -101,7 +101,7 @@ class member final : public member_base {
   bool leader_ = false;
   std::string protocol_name_;
   std::vector<subscribed_member> members_;  // as leader: the members that joined
-  compact_vector<protocol::sync_group_request::member_assignment> assignments_;
+  std::vector<protocol::sync_group_request::member_assignment> assignments_;
   std::map<std::string, assignor_topic> topics_;
   bool topics_complete_ = false;
   std::map<std::string, assignor_topic> topics_at_assignment_;  // as leader: the basis of the assignment

@@ -21,9 +21,9 @@ std::optional<std::string> text_of(const std::optional<shared_bytes>& bytes) {
 }
 
 template <class TopicData>
-compact_vector<TopicData> by_topic(const std::vector<topic_partition>& partitions) {
+std::vector<TopicData> by_topic(const std::vector<topic_partition>& partitions) {
   const std::set<topic_partition> sorted(partitions.begin(), partitions.end());
-  compact_vector<TopicData> out;
+  std::vector<TopicData> out;
   for (const topic_partition& one : sorted) {
     if (out.empty() || out.back().topic != one.topic) out.emplace_back().topic = one.topic;
     out.back().partitions.push_back(one.partition);
@@ -32,7 +32,7 @@ compact_vector<TopicData> by_topic(const std::vector<topic_partition>& partition
 }
 
 template <class TopicData>
-std::vector<topic_partition> flat(const compact_vector<TopicData>& topics) {
+std::vector<topic_partition> flat(const std::vector<TopicData>& topics) {
   std::vector<topic_partition> out;
   for (const TopicData& topic : topics) {
     for (const std::int32_t partition : topic.partitions) {

@@ -15,7 +15,6 @@
 #include <kafka/api_key.hpp>
 #include <kafka/types.hpp>
 
-#include "base/compact_vector.hpp"
 #include "base/shared_bytes.hpp"
 
 namespace kafka::protocol {
@@ -66,11 +65,6 @@ struct unknown_tagged_field {
 
 /// In order of their tags. Every struct of a flexible message has one, named `unknown_tagged_fields`.
 using tagged_fields = std::vector<unknown_tagged_field>;
-
-/// An array of structs is a compact_vector. One of numbers or strings is a std::vector, as in the rest of the client.
-template <class T>
-using array_of =
-    std::conditional_t<std::is_arithmetic_v<T> || std::is_same_v<T, std::string>, std::vector<T>, compact_vector<T>>;
 
 // --- attributes, given after the member in `visit("Name", self.name, ...)` ------------------------------------------
 
@@ -175,8 +169,6 @@ template <class T>
 inline constexpr bool is_vector = false;
 template <class T>
 inline constexpr bool is_vector<std::vector<T>> = true;
-template <class T>
-inline constexpr bool is_vector<compact_vector<T>> = true;
 
 template <class T>
 concept wire_array = is_vector<T>;

@@ -44,7 +44,7 @@ void make_rules(client& by, const std::string& name) {
 void ask_create_acls(stage& on, std::int16_t version) {
   client by(on);
   const std::string topic = on.name("topic");
-  const auto create = [&](const char* what, const compact_vector<wanted_rule>& rules) {
+  const auto create = [&](const char* what, const std::vector<wanted_rule>& rules) {
     on.step(what);
     protocol::create_acls_request request;
     request.creations = rules;
@@ -110,15 +110,15 @@ protocol::describe_client_quotas_request quotas_of(const std::string& user) {
 void ask_alter_client_quotas(stage& on, std::int16_t version) {
   client by(on);
   const std::string user = on.name("user");
-  const auto alter = [&](const char* what, const compact_vector<quota_part>& entity,
-                         const compact_vector<quota_change>& changes, bool validate_only = false) {
+  const auto alter = [&](const char* what, const std::vector<quota_part>& entity,
+                         const std::vector<quota_change>& changes, bool validate_only = false) {
     on.step(what);
     protocol::alter_client_quotas_request request;
     request.entries.push_back({entity, changes, {}});
     request.validate_only = validate_only;
     by.ask(version, request);
   };
-  const compact_vector<quota_part> of_user{{"user", user, {}}};
+  const std::vector<quota_part> of_user{{"user", user, {}}};
   alter("only checked", of_user, {{"producer_byte_rate", 1000, false, {}}}, true);
   alter("a value", of_user, {{"producer_byte_rate", 1000, false, {}}});
   alter("a value less, one more", of_user,

@@ -19,7 +19,7 @@ void ask_create_partitions(stage& on, std::int16_t version) {
   const std::string topic = on.name("topic");
   make_topic(by, topic, 2);
   using wanted_topic = protocol::create_partitions_request::topic;
-  const auto create = [&](const char* what, const compact_vector<wanted_topic>& topics, bool validate_only = false) {
+  const auto create = [&](const char* what, const std::vector<wanted_topic>& topics, bool validate_only = false) {
     on.step(what);
     protocol::create_partitions_request request;
     request.topics = topics;
@@ -35,11 +35,11 @@ void ask_create_partitions(stage& on, std::int16_t version) {
   create("a topic that is not there", {{on.name("nowhere"), 3, std::nullopt, {}}});
   create("the same topic twice", {{topic, 4, std::nullopt, {}}, {topic, 5, std::nullopt, {}}});
   create("on a given broker",
-         {{topic, 4, compact_vector<protocol::create_partitions_request::assignment>{{{1}, {}}}, {}}});
+         {{topic, 4, std::vector<protocol::create_partitions_request::assignment>{{{1}, {}}}, {}}});
   create("on a broker that is not there",
-         {{topic, 5, compact_vector<protocol::create_partitions_request::assignment>{{{7}, {}}}, {}}});
+         {{topic, 5, std::vector<protocol::create_partitions_request::assignment>{{{7}, {}}}, {}}});
   create("two new partitions, one place",
-         {{topic, 6, compact_vector<protocol::create_partitions_request::assignment>{{{1}, {}}}, {}}});
+         {{topic, 6, std::vector<protocol::create_partitions_request::assignment>{{{1}, {}}}, {}}});
   make_topic(by, on.name("forbidden"));
   forbid(by, resource::topic, on.name("forbidden"));
   create("a topic that the client may not change", {{on.name("forbidden"), 3, std::nullopt, {}}});
@@ -149,7 +149,7 @@ void ask_incremental_alter_configs(stage& on, std::int16_t version) {
   constexpr std::int8_t unset = 1;
   constexpr std::int8_t append_to = 2;
   constexpr std::int8_t subtract = 3;
-  const auto alter = [&](const char* what, const std::string& name, const compact_vector<change>& changes,
+  const auto alter = [&](const char* what, const std::string& name, const std::vector<change>& changes,
                          bool validate_only = false) {
     on.step(what);
     protocol::incremental_alter_configs_request request;

@@ -12,7 +12,7 @@
 namespace kafka::contract {
 namespace {
 
-using acknowledgements = compact_vector<protocol::acknowledged_range>;
+using acknowledgements = std::vector<protocol::acknowledged_range>;
 
 /// A share group that begins at the first of two batches of three records.
 struct sharing {

@@ -100,7 +100,7 @@ void ask_metadata(stage& on, std::int16_t version) {
 
 void ask_create_topics(stage& on, std::int16_t version) {
   client by(on);
-  using topics = compact_vector<protocol::create_topics_request::topic>;
+  using topics = std::vector<protocol::create_topics_request::topic>;
   const auto create = [&](const char* what, const topics& wanted, bool validate_only = false) {
     on.step(what);
     protocol::create_topics_request request;

@@ -289,7 +289,7 @@ TEST_CASE_METHOD(consumer_fixture, "a leader that refuses every position that it
 TEST_CASE_METHOD(consumer_fixture, "batches that all end before the position are asked for with pauses, and told of") {
   create_topic("t");
   write("t", {"a"});
-  compact_vector<protocol::fetch_response::topic_data> first;
+  std::vector<protocol::fetch_response::topic_data> first;
   cluster.control(api_key::fetch, [&](fake::call&) {
     return fake::verdict::edited<protocol::fetch_response>([&](auto& response) {
       if (first.empty()) first = response.responses;

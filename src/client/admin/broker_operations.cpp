@@ -149,7 +149,7 @@ class features_update : public item_operation {
   bool validate_only_;
 };
 
-std::vector<quorum_replica> replicas_of(const compact_vector<protocol::describe_quorum_response::replica>& response) {
+std::vector<quorum_replica> replicas_of(const std::vector<protocol::describe_quorum_response::replica>& response) {
   std::vector<quorum_replica> out;
   out.reserve(response.size());
   for (const auto& one : response)

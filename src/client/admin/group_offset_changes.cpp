@@ -37,7 +37,7 @@ class group_offsets_change : public coordinated_operation {
 
   /// Stores the coordinator's result for each partition.
   template <class Topic>
-  void take(const compact_vector<Topic>& topics, const std::string& context) {
+  void take(const std::vector<Topic>& topics, const std::string& context) {
     error passing;
     for (const Topic& topic : topics) {
       for (const auto& partition : topic.partitions) {

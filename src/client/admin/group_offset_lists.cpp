@@ -20,9 +20,9 @@ constexpr std::int16_t one_group_until = 7;
 
 /// The partitions of a query, by topic, for both forms of the request.
 template <class Topic>
-std::optional<compact_vector<Topic>> topics_of(const group_query& query) {
+std::optional<std::vector<Topic>> topics_of(const group_query& query) {
   if (!query.partitions) return std::nullopt;
-  compact_vector<Topic> out;
+  std::vector<Topic> out;
   for (const topic_partition& one : std::set(query.partitions->begin(), query.partitions->end())) {
     if (check_topic(one)) continue;
     if (out.empty() || out.back().name != one.topic) out.emplace_back().name = one.topic;
@@ -103,7 +103,7 @@ class group_offset_lookup : public coordinated_operation {
   }
 
   template <class Topic>
-  void take(std::size_t item, const compact_vector<Topic>& topics, const std::string& context) {
+  void take(std::size_t item, const std::vector<Topic>& topics, const std::string& context) {
     found_offsets found;
     error passing;
     for (const Topic& topic : topics) {

@@ -204,7 +204,7 @@ void metadata::schedule_retry(steady_time now) {
   only_new_ = false;
 }
 
-void metadata::learn_racks(const compact_vector<protocol::metadata_response::broker>& response) {
+void metadata::learn_racks(const std::vector<protocol::metadata_response::broker>& response) {
   // A broker that is not named is unavailable, but has not moved. A restart is no reason to assign partitions anew.
   // (Java's group leaders do so.)
   for (const auto& broker : response) {

@@ -125,7 +125,7 @@ class metadata {
   /// Whether a caller waits for a missing topic, or the topic was never requested. Only then may a request create it.
   [[nodiscard]] bool is_awaited(const std::string& name, const interest& asked, steady_time now) const;
   void ask_for_names(protocol::metadata_request& request, steady_time now);
-  void learn_racks(const compact_vector<protocol::metadata_response::broker>& response);
+  void learn_racks(const std::vector<protocol::metadata_response::broker>& response);
   void forget_idle(steady_time now);
   bool merge(protocol::metadata_response& response, steady_time now);
   bool merge_topic(protocol::metadata_response::topic& topic, steady_time now);

@@ -5,7 +5,7 @@
 
 namespace kafka::client {
 
-aborted_filter::aborted_filter(compact_vector<protocol::fetch_response::aborted_transaction> aborted)
+aborted_filter::aborted_filter(std::vector<protocol::fetch_response::aborted_transaction> aborted)
     : aborted_(std::move(aborted)) {
   std::sort(aborted_.begin(), aborted_.end(),
             [](const auto& left, const auto& right) { return left.first_offset < right.first_offset; });

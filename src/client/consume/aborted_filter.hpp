@@ -17,12 +17,12 @@ namespace kafka::client {
 /// compaction may remove the end of a transaction in the meantime.
 class aborted_filter {
  public:
-  explicit aborted_filter(compact_vector<protocol::fetch_response::aborted_transaction> aborted);
+  explicit aborted_filter(std::vector<protocol::fetch_response::aborted_transaction> aborted);
   /// Whether the user gets the records of this batch.
   [[nodiscard]] bool keeps(const protocol::record_batch& batch);
 
  private:
-  compact_vector<protocol::fetch_response::aborted_transaction> aborted_;
+  std::vector<protocol::fetch_response::aborted_transaction> aborted_;
   std::size_t next_ = 0;
   std::set<std::int64_t> open_;  // producers in the middle of an aborted transaction
 };

@@ -380,7 +380,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   limits.decompressed_bytes_max = config_.decompressed_batch_bytes_max;
   limits.checks_crc = rules_.checks_crcs;
   protocol::record_batch_reader reader(set, limits);
-  compact_vector<protocol::fetch_response::aborted_transaction> aborted;
+  std::vector<protocol::fetch_response::aborted_transaction> aborted;
   if (config_.read_committed && response.aborted_transactions) aborted = std::move(*response.aborted_transactions);
   aborted_filter filter(std::move(aborted));
   error failure;

@@ -10,7 +10,7 @@ namespace {
 
 using acquired_range = protocol::share_fetch_response::acquired_range;
 
-bool are_possible(const compact_vector<acquired_range>& sorted) {
+bool are_possible(const std::vector<acquired_range>& sorted) {
   std::int64_t last = -1;
   for (const acquired_range& one : sorted) {
     if (one.first_offset <= last || one.last_offset < one.first_offset) return false;

@@ -23,7 +23,7 @@ namespace kafka::client {
 /// while deliveries are to spare, or when the member stops.
 class share_ledger {
  public:
-  using ranges = std::map<share_key, compact_vector<protocol::acknowledged_range>>;
+  using ranges = std::map<share_key, std::vector<protocol::acknowledged_range>>;
 
   explicit share_ledger(share_context& context) : context_(context) {}
 

@@ -32,7 +32,7 @@ constexpr std::int64_t skipped_per_extra_record = 32;
 constexpr std::int64_t skips_per_millisecond = 128;
 
 template <class Topic>
-auto& partitions_under(compact_vector<Topic>& topics, const uuid& id) {
+auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
   if (topics.empty() || topics.back().topic_id != id) topics.emplace_back().topic_id = id;
   return topics.back().partitions;
 }

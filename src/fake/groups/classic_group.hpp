@@ -32,7 +32,7 @@ using pending_join = std::shared_ptr<pending_answer<protocol::join_group_respons
 using pending_sync = std::shared_ptr<pending_answer<protocol::sync_group_response>>;
 
 struct classic_member {
-  using protocols = compact_vector<protocol::join_group_request::protocol>;
+  using protocols = std::vector<protocol::join_group_request::protocol>;
 
   std::string id;
   std::optional<std::string> instance_id;

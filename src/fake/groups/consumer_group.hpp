@@ -63,7 +63,7 @@ class consumer_group {
  public:
   using heartbeat_request = protocol::consumer_group_heartbeat_request;
   using heartbeat_response = protocol::consumer_group_heartbeat_response;
-  using owned_topics = std::optional<compact_vector<heartbeat_request::topic>>;
+  using owned_topics = std::optional<std::vector<heartbeat_request::topic>>;
 
   static constexpr std::int32_t leaving = -1;
   static constexpr std::int32_t leaving_for_a_while = -2;

@@ -51,7 +51,7 @@ refusal check_component(const quota_component& one, std::set<std::string>& types
   return refused("Unknown match type " + std::to_string(one.match_type));
 }
 
-refusal check_components(const compact_vector<quota_component>& components) {
+refusal check_components(const std::vector<quota_component>& components) {
   std::set<std::string> types;
   for (const quota_component& each : components) {
     if (refusal refused = check_component(each, types)) return refused;

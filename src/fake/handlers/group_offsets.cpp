@@ -79,8 +79,8 @@ Partition answer_partition(const question& asked, const std::string& topic, std:
 
 /// All offsets of the group, by topic.
 template <class Topic, class Partition>
-compact_vector<Topic> answer_all(const question& asked) {
-  compact_vector<Topic> out;
+std::vector<Topic> answer_all(const question& asked) {
+  std::vector<Topic> out;
   for (const auto& [key, stored] : asked.one.state().offsets().all(asked.group)) {
     if (out.empty() || out.back().name != key.first) out.emplace_back().name = key.first;
     out.back().partitions.push_back(answer_partition<Partition>(asked, key.first, key.second));

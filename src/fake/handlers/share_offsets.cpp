@@ -10,7 +10,7 @@ namespace kafka::fake {
 
 namespace {
 
-using described_share_topics = compact_vector<protocol::describe_share_group_offsets_request::topic>;
+using described_share_topics = std::vector<protocol::describe_share_group_offsets_request::topic>;
 
 described_share_topics initialized_topics(call& one, const std::string& name) {
   described_share_topics out;

@@ -60,7 +60,7 @@ broker_errc refusal_of_share_partition(const call& one, const share_key& key) {
   return partition_at(one, key) ? broker_errc::none : broker_errc::unknown_topic_or_partition;
 }
 
-bool are_well_formed(const compact_vector<protocol::acknowledged_range>& ranges, bool renews) {
+bool are_well_formed(const std::vector<protocol::acknowledged_range>& ranges, bool renews) {
   std::int64_t last = -1;
   for (const auto& range : ranges) {
     const auto& types = range.acknowledge_types;

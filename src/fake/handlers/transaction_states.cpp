@@ -89,9 +89,9 @@ bool is_wanted(const list_transactions_request& request, const transaction& one,
 }
 
 /// Throws std::runtime_error if the pattern is invalid, or too complex to match.
-compact_vector<protocol::list_transactions_response::transaction> listed_transactions(
+std::vector<protocol::list_transactions_response::transaction> listed_transactions(
     call& one, const list_transactions_request& request) {
-  compact_vector<protocol::list_transactions_response::transaction> out;
+  std::vector<protocol::list_transactions_response::transaction> out;
   const auto& text = request.transactional_id_pattern;
   const auto matches = text && !text->empty() ? std::optional(name_matcher(*text)) : std::nullopt;
   for (const auto& [id, known] : one.state().transactions().all()) {

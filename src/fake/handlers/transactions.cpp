@@ -66,8 +66,8 @@ producer_identity init(call& one, const protocol::init_producer_id_request& requ
 }
 
 using protocol::add_partitions_to_txn_request;
-using wanted_topics = compact_vector<add_partitions_to_txn_request::topic>;
-using answered_topics = compact_vector<protocol::add_partitions_to_txn_response::topic>;
+using wanted_topics = std::vector<add_partitions_to_txn_request::topic>;
+using answered_topics = std::vector<protocol::add_partitions_to_txn_response::topic>;
 
 constexpr std::int16_t fenced_since = 2;
 constexpr std::int16_t many_since = 4;

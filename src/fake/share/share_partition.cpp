@@ -60,7 +60,7 @@ struct share_partition::taking {
   bool reads_committed;
   int attempts_max;
   std::int64_t locks_max;
-  compact_vector<protocol::share_fetch_response::acquired_range>& ranges;
+  std::vector<protocol::share_fetch_response::acquired_range>& ranges;
   std::int64_t next = 0;
   /// Aborted records count, too.
   std::int64_t count = 0;
@@ -184,8 +184,8 @@ bool share_partition::acquire(const protocol::share_fetch_request& request, std:
   return pass.aborted > 0;
 }
 
-refusal share_partition::acknowledge(const std::string& member,
-                                     const compact_vector<protocol::acknowledged_range>& ranges, instant now) {
+refusal share_partition::acknowledge(const std::string& member, const std::vector<protocol::acknowledged_range>& ranges,
+                                     instant now) {
   refresh();
   const bool renews = settings_.text("share.renew.acknowledge.enable") == "true";
   for (const auto& range : ranges) {

@@ -36,8 +36,8 @@ class share_partition {
   bool acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes, instant now,
                protocol::share_fetch_response::partition& out);
   /// All or nothing. The ranges are well-formed.
-  [[nodiscard]] refusal acknowledge(const std::string& member,
-                                    const compact_vector<protocol::acknowledged_range>& ranges, instant now);
+  [[nodiscard]] refusal acknowledge(const std::string& member, const std::vector<protocol::acknowledged_range>& ranges,
+                                    instant now);
   void release(const std::string& member, instant now);
 
   /// Whether the present leader has had a fetch for it.

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -38,7 +39,7 @@ struct create_acls_request {
     }
   };
 
-  compact_vector<acl> creations{};
+  std::vector<acl> creations{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Creations", self.creations); }
@@ -60,7 +61,7 @@ struct create_acls_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -98,7 +99,7 @@ struct delete_acls_request {
     }
   };
 
-  compact_vector<filter> filters{};
+  std::vector<filter> filters{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Filters", self.filters); }
@@ -136,7 +137,7 @@ struct delete_acls_response {
   struct filter_result {
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    compact_vector<matching_acl> matching_acls{};
+    std::vector<matching_acl> matching_acls{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -147,7 +148,7 @@ struct delete_acls_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<filter_result> filter_results{};
+  std::vector<filter_result> filter_results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -208,7 +209,7 @@ struct describe_acls_response {
     std::int8_t resource_type = 0;
     std::string resource_name{};
     std::int8_t pattern_type = 3;  // 3 literal, 4 prefixed
-    compact_vector<acl> acls{};
+    std::vector<acl> acls{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -222,7 +223,7 @@ struct describe_acls_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<resource> resources{};
+  std::vector<resource> resources{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

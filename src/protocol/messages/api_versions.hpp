@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -76,11 +77,11 @@ struct api_versions_response {
   };
 
   std::int16_t error_code = 0;
-  compact_vector<api_version> api_keys{};
+  std::vector<api_version> api_keys{};
   std::int32_t throttle_time_ms = 0;
-  compact_vector<supported_feature> supported_features{};
+  std::vector<supported_feature> supported_features{};
   std::int64_t finalized_features_epoch = -1;  // -1: not known
-  compact_vector<finalized_feature> finalized_features{};
+  std::vector<finalized_feature> finalized_features{};
   bool zk_migration_ready = false;
   tagged_fields unknown_tagged_fields{};
 

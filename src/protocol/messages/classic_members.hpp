@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -35,7 +36,7 @@ struct join_group_request {
   std::string member_id{};                         // empty: a new member
   std::optional<std::string> group_instance_id{};  // static membership (KIP-345)
   std::string protocol_type{};                     // "consumer"
-  compact_vector<protocol> protocols{};            // in order of preference
+  std::vector<protocol> protocols{};               // in order of preference
   std::optional<std::string> reason{};
   tagged_fields unknown_tagged_fields{};
 
@@ -76,7 +77,7 @@ struct join_group_response {
   std::string leader{};
   bool skip_assignment = false;  // a returning static leader keeps the old assignment (KIP-814)
   std::string member_id{};
-  compact_vector<member> members{};  // for the leader only
+  std::vector<member> members{};  // for the leader only
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -117,7 +118,7 @@ struct sync_group_request {
   std::optional<std::string> group_instance_id{};  // static membership (KIP-345)
   std::optional<std::string> protocol_type{};
   std::optional<std::string> protocol_name{};
-  compact_vector<member_assignment> assignments{};  // from the leader only
+  std::vector<member_assignment> assignments{};  // from the leader only
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -210,7 +211,7 @@ struct leave_group_request {
 
   std::string group_id{};
   std::string member_id{};
-  compact_vector<member> members{};
+  std::vector<member> members{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -239,7 +240,7 @@ struct leave_group_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  compact_vector<member> members{};
+  std::vector<member> members{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -44,8 +45,8 @@ struct alter_client_quotas_request {
   };
 
   struct entry {
-    compact_vector<entity_data> entity{};
-    compact_vector<operation> ops{};
+    std::vector<entity_data> entity{};
+    std::vector<operation> ops{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -54,7 +55,7 @@ struct alter_client_quotas_request {
     }
   };
 
-  compact_vector<entry> entries{};
+  std::vector<entry> entries{};
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
 
@@ -73,7 +74,7 @@ struct alter_client_quotas_response {
   struct entry {
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    compact_vector<entity_data> entity{};
+    std::vector<entity_data> entity{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -84,7 +85,7 @@ struct alter_client_quotas_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<entry> entries{};
+  std::vector<entry> entries{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -114,7 +115,7 @@ struct describe_client_quotas_request {
     }
   };
 
-  compact_vector<component> components{};
+  std::vector<component> components{};
   bool strict = false;  // leave out entities with more parts than asked for
   tagged_fields unknown_tagged_fields{};
 
@@ -142,8 +143,8 @@ struct describe_client_quotas_response {
   };
 
   struct entry {
-    compact_vector<entity_data> entity{};
-    compact_vector<value_data> values{};
+    std::vector<entity_data> entity{};
+    std::vector<value_data> values{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -155,7 +156,7 @@ struct describe_client_quotas_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  std::optional<compact_vector<entry>> entries = compact_vector<entry>{};  // null: an error
+  std::optional<std::vector<entry>> entries = std::vector<entry>{};  // null: an error
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -21,7 +22,7 @@ struct elect_leaders_request {
 
   // 0 preferred, 1 unclean
   std::int8_t election_type = 0;
-  std::optional<compact_vector<topic_data>> topic_partitions = compact_vector<topic_data>{};  // null: all
+  std::optional<std::vector<topic_data>> topic_partitions = std::vector<topic_data>{};  // null: all
   std::int32_t timeout_ms = 60000;
   tagged_fields unknown_tagged_fields{};
 
@@ -51,7 +52,7 @@ struct elect_leaders_response {
 
   struct topic_data {
     std::string topic{};
-    compact_vector<partition> partition_result{};
+    std::vector<partition> partition_result{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -62,7 +63,7 @@ struct elect_leaders_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  compact_vector<topic_data> replica_election_results{};
+  std::vector<topic_data> replica_election_results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -96,7 +97,7 @@ struct update_features_request {
   };
 
   std::int32_t timeout_ms = 60'000;
-  compact_vector<feature_update_key> feature_updates{};
+  std::vector<feature_update_key> feature_updates{};
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
 
@@ -127,7 +128,7 @@ struct update_features_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<updatable_feature_result> results{};  // since version 2 one error stands for all features
+  std::vector<updatable_feature_result> results{};  // since version 2 one error stands for all features
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -57,7 +58,7 @@ struct describe_cluster_response {
   std::int8_t endpoint_type = 1;
   std::string cluster_id{};
   std::int32_t controller_id = -1;
-  compact_vector<broker> brokers{};
+  std::vector<broker> brokers{};
   std::int32_t cluster_authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
   tagged_fields unknown_tagged_fields{};
 
@@ -90,7 +91,7 @@ struct describe_quorum_request {
 
   using topic = topic_of_name<partition>;
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Topics", self.topics); }
@@ -124,8 +125,8 @@ struct describe_quorum_response {
     std::int32_t leader_id = 0;  // -1: not known
     std::int32_t leader_epoch = 0;
     std::int64_t high_watermark = 0;
-    compact_vector<replica> current_voters{};
-    compact_vector<replica> observers{};
+    std::vector<replica> current_voters{};
+    std::vector<replica> observers{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -157,7 +158,7 @@ struct describe_quorum_response {
 
   struct node {
     std::int32_t node_id = 0;
-    compact_vector<listener> listeners{};
+    std::vector<listener> listeners{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -168,8 +169,8 @@ struct describe_quorum_response {
 
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<topic> topics{};
-  compact_vector<node> nodes{};
+  std::vector<topic> topics{};
+  std::vector<node> nodes{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -189,7 +190,7 @@ struct describe_log_dirs_request {
   using response = describe_log_dirs_response;
   using topic_data = partitions_of_topic<std::int32_t>;
 
-  std::optional<compact_vector<topic_data>> topics = compact_vector<topic_data>{};  // null: all
+  std::optional<std::vector<topic_data>> topics = std::vector<topic_data>{};  // null: all
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Topics", self.topics, empty_by_default); }
@@ -219,7 +220,7 @@ struct describe_log_dirs_response {
   struct result {
     std::int16_t error_code = 0;
     std::string log_dir{};
-    compact_vector<topic> topics{};
+    std::vector<topic> topics{};
     std::int64_t total_bytes = -1;   // of the volume; -1: not known (KIP-827)
     std::int64_t usable_bytes = -1;  // -1: not known
     bool is_cordoned = false;
@@ -237,7 +238,7 @@ struct describe_log_dirs_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -32,7 +32,7 @@ template <class Part>
 struct config_resource {
   std::int8_t resource_type = 0;  // 2 topic, 4 broker, 8 broker logger, 16 client metrics, 32 group
   std::string resource_name{};
-  array_of<Part> configs{};
+  std::vector<Part> configs{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -63,7 +63,7 @@ struct describe_configs_request {
     }
   };
 
-  compact_vector<resource> resources{};
+  std::vector<resource> resources{};
   bool include_synonyms = false;
   bool include_documentation = false;
   tagged_fields unknown_tagged_fields{};
@@ -99,7 +99,7 @@ struct describe_configs_response {
     // 1 topic, 2 broker, 3 default of brokers, 4 file, 5 default, 6 logger, 7 client metrics, 8 group
     std::int8_t config_source = -1;
     bool is_sensitive = false;
-    compact_vector<synonym> synonyms{};  // where the value comes from, the strongest first
+    std::vector<synonym> synonyms{};  // where the value comes from, the strongest first
     // KIP-569: 1 boolean, 2 string, 3 int, 4 short, 5 long, 6 double, 7 list, 8 class, 9 password
     std::int8_t config_type = 0;
     std::optional<std::string> documentation = std::string{};
@@ -122,7 +122,7 @@ struct describe_configs_response {
     std::optional<std::string> error_message = std::string{};
     std::int8_t resource_type = 0;
     std::string resource_name{};
-    compact_vector<config> configs{};
+    std::vector<config> configs{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -135,7 +135,7 @@ struct describe_configs_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -154,7 +154,7 @@ struct alter_configs_request {
   using config = config_value;
   using resource = config_resource<config>;
 
-  compact_vector<resource> resources{};
+  std::vector<resource> resources{};
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
 
@@ -171,7 +171,7 @@ struct alter_configs_response {
   using resource = altered_resource;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<resource> responses{};
+  std::vector<resource> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -203,7 +203,7 @@ struct incremental_alter_configs_request {
 
   using resource = config_resource<config>;
 
-  compact_vector<resource> resources{};
+  std::vector<resource> resources{};
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
 
@@ -220,7 +220,7 @@ struct incremental_alter_configs_response {
   using resource = altered_resource;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<resource> responses{};
+  std::vector<resource> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -27,10 +27,10 @@ struct consumer_protocol_subscription {
   };
 
   std::vector<std::string> topics{};
-  std::optional<shared_bytes> user_data{};        // of the assignor
-  compact_vector<topic_data> owned_partitions{};  // for cooperative rebalancing (KIP-429)
-  std::int32_t generation_id = -1;                // -1: not a member yet
-  std::optional<std::string> rack_id{};           // KIP-881
+  std::optional<shared_bytes> user_data{};     // of the assignor
+  std::vector<topic_data> owned_partitions{};  // for cooperative rebalancing (KIP-429)
+  std::int32_t generation_id = -1;             // -1: not a member yet
+  std::optional<std::string> rack_id{};        // KIP-881
 
   static constexpr void fields(auto& self, auto& visit) {
     visit("Topics", self.topics);
@@ -56,7 +56,7 @@ struct consumer_protocol_assignment {
     }
   };
 
-  compact_vector<topic_data> assigned_partitions{};
+  std::vector<topic_data> assigned_partitions{};
   std::optional<shared_bytes> user_data{};  // of the assignor
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -30,7 +31,7 @@ struct delete_records_request {
 
   using topic = named_topic<partition>;
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t timeout_ms = 0;  // how long to wait for the deletion to finish
   tagged_fields unknown_tagged_fields{};
 
@@ -60,7 +61,7 @@ struct delete_records_response {
   using topic = named_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

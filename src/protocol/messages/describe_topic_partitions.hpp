@@ -36,7 +36,7 @@ struct describe_topic_partitions_request {
     }
   };
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t response_partition_limit = 2000;  // of one page
   std::optional<page_cursor> cursor{};           // null: the first page
   tagged_fields unknown_tagged_fields{};
@@ -82,7 +82,7 @@ struct describe_topic_partitions_response {
     std::optional<std::string> name = std::string{};
     uuid topic_id{};
     bool is_internal = false;
-    compact_vector<partition> partitions{};
+    std::vector<partition> partitions{};
     std::int32_t topic_authorized_operations = INT32_MIN;  // bits (KIP-430)
     tagged_fields unknown_tagged_fields{};
 
@@ -99,7 +99,7 @@ struct describe_topic_partitions_response {
   using page_cursor = describe_topic_partitions_request::page_cursor;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::optional<page_cursor> next_cursor{};  // null: the last page
   tagged_fields unknown_tagged_fields{};
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -15,7 +16,7 @@ template <class Part>
 struct fetched_topic {
   std::string topic{};
   uuid topic_id{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -82,8 +83,8 @@ struct fetch_request {
   std::int8_t isolation_level = 0;     // 0 read uncommitted, 1 read committed
   std::int32_t session_id = 0;
   std::int32_t session_epoch = -1;  // -1: no session; 0: open one
-  compact_vector<topic_data> topics{};
-  compact_vector<forgotten_topic> forgotten_topics_data{};  // to drop from the session
+  std::vector<topic_data> topics{};
+  std::vector<forgotten_topic> forgotten_topics_data{};  // to drop from the session
   std::string rack_id{};
   tagged_fields unknown_tagged_fields{};
 
@@ -151,7 +152,7 @@ struct fetch_response {
     leader_id_and_epoch current_leader{};
     snapshot snapshot_id{};  // for followers only
     // null: read uncommitted
-    std::optional<compact_vector<aborted_transaction>> aborted_transactions = compact_vector<aborted_transaction>{};
+    std::optional<std::vector<aborted_transaction>> aborted_transactions = std::vector<aborted_transaction>{};
     std::int32_t preferred_read_replica = -1;  // -1: keep reading from the leader (KIP-392)
     std::optional<shared_bytes> records{};     // whole batches, the last one possibly cut off
     tagged_fields unknown_tagged_fields{};
@@ -177,8 +178,8 @@ struct fetch_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::int32_t session_id = 0;  // 0: no session
-  compact_vector<topic_data> responses{};
-  compact_vector<node_endpoint> node_endpoints{};
+  std::vector<topic_data> responses{};
+  std::vector<node_endpoint> node_endpoints{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr bool has_tagged_fields = true;

@@ -59,7 +59,7 @@ struct find_coordinator_response {
   std::int32_t node_id = 0;
   std::string host{};
   std::int32_t port = 0;
-  compact_vector<coordinator> coordinators{};
+  std::vector<coordinator> coordinators{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

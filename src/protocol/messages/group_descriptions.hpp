@@ -21,7 +21,7 @@ struct coordinated_group {
   std::int32_t group_epoch = 0;
   std::int32_t assignment_epoch = 0;
   std::string assignor_name{};
-  array_of<Part> members{};
+  std::vector<Part> members{};
   std::int32_t authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
   tagged_fields unknown_tagged_fields{};
 
@@ -100,7 +100,7 @@ struct describe_groups_response {
     std::string group_state{};
     std::string protocol_type{};
     std::string protocol_data{};  // the assignor
-    compact_vector<member> members{};
+    std::vector<member> members{};
     std::int32_t authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
     tagged_fields unknown_tagged_fields{};
 
@@ -117,7 +117,7 @@ struct describe_groups_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -183,7 +183,7 @@ struct consumer_group_describe_response {
   using group = coordinated_group<member>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -241,7 +241,7 @@ struct share_group_describe_response {
   using group = coordinated_group<member>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

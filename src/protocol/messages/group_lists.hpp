@@ -49,7 +49,7 @@ struct list_groups_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -91,7 +91,7 @@ struct delete_groups_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -30,7 +30,7 @@ struct consumer_group_heartbeat_request {
   std::optional<std::vector<std::string>> subscribed_topic_names{};
   std::optional<std::string> subscribed_topic_regex{};
   std::optional<std::string> server_assignor{};
-  std::optional<compact_vector<topic>> topic_partitions{};
+  std::optional<std::vector<topic>> topic_partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -16,7 +16,7 @@ template <class Part>
 struct offsets_topic {
   std::string name{};
   uuid topic_id{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -56,7 +56,7 @@ struct offset_commit_request {
   std::string member_id{};
   std::optional<std::string> group_instance_id{};
   std::int64_t retention_time_ms = -1;  // -1: as long as the broker's configuration says
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -77,7 +77,7 @@ struct offset_commit_response {
   using topic = offsets_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -113,7 +113,7 @@ struct offset_fetch_request {
     std::optional<std::string> member_id{};
     std::int32_t member_epoch = -1;  // -1: not a member of a new-protocol group
     // null: all topics of the group
-    std::optional<compact_vector<group_topic>> topics = compact_vector<group_topic>{};
+    std::optional<std::vector<group_topic>> topics = std::vector<group_topic>{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -125,8 +125,8 @@ struct offset_fetch_request {
   };
 
   std::string group_id{};
-  std::optional<compact_vector<topic>> topics = compact_vector<topic>{};  // null: all topics of the group
-  compact_vector<group> groups{};
+  std::optional<std::vector<topic>> topics = std::vector<topic>{};  // null: all topics of the group
+  std::vector<group> groups{};
   bool require_stable = false;  // wait out pending transactions (KIP-447)
   tagged_fields unknown_tagged_fields{};
 
@@ -182,7 +182,7 @@ struct offset_fetch_response {
 
   struct group {
     std::string group_id{};
-    compact_vector<group_topic> topics{};
+    std::vector<group_topic> topics{};
     std::int16_t error_code = 0;
     tagged_fields unknown_tagged_fields{};
 
@@ -194,9 +194,9 @@ struct offset_fetch_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int16_t error_code = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -223,7 +223,7 @@ struct offset_delete_request {
 
   struct topic {
     std::string name{};
-    compact_vector<partition> partitions{};
+    std::vector<partition> partitions{};
 
     static constexpr void fields(auto& self, auto& visit) {
       visit("Name", self.name);
@@ -232,7 +232,7 @@ struct offset_delete_request {
   };
 
   std::string group_id{};
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
 
   static constexpr void fields(auto& self, auto& visit) {
     visit("GroupId", self.group_id);
@@ -256,7 +256,7 @@ struct offset_delete_response {
 
   struct topic {
     std::string name{};
-    compact_vector<partition> partitions{};
+    std::vector<partition> partitions{};
 
     static constexpr void fields(auto& self, auto& visit) {
       visit("Name", self.name);
@@ -266,7 +266,7 @@ struct offset_delete_response {
 
   std::int16_t error_code = 0;
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
 
   static constexpr void fields(auto& self, auto& visit) {
     visit("ErrorCode", self.error_code);

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -36,7 +37,7 @@ struct list_offsets_request {
 
   std::int32_t replica_id = 0;      // -1: a consumer
   std::int8_t isolation_level = 0;  // 1: latest means the last stable offset
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t timeout_ms = 0;  // for what lies in tiered storage
   tagged_fields unknown_tagged_fields{};
 
@@ -72,7 +73,7 @@ struct list_offsets_response {
   using topic = named_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -30,7 +30,7 @@ struct metadata_request {
   };
 
   // null: all topics, empty: none; in version 0 empty: all topics
-  std::optional<compact_vector<topic>> topics = compact_vector<topic>{};
+  std::optional<std::vector<topic>> topics = std::vector<topic>{};
   bool allow_auto_topic_creation = true;
   bool include_cluster_authorized_operations = false;
   bool include_topic_authorized_operations = false;
@@ -89,7 +89,7 @@ struct metadata_response {
     std::optional<std::string> name = std::string{};  // null: an id nobody knows
     uuid topic_id{};
     bool is_internal = false;
-    compact_vector<partition> partitions{};
+    std::vector<partition> partitions{};
     std::int32_t topic_authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
     tagged_fields unknown_tagged_fields{};
 
@@ -104,10 +104,10 @@ struct metadata_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<broker> brokers{};
+  std::vector<broker> brokers{};
   std::optional<std::string> cluster_id{};
   std::int32_t controller_id = -1;  // -1: not known
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t cluster_authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
   std::int16_t error_code = 0;                             // rebootstrap required (KIP-1102)
   tagged_fields unknown_tagged_fields{};

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -33,7 +34,7 @@ struct offset_for_leader_epoch_request {
   using topic_data = partitions_of_topic<partition_data>;
 
   std::int32_t replica_id = -2;  // -1: a consumer; -2: did not say
-  compact_vector<topic_data> topics{};
+  std::vector<topic_data> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -64,7 +65,7 @@ struct offset_for_leader_epoch_response {
   using topic_data = partitions_of_topic<partition_data>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic_data> topics{};
+  std::vector<topic_data> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

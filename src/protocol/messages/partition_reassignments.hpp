@@ -34,7 +34,7 @@ struct alter_partition_reassignments_request {
 
   std::int32_t timeout_ms = 60000;
   bool allow_replication_factor_change = true;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -67,7 +67,7 @@ struct alter_partition_reassignments_response {
   bool allow_replication_factor_change = true;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<topic> responses{};
+  std::vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -90,7 +90,7 @@ struct list_partition_reassignments_request {
   using topic = topic_indexes;
 
   std::int32_t timeout_ms = 60000;
-  std::optional<compact_vector<topic>> topics{};  // null: all
+  std::optional<std::vector<topic>> topics{};  // null: all
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -123,7 +123,7 @@ struct list_partition_reassignments_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -15,7 +15,7 @@ namespace kafka::protocol {
 template <class Part>
 struct named_topic {
   std::string name{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -28,7 +28,7 @@ struct named_topic {
 template <class Part>
 struct topic_by_id {
   uuid topic_id{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -41,7 +41,7 @@ struct topic_by_id {
 template <class Part>
 struct partitions_of_topic {
   std::string topic{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -54,7 +54,7 @@ struct partitions_of_topic {
 template <class Part>
 struct topic_of_name {
   std::string topic_name{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -90,7 +90,7 @@ struct partition_result {
 /// What a member of a group is to read.
 template <class Part>
 struct assigned_topics {
-  array_of<Part> topic_partitions{};
+  std::vector<Part> topic_partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("TopicPartitions", self.topic_partitions); }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -33,7 +34,7 @@ struct produce_request {
   struct topic {
     std::string name{};
     uuid topic_id{};
-    compact_vector<partition> partition_data{};
+    std::vector<partition> partition_data{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -46,7 +47,7 @@ struct produce_request {
   std::optional<std::string> transactional_id{};  // null: not in a transaction
   std::int16_t acks = 0;                          // -1 all in-sync replicas, 1 the leader, 0 no response at all
   std::int32_t timeout_ms = 0;                    // how long the leader may wait for replicas
-  compact_vector<topic> topic_data{};
+  std::vector<topic> topic_data{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -79,7 +80,7 @@ struct produce_response {
     std::int64_t log_append_time_ms = -1;  // -1: the topic keeps the times of creation
     std::int64_t log_start_offset = -1;    // -1: not known
     // KIP-467: the records that made the broker refuse the batch
-    compact_vector<record_error> record_errors{};
+    std::vector<record_error> record_errors{};
     std::optional<std::string> error_message{};
     leader_id_and_epoch current_leader{};
     tagged_fields unknown_tagged_fields{};
@@ -100,7 +101,7 @@ struct produce_response {
   struct topic {
     std::string name{};
     uuid topic_id{};
-    compact_vector<partition> partition_responses{};
+    std::vector<partition> partition_responses{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -110,9 +111,9 @@ struct produce_response {
     }
   };
 
-  compact_vector<topic> responses{};
+  std::vector<topic> responses{};
   std::int32_t throttle_time_ms = 0;
-  compact_vector<node_endpoint> node_endpoints{};
+  std::vector<node_endpoint> node_endpoints{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr bool has_tagged_fields = true;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/schema.hpp"
 
@@ -45,8 +46,8 @@ struct alter_user_scram_credentials_request {
     }
   };
 
-  compact_vector<deletion> deletions{};
-  compact_vector<upsertion> upsertions{};
+  std::vector<deletion> deletions{};
+  std::vector<upsertion> upsertions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -73,7 +74,7 @@ struct alter_user_scram_credentials_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -98,7 +99,7 @@ struct describe_user_scram_credentials_request {
     static constexpr void fields(auto& self, auto& visit) { visit("Name", self.name); }
   };
 
-  std::optional<compact_vector<user>> users = compact_vector<user>{};  // null or empty: all
+  std::optional<std::vector<user>> users = std::vector<user>{};  // null or empty: all
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Users", self.users, empty_by_default); }
@@ -123,7 +124,7 @@ struct describe_user_scram_credentials_response {
     std::string user{};
     std::int16_t error_code = 0;
     std::optional<std::string> error_message = std::string{};
-    compact_vector<credential_info> credential_infos{};
+    std::vector<credential_info> credential_infos{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -137,7 +138,7 @@ struct describe_user_scram_credentials_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message = std::string{};
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

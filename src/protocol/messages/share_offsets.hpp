@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -14,7 +15,7 @@ template <class Part>
 struct share_offsets_topic {
   std::string topic_name{};
   uuid topic_id{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -35,7 +36,7 @@ struct describe_share_group_offsets_request {
 
   struct group {
     std::string group_id{};
-    std::optional<compact_vector<topic>> topics = compact_vector<topic>{};  // null: all
+    std::optional<std::vector<topic>> topics = std::vector<topic>{};  // null: all
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -44,7 +45,7 @@ struct describe_share_group_offsets_request {
     }
   };
 
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Groups", self.groups); }
@@ -77,7 +78,7 @@ struct describe_share_group_offsets_response {
 
   struct group {
     std::string group_id{};
-    compact_vector<topic> topics{};
+    std::vector<topic> topics{};
     std::int16_t error_code = 0;
     std::optional<std::string> error_message{};
     tagged_fields unknown_tagged_fields{};
@@ -91,7 +92,7 @@ struct describe_share_group_offsets_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -122,7 +123,7 @@ struct alter_share_group_offsets_request {
   using topic = topic_of_name<partition>;
 
   std::string group_id{};
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -153,7 +154,7 @@ struct alter_share_group_offsets_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
-  compact_vector<topic> responses{};
+  std::vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -180,7 +181,7 @@ struct delete_share_group_offsets_request {
   };
 
   std::string group_id{};
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -211,7 +212,7 @@ struct delete_share_group_offsets_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
-  compact_vector<topic> responses{};
+  std::vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -26,7 +26,7 @@ struct share_leader {
 template <class Part>
 struct acknowledged_partition {
   std::int32_t partition_index = 0;
-  array_of<Part> acknowledgement_batches{};
+  std::vector<Part> acknowledgement_batches{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -72,8 +72,8 @@ struct share_fetch_request {
   std::int32_t batch_size = 0;         // the wished size of acquired ranges
   std::int8_t share_acquire_mode = 0;  // 0 whole batches, 1 at most max_records (KIP-1206)
   bool is_renew_ack = false;           // KIP-1222
-  compact_vector<topic> topics{};
-  compact_vector<forgotten_topic> forgotten_topics_data{};
+  std::vector<topic> topics{};
+  std::vector<forgotten_topic> forgotten_topics_data{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -119,7 +119,7 @@ struct share_fetch_response {
     std::optional<std::string> acknowledge_error_message{};
     leader_id_and_epoch current_leader{};
     shared_bytes records{};
-    compact_vector<acquired_range> acquired_records{};
+    std::vector<acquired_range> acquired_records{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -140,8 +140,8 @@ struct share_fetch_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
   std::int32_t acquisition_lock_timeout_ms = 0;  // after which acquired records go to somebody else
-  compact_vector<topic> responses{};
-  compact_vector<node_endpoint> node_endpoints{};
+  std::vector<topic> responses{};
+  std::vector<node_endpoint> node_endpoints{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -169,7 +169,7 @@ struct share_acknowledge_request {
   std::optional<std::string> member_id = std::string{};
   std::int32_t share_session_epoch = 0;  // -1 closes the session
   bool is_renew_ack = false;             // KIP-1222
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -208,8 +208,8 @@ struct share_acknowledge_response {
   std::int16_t error_code = 0;
   std::optional<std::string> error_message{};
   std::int32_t acquisition_lock_timeout_ms = 0;  // after which acquired records go to somebody else
-  compact_vector<topic> responses{};
-  compact_vector<node_endpoint> node_endpoints{};
+  std::vector<topic> responses{};
+  std::vector<node_endpoint> node_endpoints{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -49,7 +49,7 @@ struct streams_group_describe_response {
     std::string name{};
     std::int32_t partitions = 0;
     std::int16_t replication_factor = 0;
-    compact_vector<key_value> topic_configs{};
+    std::vector<key_value> topic_configs{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -64,8 +64,8 @@ struct streams_group_describe_response {
     std::string subtopology_id{};
     std::vector<std::string> source_topics{};
     std::vector<std::string> repartition_sink_topics{};
-    compact_vector<topic_info> state_changelog_topics{};
-    compact_vector<topic_info> repartition_source_topics{};
+    std::vector<topic_info> state_changelog_topics{};
+    std::vector<topic_info> repartition_source_topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -79,7 +79,7 @@ struct streams_group_describe_response {
 
   struct topology_data {
     std::int32_t epoch = 0;
-    std::optional<compact_vector<subtopology>> subtopologies{};  // null: source topics are missing or do not fit
+    std::optional<std::vector<subtopology>> subtopologies{};  // null: source topics are missing or do not fit
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -124,9 +124,9 @@ struct streams_group_describe_response {
   };
 
   struct member_assignment {
-    compact_vector<task_ids> active_tasks{};
-    compact_vector<task_ids> standby_tasks{};
-    compact_vector<task_ids> warmup_tasks{};
+    std::vector<task_ids> active_tasks{};
+    std::vector<task_ids> standby_tasks{};
+    std::vector<task_ids> warmup_tasks{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -146,9 +146,9 @@ struct streams_group_describe_response {
     std::int32_t topology_epoch = 0;
     std::string process_id{};
     std::optional<endpoint> user_endpoint{};
-    compact_vector<key_value> client_tags{};
-    compact_vector<task_offset> task_offsets{};
-    compact_vector<task_offset> task_end_offsets{};
+    std::vector<key_value> client_tags{};
+    std::vector<task_offset> task_offsets{};
+    std::vector<task_offset> task_end_offsets{};
     member_assignment assignment{};
     member_assignment target_assignment{};
     bool is_classic = false;
@@ -195,7 +195,7 @@ struct streams_group_describe_response {
 
   struct described_subtopology {
     std::string subtopology_id{};
-    compact_vector<topology_node> nodes{};
+    std::vector<topology_node> nodes{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -216,8 +216,8 @@ struct streams_group_describe_response {
   };
 
   struct described_topology {
-    compact_vector<described_subtopology> subtopologies{};
-    compact_vector<global_store> global_stores{};
+    std::vector<described_subtopology> subtopologies{};
+    std::vector<global_store> global_stores{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -234,7 +234,7 @@ struct streams_group_describe_response {
     std::int32_t group_epoch = 0;
     std::int32_t assignment_epoch = 0;
     std::optional<topology_data> topology{};
-    compact_vector<member> members{};
+    std::vector<member> members{};
     std::int32_t authorized_operations = INT32_MIN;  // bits (KIP-430); INT32_MIN: not asked for
     std::optional<described_topology> topology_description{};
     std::int8_t topology_description_status = 0;  // 0 not asked for, 1 not stored, 2 error, 3 there
@@ -258,7 +258,7 @@ struct streams_group_describe_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<group> groups{};
+  std::vector<group> groups{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -36,8 +36,8 @@ struct create_topics_request {
     std::string name{};
     std::int32_t num_partitions = 0;      // -1: given by assignments, or by the broker (KIP-464)
     std::int16_t replication_factor = 0;  // -1: given by assignments, or by the broker (KIP-464)
-    compact_vector<replica_assignment> assignments{};
-    compact_vector<config> configs{};
+    std::vector<replica_assignment> assignments{};
+    std::vector<config> configs{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -49,7 +49,7 @@ struct create_topics_request {
     }
   };
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t timeout_ms = 60000;
   bool validate_only = false;  // check, create nothing
   tagged_fields unknown_tagged_fields{};
@@ -90,7 +90,7 @@ struct create_topics_response {
     std::int16_t topic_config_error_code = 0;  // why there are no configs (KIP-525)
     std::int32_t num_partitions = -1;          // -1: not known
     std::int16_t replication_factor = -1;      // -1: not known
-    std::optional<compact_vector<config>> configs = compact_vector<config>{};
+    std::optional<std::vector<config>> configs = std::vector<config>{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr bool has_tagged_fields = true;
@@ -107,7 +107,7 @@ struct create_topics_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -135,7 +135,7 @@ struct delete_topics_request {
     }
   };
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::vector<std::string> topic_names{};  // before 6
   std::int32_t timeout_ms = 0;             // how long to wait for the deletion to finish
   tagged_fields unknown_tagged_fields{};
@@ -167,7 +167,7 @@ struct delete_topics_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> responses{};
+  std::vector<topic> responses{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -195,7 +195,7 @@ struct create_partitions_request {
     std::string name{};
     std::int32_t count = 0;  // the new total
     // of the new partitions; null: by the broker
-    std::optional<compact_vector<assignment>> assignments = compact_vector<assignment>{};
+    std::optional<std::vector<assignment>> assignments = std::vector<assignment>{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -205,7 +205,7 @@ struct create_partitions_request {
     }
   };
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   std::int32_t timeout_ms = 0;
   bool validate_only = false;
   tagged_fields unknown_tagged_fields{};
@@ -235,7 +235,7 @@ struct create_partitions_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<result> results{};
+  std::vector<result> results{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -20,7 +20,7 @@ struct describe_producers_request {
   using response = describe_producers_response;
   using topic = topic_indexes;
 
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Topics", self.topics); }
@@ -53,7 +53,7 @@ struct describe_producers_response {
     std::int32_t partition_index = 0;
     std::int16_t error_code = 0;
     std::optional<std::string> error_message{};
-    compact_vector<producer> active_producers{};
+    std::vector<producer> active_producers{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -67,7 +67,7 @@ struct describe_producers_response {
   using topic = named_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -104,7 +104,7 @@ struct describe_transactions_response {
     std::int64_t transaction_start_time_ms = 0;  // -1: not started
     std::int64_t producer_id = 0;
     std::int16_t producer_epoch = 0;
-    compact_vector<topic_data> topics{};
+    std::vector<topic_data> topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -120,7 +120,7 @@ struct describe_transactions_response {
   };
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<transaction> transaction_states{};
+  std::vector<transaction> transaction_states{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -171,7 +171,7 @@ struct list_transactions_response {
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
   std::vector<std::string> unknown_state_filters{};  // of the request
-  compact_vector<transaction> transaction_states{};
+  std::vector<transaction> transaction_states{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "protocol/messages/parts.hpp"
 #include "protocol/schema.hpp"
@@ -14,7 +15,7 @@ namespace kafka::protocol {
 template <class Part>
 struct txn_offsets_topic {
   std::string name{};
-  array_of<Part> partitions{};
+  std::vector<Part> partitions{};
   uuid topic_id{};
   tagged_fields unknown_tagged_fields{};
 
@@ -89,7 +90,7 @@ struct add_partitions_to_txn_request {
     std::int64_t producer_id = 0;
     std::int16_t producer_epoch = 0;
     bool verify_only = false;  // ask whether they were added
-    compact_vector<topic> topics{};
+    std::vector<topic> topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -101,11 +102,11 @@ struct add_partitions_to_txn_request {
     }
   };
 
-  compact_vector<transaction> transactions{};
+  std::vector<transaction> transactions{};
   std::string v3_and_below_transactional_id{};
   std::int64_t v3_and_below_producer_id = 0;
   std::int16_t v3_and_below_producer_epoch = 0;
-  compact_vector<topic> v3_and_below_topics{};
+  std::vector<topic> v3_and_below_topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -134,7 +135,7 @@ struct add_partitions_to_txn_response {
 
   struct topic {
     std::string name{};
-    compact_vector<partition> results_by_partition{};
+    std::vector<partition> results_by_partition{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -145,7 +146,7 @@ struct add_partitions_to_txn_response {
 
   struct transaction {
     std::string transactional_id{};
-    compact_vector<topic> topic_results{};
+    std::vector<topic> topic_results{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -156,8 +157,8 @@ struct add_partitions_to_txn_response {
 
   std::int32_t throttle_time_ms = 0;
   std::int16_t error_code = 0;
-  compact_vector<transaction> results_by_transaction{};
-  compact_vector<topic> results_by_topic_v3_and_below{};
+  std::vector<transaction> results_by_transaction{};
+  std::vector<topic> results_by_topic_v3_and_below{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -236,7 +237,7 @@ struct txn_offset_commit_request {
   std::int32_t generation_id = -1;  // -1: not a member
   std::string member_id{};
   std::optional<std::string> group_instance_id{};
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -259,7 +260,7 @@ struct txn_offset_commit_response {
   using topic = txn_offsets_topic<partition>;
 
   std::int32_t throttle_time_ms = 0;
-  compact_vector<topic> topics{};
+  std::vector<topic> topics{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) {
@@ -322,7 +323,7 @@ struct write_txn_markers_request {
     std::int64_t producer_id = 0;
     std::int16_t producer_epoch = 0;
     bool transaction_result = false;  // true: commit
-    compact_vector<topic> topics{};
+    std::vector<topic> topics{};
     std::int32_t coordinator_epoch = 0;
     std::int8_t transaction_version = 0;  // 2: the epoch grew with the end of the transaction (KIP-1228)
     tagged_fields unknown_tagged_fields{};
@@ -337,7 +338,7 @@ struct write_txn_markers_request {
     }
   };
 
-  compact_vector<marker> markers{};
+  std::vector<marker> markers{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Markers", self.markers); }
@@ -352,7 +353,7 @@ struct write_txn_markers_response {
 
   struct marker {
     std::int64_t producer_id = 0;
-    compact_vector<topic> topics{};
+    std::vector<topic> topics{};
     tagged_fields unknown_tagged_fields{};
 
     static constexpr void fields(auto& self, auto& visit) {
@@ -361,7 +362,7 @@ struct write_txn_markers_response {
     }
   };
 
-  compact_vector<marker> markers{};
+  std::vector<marker> markers{};
   tagged_fields unknown_tagged_fields{};
 
   static constexpr void fields(auto& self, auto& visit) { visit("Markers", self.markers); }

@@ -124,7 +124,7 @@ TEST_CASE("a member joins when it is subscribed and polled, by an id of its own 
   REQUIRE(said.rebalance_timeout_ms == 300'000);
   REQUIRE(said.subscribed_topic_names == std::vector<std::string>{"t"});
   REQUIRE_FALSE(said.subscribed_topic_regex);
-  REQUIRE(said.topic_partitions == compact_vector<request::topic>{});
+  REQUIRE(said.topic_partitions == std::vector<request::topic>{});
   REQUIRE(group.self.generation() < 0);
   REQUIRE(group.self.member_id().empty());
   group.accept(3, partitions{0, 2});

@@ -38,7 +38,7 @@ class script {
   void expect_silence() { REQUIRE_FALSE(self.next_request(now)); }
   bool answer(const member_response& response) { return self.on_reply(response, {}, "b:1 (id 1)", now); }
   bool answer_join(broker_errc code, const std::string& id, const std::string& leader = "other",
-                   compact_vector<protocol::join_group_response::member> members = {}) {
+                   std::vector<protocol::join_group_response::member> members = {}) {
     protocol::join_group_response out;
     out.error_code = static_cast<std::int16_t>(code);
     out.member_id = id;
@@ -116,7 +116,7 @@ TEST_CASE("the leader divides what all members subscribe to, once it knows all t
   group.expect<join_group_request>();
   subscribed_member other;
   other.topics = {"t", "u"};
-  compact_vector<protocol::join_group_response::member> members(2);
+  std::vector<protocol::join_group_response::member> members(2);
   members[0].member_id = "me";
   members[0].metadata = subscription_bytes({.member_id = "me", .topics = {"t"}});
   members[1].member_id = "you";
@@ -142,7 +142,7 @@ TEST_CASE("a leader calls for another assignment when a topic grows") {
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
-  compact_vector<protocol::join_group_response::member> members(1);
+  std::vector<protocol::join_group_response::member> members(1);
   members[0].member_id = "me";
   members[0].metadata = subscription_bytes({.member_id = "me", .topics = {"t"}});
   group.answer_join(broker_errc::none, "me", "me", members);
@@ -183,7 +183,7 @@ struct racks_script : script {
     self.subscribe({"t"}, now);
     self.polled(now);
     const auto join = expect<join_group_request>();
-    compact_vector<protocol::join_group_response::member> members(2);
+    std::vector<protocol::join_group_response::member> members(2);
     members[0].member_id = "me";
     members[0].metadata = join.protocols.at(0).metadata;
     members[1].member_id = "you";
@@ -214,7 +214,7 @@ struct racks_script : script {
     return request && std::holds_alternative<join_group_request>(*request);
   }
 
-  compact_vector<protocol::join_group_response::member> joined;
+  std::vector<protocol::join_group_response::member> joined;
 };
 
 TEST_CASE("the leader's assignor hears in which racks members and replicas are") {
@@ -295,7 +295,7 @@ struct review_script : script {
   explicit review_script(bool came_back) : script(settings()) {
     self.subscribe({"t"}, now);
     self.polled(now);
-    compact_vector<protocol::join_group_response::member> members(2);
+    std::vector<protocol::join_group_response::member> members(2);
     members[0].member_id = "me";
     members[0].metadata = expect<join_group_request>().protocols.at(0).metadata;
     members[1].member_id = "you";
@@ -716,7 +716,7 @@ TEST_CASE("an assignor that gives a partition to two members ends the matter bef
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
-  compact_vector<protocol::join_group_response::member> members(2);
+  std::vector<protocol::join_group_response::member> members(2);
   members[0].member_id = "me";
   members[1].member_id = "you";
   for (auto& one : members) one.metadata = subscription_bytes({.member_id = one.member_id, .topics = {"t"}});

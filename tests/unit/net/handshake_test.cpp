@@ -31,7 +31,7 @@ error failure(const handshake::step& step) {
 }
 
 shared_bytes response(std::int16_t code, std::int16_t version,
-                      compact_vector<protocol::api_versions_response::api_version> keys = {}) {
+                      std::vector<protocol::api_versions_response::api_version> keys = {}) {
   protocol::api_versions_response out;
   out.error_code = code;
   out.api_keys = std::move(keys);

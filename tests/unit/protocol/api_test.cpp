@@ -9,7 +9,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-api_versions_response answer(compact_vector<api_versions_response::api_version> keys) {
+api_versions_response answer(std::vector<api_versions_response::api_version> keys) {
   api_versions_response out;
   out.api_keys = std::move(keys);
   return out;

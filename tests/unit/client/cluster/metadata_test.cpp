@@ -32,7 +32,7 @@ protocol::metadata_response::topic topic(const std::string& name, uuid id, std::
   return out;
 }
 
-reply answer(compact_vector<protocol::metadata_response::topic> topics) {
+reply answer(std::vector<protocol::metadata_response::topic> topics) {
   protocol::metadata_response response;
   response.controller_id = 3;
   auto& broker = response.brokers.emplace_back();
@@ -478,7 +478,7 @@ TEST_CASE("only topics that somebody waits for may be created by being asked for
     return std::pair(asked.allow_auto_topic_creation, names);
   };
   using asked = std::pair<bool, std::vector<std::string>>;
-  const auto tell = [&](compact_vector<protocol::metadata_response::topic> topics) {
+  const auto tell = [&](std::vector<protocol::metadata_response::topic> topics) {
     reply reported = answer(std::move(topics));
     (void)known.on_reply(reported, now);
   };

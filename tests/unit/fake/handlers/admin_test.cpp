@@ -206,7 +206,7 @@ TEST_CASE("FindCoordinator names a running node, one key at a time before versio
 }
 
 const protocol::describe_configs_response::config* find(
-    const compact_vector<protocol::describe_configs_response::config>& configs, std::string_view name) {
+    const std::vector<protocol::describe_configs_response::config>& configs, std::string_view name) {
   const auto found = std::find_if(configs.begin(), configs.end(), [&](auto& one) { return one.name == name; });
   return found == configs.end() ? nullptr : &*found;
 }

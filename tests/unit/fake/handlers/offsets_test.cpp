@@ -25,7 +25,7 @@ protocol::offset_fetch_response::group_partition fetch_offset(script& cluster, s
   request.require_stable = stable;
   const uuid id = cluster.core.state().find_topic("t")->id;
   if (version >= 8) {
-    request.groups = {{"g", std::nullopt, -1, compact_vector<protocol::offset_fetch_request::group_topic>{}, {}}};
+    request.groups = {{"g", std::nullopt, -1, std::vector<protocol::offset_fetch_request::group_topic>{}, {}}};
     request.groups[0].topics->push_back({"t", id, {0}, {}});
     if (all) request.groups[0].topics.reset();
     const auto answer = cluster.ask(cluster.connect(), request, version);
@@ -126,7 +126,7 @@ TEST_CASE("only the group's coordinator knows its offsets") {
 TEST_CASE("OffsetFetch by an unknown topic id says so") {
   script cluster;
   protocol::offset_fetch_request request;
-  request.groups = {{"g", std::nullopt, -1, compact_vector<protocol::offset_fetch_request::group_topic>{}, {}}};
+  request.groups = {{"g", std::nullopt, -1, std::vector<protocol::offset_fetch_request::group_topic>{}, {}}};
   request.groups[0].topics->push_back({"", uuid{{9}}, {0}, {}});
   const auto answer = cluster.ask(cluster.connect(), request, 10);
   CHECK(code_of(answer.groups.at(0).topics.at(0).partitions.at(0).error_code) == unknown_topic_id);
