@@ -7,6 +7,7 @@
 #include <memory>
 #include <type_traits>
 #include <utility>
+#include <variant>
 
 namespace kafka {
 
@@ -63,20 +64,22 @@ template <class Type, class... Types>
 
 template <class Type, class... Types>
 [[nodiscard]] Type* get_if(compact_variant<one_of<Types...>>* one) noexcept {
-  return holds<Type>(*one) ? static_cast<Type*>(one->storage()) : nullptr;
+  return one && holds<Type>(*one) ? static_cast<Type*>(one->storage()) : nullptr;
 }
 template <class Type, class... Types>
 [[nodiscard]] const Type* get_if(const compact_variant<one_of<Types...>>* one) noexcept {
-  return holds<Type>(*one) ? static_cast<const Type*>(one->storage()) : nullptr;
+  return one && holds<Type>(*one) ? static_cast<const Type*>(one->storage()) : nullptr;
 }
 
-/// The value, which must have this type.
+/// Throws std::bad_variant_access if the value has another type.
 template <class Type, class... Types>
-[[nodiscard]] Type& get(compact_variant<one_of<Types...>>& one) noexcept {
+[[nodiscard]] Type& get(compact_variant<one_of<Types...>>& one) {
+  if (!holds<Type>(one)) throw std::bad_variant_access();
   return *static_cast<Type*>(one.storage());
 }
 template <class Type, class... Types>
-[[nodiscard]] const Type& get(const compact_variant<one_of<Types...>>& one) noexcept {
+[[nodiscard]] const Type& get(const compact_variant<one_of<Types...>>& one) {
+  if (!holds<Type>(one)) throw std::bad_variant_access();
   return *static_cast<const Type*>(one.storage());
 }
 

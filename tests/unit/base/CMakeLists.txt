@@ -4,6 +4,7 @@ kafka_add_test(unit_base SOURCES
   backoff_test.cpp
   base64_test.cpp
   buffer_pool_test.cpp
+  compact_variant_test.cpp
   deadline_test.cpp
   iso_duration_test.cpp
   json_object_test.cpp
