@@ -56,6 +56,13 @@ class compact_variant<one_of<Types...>> {
   std::size_t index_;
 };
 
+/// Declare aliases of a compact_variant with this, which completes the class first. If an alias is declared before
+/// that, gcc 12 forgets that a struct with such a member provides storage for other types. It may then reorder a write
+/// to the whole struct with a write to the value.
+template <class Types>
+  requires(sizeof(compact_variant<Types>) > 0)
+using variant_of = compact_variant<Types>;
+
 template <class Type, class... Types>
 [[nodiscard]] bool holds(const compact_variant<one_of<Types...>>& one) noexcept {
   static_assert(compact_variant<one_of<Types...>>::template index_of<Type> < sizeof...(Types));

@@ -256,7 +256,7 @@ struct actions : network_actions {
 };
 
 /// Compiled in core_events.cpp.
-using any_event = compact_variant<event_types>;
+using any_event = variant_of<event_types>;
 
 /// The settings of a client, except those of its machines.
 struct core_config {

@@ -65,8 +65,8 @@ struct responses_of<one_of<Request...>> {
 using response_types = responses_of<request_types>::type;
 
 /// Compiled in wire.cpp.
-using any_request = compact_variant<request_types>;
-using any_response = compact_variant<response_types>;
+using any_request = variant_of<request_types>;
+using any_response = variant_of<response_types>;
 
 /// The machine that sent a request and gets its reply.
 enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin, attached };

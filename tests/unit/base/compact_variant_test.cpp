@@ -20,7 +20,7 @@ struct alignas(64) cache_line {
 
 /// Its use count shows how many copies are alive.
 using counted = std::shared_ptr<int>;
-using sample_variant = compact_variant<one_of<int, std::string, counted, cache_line>>;
+using sample_variant = variant_of<one_of<int, std::string, counted, cache_line>>;
 
 static_assert(alignof(sample_variant) == alignof(cache_line));
 static_assert(std::is_nothrow_move_constructible_v<sample_variant>);
