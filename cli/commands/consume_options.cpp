@@ -142,8 +142,8 @@ void declare_consume(command_set& program) {
   consume.add("-f,--format", options->format,
               "Output format (default: '%s\\n').\n"
               "Placeholders: %t topic, %p partition, %o offset, %T timestamp, %L local time, %k key, %s value, %K key "
-              "size, %S value size, %R value size as 4 big-endian bytes, %h headers, %% percent sign. The size of "
-              "null is -1.\n"
+              "size, %S value size, %R value size as 4 big-endian bytes, %h headers, %% percent sign. A null key or "
+              "value has size -1.\n"
               "Escapes: \\n, \\t, \\xNN.");
   consume.flag("--json", options->json,
                "Print one JSON object per record, with topic, partition, offset, timestamp, key, value and headers. "
@@ -159,7 +159,7 @@ void declare_consume(command_set& program) {
               "big-endian length. --grep searches the decoded text.");
   consume.add("--decode-keys-with", options->key_decoder, "Like --decode-with, but for keys");
   consume.flag("--raw", options->raw,
-               "Print to a terminal exactly as to a file. By default, terminal output shows control characters as "
+               "Print data unchanged, even to a terminal. By default, terminal output shows control characters as "
                "\\xNN and adds the local time after %T.");
   consume.runs(cli::consume, options, client_kind::consumer,
                [given](consume_options& read) { finish_consume(read, *given); });

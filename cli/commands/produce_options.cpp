@@ -135,7 +135,7 @@ void declare_produce(command_set& program) {
       .whole_from(0);
   produce.flag("-Z,--null", options->empty_is_null, "Send empty keys and values as null (tombstones)");
   produce.flag("--json", options->json,
-               "Read one JSON object per line, in the format of consume --json. The field value is required; key, "
+               "Read one JSON object per line, in the format of consume --json. The \"value\" field is required; key, "
                "headers, timestamp and partition are optional, and other fields are ignored. Write binary data as "
                "{\"base64\":\"...\"}.");
   produce.flag("--csv", options->csv,

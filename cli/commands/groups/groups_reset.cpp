@@ -295,8 +295,8 @@ void declare_targets(const command& reset, reset_words& given) {
   reset
       .add("--from-file", given.file,
            "Read the offsets from this file, or - for standard input. Each line is topic,partition,offset or "
-           "group,topic,partition,offset. The output of groups lag, offsets and reset-offsets also works, even if "
-           "it was saved from a spreadsheet. The offsets may come from a different group.")
+           "group,topic,partition,offset. You can also use the output of 'groups lag', 'groups reset-offsets' or "
+           "'offsets', even after saving it from a spreadsheet. The offsets may come from a different group.")
       .under(heading);
 }
 
