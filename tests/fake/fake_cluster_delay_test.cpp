@@ -107,10 +107,12 @@ TEST_CASE("with a delay, a client that does not read stops its own requests and 
   cluster.append("t", 0, {{.value = std::string(size, 'x')}});
   wire_connection slow(cluster.port(1));
   constexpr std::size_t count = 100;
-  for (std::size_t number = 0; number < count; ++number) slow.send(fetching(topic, 0, 0ms));
-  // Each of these round trips gives the link time to take more responses.
   wire_connection quick(cluster.port(1));
-  for (std::size_t number = 0; number < count; ++number) (void)quick.ask(protocol::metadata_request{});
+  for (std::size_t number = 0; number < count; ++number) {
+    slow.send(fetching(topic, 0, 0ms));
+    // Keeps the fetches apart. The cluster handles those that arrive together before it sends any response.
+    (void)quick.ask(protocol::metadata_request{});
+  }
   CHECK(cluster.requests().size() - count < count / 2);
   for (std::size_t number = 0; number < count; ++number) {
     REQUIRE(slow.take<protocol::fetch_response>().responses.at(0).partitions.at(0).records->size() > size);
