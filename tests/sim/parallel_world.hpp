@@ -95,6 +95,9 @@ class parallel_member {
     client::key_schedule::ticket ticket = 0;
     polled_record record;
     steady_time until{};
+    /// Its partition was lost meanwhile. No client can keep such a call from ending after those of the next owner, so
+    /// it counts like one in a member that was killed.
+    bool is_lost = false;
   };
   struct going {
     std::vector<topic_partition> partitions;
@@ -144,7 +147,7 @@ class parallel_member {
     for (int round = 0; round < 10; ++round) {
       std::erase_if(running_, [this](const running& one) {
         if (now() < one.until) return false;
-        judge_.handled(one.record.where, one.record.offset, one.record.number);
+        if (!one.is_lost) judge_.handled(one.record.where, one.record.offset, one.record.number);
         schedule_.finish(one.ticket);
         return true;
       });
@@ -217,6 +220,7 @@ class parallel_member {
       drop_tails(news.partitions);
       going_ = {std::move(news.partitions), now() + closing_time};
     } else {
+      lose_running(news.partitions);
       forget(news.partitions);
       client_.post(client::event::partitions_given_up{news.partitions, news.what == kind::revoking, {}, never});
     }
@@ -227,6 +231,9 @@ class parallel_member {
       const auto found = readings_.find(where);
       if (found != readings_.end() && found->second.is_open) schedule_.drop_tail(found->second.number, dropped);
     }
+  }
+  void lose_running(const std::vector<topic_partition>& which) {
+    for (running& one : running_) one.is_lost = one.is_lost || std::ranges::count(which, one.record.where) > 0;
   }
   void forget(const std::vector<topic_partition>& which) {
     std::vector<client::key_schedule::ticket> dropped;
@@ -277,7 +284,11 @@ class parallel_member {
   void give_up(bool may_store) {
     const std::vector<topic_partition> which = std::exchange(going_, std::nullopt)->partitions;
     client::event::partitions_given_up gone{which, true, {}, now() + config_.session_timeout / 2};
-    if (may_store) gone.last = commit_of(progress(which));
+    if (may_store) {
+      gone.last = commit_of(progress(which));
+    } else {
+      lose_running(which);
+    }
     forget(which);
     client_.post(std::move(gone));
   }
