@@ -53,9 +53,6 @@ class member final : public member_base {
   [[nodiscard]] const std::set<topic_partition>& assigned() const noexcept override { return owned_; }
   [[nodiscard]] std::int32_t generation() const noexcept override { return generation_; }
   [[nodiscard]] const std::string& member_id() const noexcept override { return member_id_; }
-  [[nodiscard]] bool needs_member_id() const noexcept override {
-    return state_ == state::joining && member_id_.empty() && !settings_.instance_id;
-  }
   [[nodiscard]] bool is_stable() const noexcept override { return state_ == state::stable; }
 
  private:

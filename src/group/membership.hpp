@@ -136,8 +136,6 @@ class membership {
   [[nodiscard]] virtual std::int32_t generation() const noexcept = 0;
   /// Empty while the member is in no group.
   [[nodiscard]] virtual const std::string& member_id() const noexcept = 0;
-  /// Whether the next request is a JoinGroup without a member id or an instance id.
-  [[nodiscard]] virtual bool needs_member_id() const noexcept { return false; }
   /// Whether the coordinator is expected to accept a commit with the current generation.
   [[nodiscard]] virtual bool is_stable() const noexcept = 0;
   /// Whether requests for stored offsets contain the member's id and epoch (KIP-848).

@@ -108,15 +108,15 @@ class distant_group : public cluster_fixture {
 
 // --- the first record
 
-TEST_CASE_METHOD(distant_group, "a member with committed offsets has its first record after at most ten round trips") {
+TEST_CASE_METHOD(distant_group, "a member with committed offsets has its first record after 8 to 11 round trips") {
   // With `latest`, the member also asks which partitions the group has read before it joins.
   config.offset_reset = GENERATE(offset_reset::earliest, offset_reset::latest);
   const std::int32_t coordinator = GENERATE(1, 2);
   CAPTURE(config.offset_reset, coordinator);
   cluster.state().set_coordinator("g", coordinator);
   commit_all();
-  const bool needs_no_new_connection = coordinator == 1 && config.offset_reset == offset_reset::earliest;
-  CHECK(round_trips_to_first_record() == (needs_no_new_connection ? 8 : 10));
+  const std::int64_t with_earliest = coordinator == 1 ? 8 : 10;
+  CHECK(round_trips_to_first_record() == (config.offset_reset == offset_reset::latest ? 11 : with_earliest));
 }
 
 TEST_CASE_METHOD(distant_group, "the first member of a new group has its first record after at most ten round trips") {

@@ -185,7 +185,6 @@ void router::finish(request_id id, reply&& done) {
   }
   if (sent.from == owner::group && link) {
     const auto& versions = link->versions;
-    done.requires_member_ids = versions.at_least(api_key::join_group, 4);
     done.consumer_groups =
         versions.feature_level("group.version") >= 1 && versions.at_least(api_key::consumer_group_heartbeat, 0);
   }

@@ -104,8 +104,6 @@ struct reply {
   bool second_transactions = false;
   /// For owner::group: the cluster supports groups whose coordinator computes the assignment (KIP-848).
   bool consumer_groups = false;
-  /// For owner::group: the first JoinGroup of a dynamic member only returns its member id (KIP-394).
-  bool requires_member_ids = false;
   error failure;
   /// For a failure: whether the broker may have acted on the request.
   write_outcome outcome = write_outcome::not_written;

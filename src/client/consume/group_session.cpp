@@ -159,15 +159,11 @@ bool group_session::waits_for_history() const {
   return needs_history() && !history_.is_known() && member_->generation() < 0 && !assignment_.is_leaving();
 }
 
-bool group_session::holds_member_back() const {
-  // A member that joins earlier could mistake the first offsets of a new group for older ones. Asking for its id does
-  // not make it a member yet.
-  return waits_for_history() && !(requires_member_ids_ && member_->needs_member_id());
-}
-
 void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   history_.update(offsets_, needs_history());
-  if (holds_member_back()) return;
+  // A member that joins earlier could mistake the first offsets of a new group for older ones. It must not even request
+  // its id, because a rebalance of the other members would then wait for it.
+  if (waits_for_history()) return;
   if (member_->is_leaving() && member_asks_.waits_for_others) {
     forget_member_request({client_errc::cancelled, "the member is leaving the group"}, now);
   }
@@ -234,7 +230,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
 }
 
 steady_time group_session::deadline() const {
-  const steady_time turn = holds_member_back() ? member_->expiry() : member_->deadline();
+  const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
   if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline()});
   // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
   return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});

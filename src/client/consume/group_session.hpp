@@ -130,8 +130,6 @@ class group_session {
   /// Whether the offsets committed before an assignment decide which of its partitions are new.
   [[nodiscard]] bool needs_history() const;
   [[nodiscard]] bool waits_for_history() const;
-  /// Whether the member's next request must wait for these offsets.
-  [[nodiscard]] bool holds_member_back() const;
   /// Whether partitions cannot be read yet, because the committed offsets are not known.
   [[nodiscard]] bool lacks_offsets() const { return lookups_.partitions_waiting() > 0 || waits_for_history(); }
   /// The state in which the group may hold back the member's request in flight for minutes; empty: in none.
@@ -167,8 +165,7 @@ class group_session {
   std::unique_ptr<group::membership> member_;
   group_protocol protocol_ = group_protocol::classic;
   bool protocol_chosen_ = false;
-  bool requires_member_ids_ = false;  // see reply::requires_member_ids
-  bool member_is_new_ = false;        // it does not have the subscription yet
+  bool member_is_new_ = false;  // it does not have the subscription yet
   /// `never` before the first poll.
   steady_time polled_at_ = never;
 

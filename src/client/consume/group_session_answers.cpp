@@ -47,7 +47,6 @@ std::vector<node> group_session::on_coordinator(const reply& answer, steady_time
     if (is_refusal) fail_waiting(why);
     return {};
   }
-  requires_member_ids_ = answer.requires_member_ids;
   // A JoinGroup may wait at the former coordinator for minutes, in vain.
   if (member_asks_.node != coordinator_.node_id()) {
     forget_member_request({client_errc::connection_lost, "the group's coordinator has changed"}, now);

@@ -10,6 +10,8 @@ namespace kafka::client {
 
 namespace {
 
+/// For a queue that is among the changed ones, although the strand has not been asked to look at them.
+constexpr steady_time not_yet_woken = never - steady_time::duration(1);
 constexpr std::size_t first_capacity = 16U << 10U;
 /// How much longer a batch may linger while its broker is busy: seven times as long, and at most this.
 constexpr auto busy_linger_max = std::chrono::milliseconds(35);
@@ -137,6 +139,11 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   const std::lock_guard lock(mutex_);
   batch->id = next_batch_++;
   live_batches_.insert(batch->id);
+  // A flush that covers this id must find the queue, even before this thread has announced it.
+  if (in.announced_for_ == never) {
+    in.announced_for_ = not_yet_woken;
+    changed_.push_back(&in);
+  }
   return batch;
 }
 

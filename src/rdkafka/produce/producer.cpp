@@ -307,6 +307,7 @@ void producer::start_flush(steady_time end) {
   const steady_time now = steady_clock::now();
   // Interceptors may rely on the threads that were announced to them.
   if (!is_intercepted_ && end > now && !is_over()) {
+    const calling_back marked(client_);  // log_cb may be called
     is_flushed_.store(true, std::memory_order_relaxed);
     if (engine_->running().run_here(hurry, is_over, std::min(end, now + flush_turn))) return;
   }
