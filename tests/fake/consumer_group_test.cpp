@@ -299,7 +299,7 @@ TEST_CASE_METHOD(group_fixture, "a commit callback that throws is told to the lo
   write(0, 2);
   REQUIRE(read({&reader}, 2).size() == 2);
   reader.commit_async(throwing);
-  const std::string line = "a commit callback threw: no room for the result";
+  const std::string line = "a commit callback threw an exception: no room for the result";
   REQUIRE(until({}, [&] { return reported() == std::vector{line}; }));
   write(2, 4);
   REQUIRE(read({&reader}, 2) == numbers(2, 4));

@@ -98,7 +98,7 @@ TEST_CASE("while a broker has requests enough batches go on filling, and leave w
     return fake_verdict{fake_verdict::kind::apply_then_delay, broker_errc::none, 20ms};
   });
   for (std::int32_t partition = 0; partition < 5; ++partition) {
-    self.send("t", "first", partition);
+    self.send("t", "first", partition, true);
     self.client.run_for(1ms);
   }
   self.client.run_for(5ms);  // each of them is in a request of its own
