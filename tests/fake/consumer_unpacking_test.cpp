@@ -222,7 +222,7 @@ TEST_CASE_METHOD(unpacking_fixture, "an executor that throws is told to the log,
   reader.assign({{"t", 0, position::oldest()}});
   REQUIRE(read(reader, 50) == range(0, 50));
   const std::lock_guard lock(mutex);
-  REQUIRE(reported.find("unpack_on threw: no room") != std::string::npos);
+  REQUIRE(reported.find("unpack_on threw an exception: no room") != std::string::npos);
 }
 
 TEST_CASE_METHOD(unpacking_fixture, "with four threads the order in partitions holds, through seeks and pauses") {
