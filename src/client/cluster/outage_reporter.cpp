@@ -14,9 +14,14 @@ constexpr std::chrono::milliseconds passing{1500};
 /// A new leader, or a new coordinator that loads its state, needs up to this time.
 constexpr std::chrono::milliseconds changing_hands{5000};
 
+/// Whether the problem lasts until the user acts.
+bool is_up_to_user(const error& why) noexcept {
+  return needs_help(why) || why == client_errc::authentication_failed;
+}
+
 std::chrono::milliseconds report_delay_for(outage::subject about, const error& why) noexcept {
   if (about == outage::subject::stalled) return {};
-  if (needs_help(why) || why == client_errc::authentication_failed) return {};
+  if (is_up_to_user(why)) return {};
   const bool changes_hands = why == broker_errc::leader_not_available || why == broker_errc::not_coordinator ||
                              why == broker_errc::coordinator_not_available ||
                              why == broker_errc::coordinator_load_in_progress;
@@ -99,7 +104,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
     const auto [known, is_new] = lasting_.try_emplace({about, what});
     entry& one = known->second;
     // A problem that was reported is reported again only for a new cause that the user must act on.
-    if (!is_new && one.reported && !(needs_help(why) && why.code() != one.why.code())) continue;
+    if (!is_new && one.reported && !(is_up_to_user(why) && why.code() != one.why.code())) continue;
     const steady_time due = now + report_delay_for(about, why);
     one = {std::move(why), one.reported ? due : std::min(one.report_at, due), false};
     report_at_ = std::min(report_at_, one.report_at);

@@ -198,11 +198,11 @@ TEST_CASE("what is not Kafka is named before anything is allocated for it") {
       {"-ERR unknown command\r\n", "Redis"},
       {"RFB 003.008\n", "(\"RFB "},
       {std::string("\xde\xad\xbe\xef garbage"), "de ad be ef"},
-      {int32(0), "a size of 0 bytes"},
-      {int32(-1), "a size of -1 bytes"},
-      {int32(3), "a size of 3 bytes"},
-      {int32(INT32_MAX), "a size of 2147483647 bytes"},
-      {int32((1 << 20) + 1), "a size of 1048577 bytes"},
+      {int32(0), "a response of 0 bytes"},
+      {int32(-1), "a response of -1 bytes"},
+      {int32(3), "a response of 3 bytes"},
+      {int32(INT32_MAX), "a response of 2147483647 bytes"},
+      {int32((1 << 20) + 1), "a response of 1048577 bytes"},
   };
   for (const example& each : examples) {
     for (const std::size_t portion : {std::size_t{1}, SIZE_MAX}) {

@@ -41,6 +41,19 @@ TEST_CASE("a problem counts as reported from its report until it ends") {
   CHECK_FALSE(watch.has_reported(subject::brokers));
 }
 
+TEST_CASE("an outage that was reported is reported once more when authentication turns out to be the cause") {
+  outage_reporter watch;
+  watch.observe(subject::brokers, error(client_errc::connection_lost), start);
+  REQUIRE(watch.take(start + 2s).size() == 1);
+  watch.observe(subject::brokers, error(client_errc::authentication_failed), start + 3s);
+  const std::vector<outage> again = watch.take(start + 3s);
+  REQUIRE(again.size() == 1);
+  CHECK(again[0].why == client_errc::authentication_failed);
+  watch.observe(subject::brokers, error(client_errc::connection_lost), start + 4s);
+  watch.observe(subject::brokers, error(client_errc::authentication_failed), start + 5s);
+  CHECK(watch.take(start + 1h).empty());
+}
+
 TEST_CASE("a problem that has already persisted is reported immediately") {
   outage_reporter watch;
   watch.observe(subject::group, error(client_errc::timed_out), start, true);

@@ -256,7 +256,7 @@ TEST_CASE("an unusable key fails with the reason, and never prompts on the termi
   CHECK_THAT(why_no_identity(given(locked)), Contains("the private key is encrypted: set THE PASSWORD"));
   CHECK_THAT(why_no_identity(given(locked, "wrong")), Contains("THE PASSWORD does not decrypt the private key"));
   CHECK_THAT(why_no_identity(given(made.chain_pem)), Contains("no private key was found"));
-  CHECK_THAT(why_no_identity(given(key)), Contains("a private key was found, but no certificate"));
+  CHECK_THAT(why_no_identity(given(key)), Contains("no certificate was found"));
   CHECK_THAT(why_no_identity(given(key + authority().chain_pem)),
              Contains("does not match the certificate \"CN=Test CA\""));
   CHECK_THAT(why_no_identity(given(jks({der(made.chain_pem)}, true))), Contains("keytool -importkeystore"));
