@@ -208,7 +208,7 @@ func parse(arguments []string) options {
 	flags.IntVar(&o.gogc, "gogc", 800, "how much garbage is collected at once")
 	flags.BoolVar(&o.withKeys, "keys", false, "records have keys, which choose their partitions")
 	flags.BoolVar(&o.firstAck, "first-ack", false, "tell of the first acknowledged record")
-	flags.StringVar(&o.group, "group", "", "consume as a member of this group; without: partitions by hand")
+	flags.StringVar(&o.group, "group", "", "consume as a member of this group; without it, partitions are assigned manually")
 	flags.StringVar(&o.shareGroup, "share-group", "", "consume as a member of this share group, and accept each record")
 	flags.IntVar(&o.partitions, "partitions", 1, "that the topic has")
 	flags.BoolVar(&o.pools, "pools", false, "reuse the memory of consumed records")
