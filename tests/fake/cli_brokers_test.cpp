@@ -105,13 +105,22 @@ struct with_logins : two_brokers {
 
 TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a group is not reported as an outage") {
   cluster.set_coordinator("g", 1);
-  cluster.control(api_key::fetch, [&](fake_request& one) {
+  // The connections that were opened since the password has changed; empty before that.
+  const auto reconnects = std::make_shared<std::optional<int>>();
+  cluster.control(api_key::fetch, [this, reconnects](fake_request& one) {
     cluster.set_password("alice", secret("two"));
+    *reconnects = reconnects->value_or(0);
+    return one.pass();
+  });
+  cluster.control(api_key::api_versions, [reconnects](fake_request& one) {
+    if (*reconnects) ++**reconnects;
     return one.pass();
   });
   const std::size_t logins = cluster.login_count();
-  cluster.control(api_key::sasl_authenticate,
-                  [&](fake_request& one) { return one.delay(std::chrono::milliseconds(900)); });
+  // The first new connection is rejected at once. The others keep the command waiting.
+  cluster.control(api_key::sasl_authenticate, [reconnects](fake_request& one) {
+    return reconnects->value_or(0) > 1 ? one.delay(std::chrono::milliseconds(900)) : one.pass();
+  });
   const captured_errors reported;
   run({"consume", "t", "-g", "g", "-X", "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=PLAIN", "-X",
        "sasl.username=alice", "-X", "sasl.password=one", "-X", "max.poll.interval.ms=2000"});
