@@ -4,7 +4,9 @@
 Doxygen's Markdown differs from the dialect that the pages are written in, so cmark-gfm renders them. Doxygen receives the
 headings, which it needs for navigation and search, and the C++, which it links to the API. The rest is included as HTML.
 """
+import base64
 import html
+import mimetypes
 import re
 import subprocess
 import textwrap
@@ -23,6 +25,11 @@ def plain_text(markup: str) -> str:
 
 def escaped(title: str) -> str:
     return re.sub(r'[\\@&$#<>%"]|--', r"\\\g<0>", title)
+
+
+def embedded(image: Path) -> str:
+    """The image as a data URL. Doxygen does not copy the files that included HTML refers to."""
+    return f"data:{mimetypes.guess_type(image.name)[0]};base64,{base64.b64encode(image.read_bytes()).decode()}"
 
 
 class Pages:
@@ -65,6 +72,7 @@ class Pages:
 
     def included_html(self, page: Path, markup: str) -> str:
         markup = re.sub(r'<a href="([^"]*)"', lambda link: f'<a href="{self.address(page, link[1])}"', markup)
+        markup = re.sub(r'<img src="([^":]*)"', lambda image: f'<img src="{embedded(page.parent / unquote(image[1]))}"', markup)
         # Long names may wrap after a dot or an underscore, so that the tables of settings fit on the page.
         markup = re.sub(r"<code>[\w.]{18,}</code>", lambda name: re.sub(r"[._]", r"\g<0><wbr>", name[0]), markup)
         markup = re.sub(r"</?t(head|body)>", "", markup)  # the theme would lay these out as two tables
