@@ -222,8 +222,9 @@ class NothingElse(Case):
                 self.assert_replaced(*fixed, self.opener(f"-fsanitize={sanitizer}"), copy)
 
     def test_no_search_path_has_an_empty_or_relative_entry(self):
-        clean = {"PATH": os.environ["PATH"], "LD_LIBRARY_PATH": "", "PKG_CONFIG_PATH": ""}
-        paths = self.output("bin/asio-kafka-run", "printenv", "LD_LIBRARY_PATH", "PKG_CONFIG_PATH", "LD_AUDIT", env=clean, cwd=BUILD)
+        clean = {"PATH": os.environ["PATH"], "LD_LIBRARY_PATH": "", "PKG_CONFIG_PATH": "", "LIBRARY_PATH": ""}
+        paths = self.output("bin/asio-kafka-run", "printenv", "LD_LIBRARY_PATH", "PKG_CONFIG_PATH", "LIBRARY_PATH", "LD_AUDIT",
+                            env=clean, cwd=BUILD)
         paths = paths.splitlines()
         for file in [*BUILD.glob("rdkafka/*.so"), *BUILD.glob("src/*.so"), *BUILD.glob("bin/kafka-*")]:
             paths += re.findall(r"\(R(?:UN)?PATH\).*\[(.*)\]", self.output("readelf", "--dynamic", file))
