@@ -280,7 +280,7 @@ class reading {
     // Without a reset policy the consumer stops there. The follower may have seen the new topic already, and would not
     // assign it again.
     if (follower_ && why == client_errc::topic_recreated) {
-      if (const auto where = why.partition()) from_.seek(*where, position::oldest());
+      if (const auto& where = why.partition()) from_.seek(*where, position::oldest());
       return;
     }
     // A group that the properties name is not needed for reading.
