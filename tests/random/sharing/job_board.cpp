@@ -150,7 +150,8 @@ void job_board::judge_lost(int number, const job& lost) {
   if (!is_calm_) return;
   // A member that ends releases the jobs that it has not begun, and each of them loses an attempt.
   const auto unseen = std::ranges::count_if(workers_, [&](const auto& one) {
-    return one.second.ended != never && one.second.ended >= std::max(lost.added, lost.seen);
+    const bool ends = one.second.stopped != never || one.second.ended != never;  // closing may still be in progress
+    return ends && one.second.ended >= std::max(lost.added, lost.seen);
   });
   if (!lost.is_given_up) {
     if (lost.attempt + unseen < rules_.attempts_max)
