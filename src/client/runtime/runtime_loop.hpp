@@ -52,7 +52,9 @@ class runtime_loop {
   void leave();
 
   std::function<bool()> is_quiet_;
-  boost::asio::io_context context_{1};
+  /// Engines rely on handlers running in the order of their posts, from whichever thread. With a concurrency hint of 1,
+  /// Asio would hold back the posts of a running handler, and those of other threads could overtake them.
+  boost::asio::io_context context_;
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{context_.get_executor()};
   std::atomic<bool> expecting_{false};
 

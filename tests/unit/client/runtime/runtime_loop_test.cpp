@@ -5,6 +5,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <future>
+#include <string>
 #include <thread>
 
 #include "support/catch.hpp"
@@ -46,6 +47,18 @@ class attended_loop {
   const bool quiet_;
   std::thread thread_{[this] { loop.run([this] { return quiet_; }); }};
 };
+
+TEST_CASE("a handler's post runs before a later post from another thread") {
+  runtime_loop loop;
+  std::string order;
+  boost::asio::post(loop.context(), [&] {
+    boost::asio::post(loop.context(), [&] { order += "first "; });
+    std::thread([&] { boost::asio::post(loop.context(), [&] { order += "second"; }); }).join();
+  });
+  loop.end();
+  loop.run([] { return false; });
+  CHECK(order == "first second");
+}
 
 TEST_CASE("a caller that comes back runs the loop itself, until it has its outcome") {
   attended_loop tested;
