@@ -1,21 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # A toolchain file: builds for 64-bit ARM with Debian's cross compiler, against the libraries that `scripts/setup --for arm64`
 # unpacks, and runs programs in qemu-user.
-set(CMAKE_SYSTEM_NAME Linux)
 set(CMAKE_SYSTEM_PROCESSOR aarch64)
-set(CMAKE_CXX_COMPILER aarch64-linux-gnu-g++)
-
-set(cache "$ENV{XDG_CACHE_HOME}")
-if(NOT cache)
-  set(cache "$ENV{HOME}/.cache")
-endif()
-set(CMAKE_SYSROOT "${cache}/asio-kafka/arm64")
-set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L "${CMAKE_SYSROOT}")
-
-set(CMAKE_FIND_ROOT_PATH_MODE_PROGRAM NEVER)
-set(CMAKE_FIND_ROOT_PATH_MODE_LIBRARY ONLY)
-set(CMAKE_FIND_ROOT_PATH_MODE_INCLUDE ONLY)
-set(CMAKE_FIND_ROOT_PATH_MODE_PACKAGE ONLY)
+set(kafka_target arm64)
+include("${CMAKE_CURRENT_LIST_DIR}/toolchains/debian.cmake")
 
 # cpack reads this file again. dpkg-shlibdeps looks there for the packages that ours need.
 set(CPACK_PROJECT_CONFIG_FILE "${CMAKE_CURRENT_LIST_FILE}")
