@@ -4,7 +4,8 @@ project(asio_kafka VERSION 0.4.0 DESCRIPTION "An Apache Kafka client for C++20 o
 
 # Newer compilers have warnings that nobody has seen yet. They must not keep users from building.
 set(KAFKA_KNOWN_COMPILER OFF)
-if(PROJECT_IS_TOP_LEVEL AND "${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^(GNU 12|Clang 19)[.]")
+if(PROJECT_IS_TOP_LEVEL AND
+   "${CMAKE_SYSTEM_NAME} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^Linux (GNU 12|Clang 19)[.]")
   set(KAFKA_KNOWN_COMPILER ON)
 endif()
 
@@ -22,6 +23,7 @@ option(KAFKA_CCACHE "Compile through ccache when it is found" ${PROJECT_IS_TOP_L
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake" "${CMAKE_CURRENT_SOURCE_DIR}/cmake/find")
 include(GNUInstallDirs)
+include(kafka_system)
 include(kafka_static)
 include(kafka_build)
 include(kafka_dependencies)

@@ -1,12 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The Conan 2 recipe. Boost, the codecs and OpenSSL are those of the system: the package requires no other Conan package."""
+"""The Conan 2 recipe. Boost, the codecs and OpenSSL come from the system on Linux, and from Conan packages elsewhere; the option
+system_libraries overrides that."""
 import re
 from pathlib import Path
 from typing import Any
 
 from conan import ConanFile
-from conan.tools.cmake import CMake, CMakeToolchain, cmake_layout
+from conan.errors import ConanInvalidConfiguration
+from conan.tools.cmake import CMake, CMakeDeps, CMakeToolchain, cmake_layout
 from conan.tools.files import copy
+
+# The package and target names under which cmake/kafka_dependencies.cmake looks for each codec.
+CODECS = {"zlib": ("ZLIB", "ZLIB::ZLIB"), "lz4": ("lz4", "LZ4::lz4"), "zstd": ("zstd", "zstd::libzstd"),
+          "snappy": ("Snappy", "Snappy::snappy")}
 
 
 class AsioKafka(ConanFile):
@@ -16,9 +22,8 @@ class AsioKafka(ConanFile):
     topics = ("kafka", "asio")
     package_type = "library"
     settings = "os", "arch", "compiler", "build_type"
-    options: Any = {"shared": [True, False], "fPIC": [True, False]}
+    options: Any = {"shared": [True, False], "fPIC": [True, False], "system_libraries": [True, False]}
     default_options = {"shared": False, "fPIC": True}
-    implements = ["auto_shared_fpic"]
     exports_sources = "CMakeLists.txt", "LICENSE", "cmake/*", "include/*", "src/*", "cli/text/boost_json.cpp"
 
     def set_version(self) -> None:
@@ -26,6 +31,27 @@ class AsioKafka(ConanFile):
         found = re.search(r"project\(asio_kafka VERSION ([\d.]+)", text)
         assert found is not None
         self.version = found[1]
+
+    def config_options(self) -> None:
+        self.options.system_libraries = self.settings.os == "Linux"
+        if self.settings.os == "Windows":
+            del self.options.fPIC
+
+    def configure(self) -> None:
+        if self.options.shared:
+            self.options.rm_safe("fPIC")
+
+    def validate(self) -> None:
+        if self.settings.os == "Windows" and self.options.shared:
+            raise ConanInvalidConfiguration("asio-kafka has only static libraries on Windows")
+
+    def requirements(self) -> None:
+        if self.options.system_libraries:
+            return
+        # Asio's types cross the library's ABI, so each version of Boost needs its own binary.
+        self.requires("boost/[>=1.81 <2]", transitive_headers=True, libs=False, package_id_mode="patch_mode")
+        for reference in ("openssl/[>=3 <5]", "zlib/[>=1.2.11 <2]", "lz4/[>=1.9 <2]", "zstd/[>=1.5 <2]", "snappy/[>=1.1.9 <2]"):
+            self.requires(reference)
 
     def layout(self) -> None:
         cmake_layout(self)
@@ -40,6 +66,15 @@ class AsioKafka(ConanFile):
         for switch in ("SNAPPY", "TLS"):
             toolchain.cache_variables[f"KAFKA_WITH_{switch}"] = "ON"
         toolchain.generate()
+        if not self.options.system_libraries:
+            # As find modules, which take precedence over those in cmake/find.
+            dependencies = CMakeDeps(self)
+            for name, (package, target) in CODECS.items():
+                dependencies.set_property(name, "cmake_find_mode", "module")
+                dependencies.set_property(name, "cmake_module_file_name", package)
+                dependencies.set_property(name, "cmake_module_target_name", target)
+            dependencies.set_property("openssl", "cmake_find_mode", "both")
+            dependencies.generate()
 
     def build(self) -> None:
         cmake = CMake(self)
@@ -51,16 +86,30 @@ class AsioKafka(ConanFile):
         copy(self, "LICENSE", self.source_folder, str(Path(self.package_folder, "licenses")))
 
     def package_info(self) -> None:
-        # find_package finds the installed CMake package, which checks the version of Boost; what follows is for others.
-        self.cpp_info.set_property("cmake_find_mode", "none")
         client = self.cpp_info.components["client"]
-        client.builddirs = ["lib/cmake/asio_kafka"]
+        client.set_property("cmake_target_name", "asio_kafka::client")
         client.set_property("pkg_config_name", "asio_kafka")
         client.libs = ["asio_kafka"]
-        client.system_libs = ["pthread"]
-        if not self.options.shared:
-            client.system_libs += ["z", "lz4", "zstd", "snappy", "ssl", "crypto"]
+        # The build has written what this compiler and system need into the pkg-config file.
+        words = Path(self.package_folder, "lib/pkgconfig/asio_kafka.pc").read_text(encoding="utf-8").split()
+        client.defines = [word[2:] for word in words if word.startswith("-D")]
+        client.cxxflags = [word for word in words if word.startswith("-f")]
+        client.system_libs = [word[2:] for word in words if word.startswith("-l") and word != "-lasio_kafka"]
+        if self.settings.os in ("Linux", "FreeBSD"):
+            client.system_libs.append("pthread")
+
+        if self.options.system_libraries:
+            # find_package finds the installed CMake package, which checks the version of Boost.
+            self.cpp_info.set_property("cmake_find_mode", "none")
+            client.builddirs = ["lib/cmake/asio_kafka"]
+            if not self.options.shared:
+                client.system_libs += ["z", "lz4", "zstd", "snappy", "ssl", "crypto"]
+        else:
+            self.cpp_info.set_property("cmake_file_name", "asio_kafka")
+            client.requires = ["boost::headers", "openssl::openssl", *(f"{name}::{name}" for name in CODECS)]
+
         fake = self.cpp_info.components["fake"]
+        fake.set_property("cmake_target_name", "asio_kafka::fake")
         fake.set_property("pkg_config_name", "asio_kafka_fake")
         fake.libs = ["asio_kafka_fake"]
         fake.requires = ["client"]

@@ -21,7 +21,7 @@ target_link_libraries(kafka_bench_parts PUBLIC asio_kafka_client PRIVATE kafka_b
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
   # CLI11 takes each source that includes it ten seconds. A local name may be another source's, too.
   set_target_properties(kafka_bench_parts PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
-    UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
 endif()
 
 add_executable(kafka-bench main.cpp)

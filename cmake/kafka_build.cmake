@@ -9,19 +9,20 @@ if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
   set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
   if(BUILD_SHARED_LIBS)
-    set(CMAKE_INSTALL_RPATH "$ORIGIN/../${CMAKE_INSTALL_LIBDIR}")
+    set(CMAKE_INSTALL_RPATH "${KAFKA_ORIGIN}/../${CMAKE_INSTALL_LIBDIR}")
   endif()
 endif()
 
 # True where our libraries are compiled as for a release. A project that includes them with neither a build type nor flags gets
 # them so, too: without optimization they are many times slower.
-set(KAFKA_OPTIMIZED $<CONFIG:Release>)
+# The build type Quick (cmake/targets.json) optimizes only the libraries.
+set(KAFKA_OPTIMIZED $<CONFIG:Release,Quick>)
 if(NOT multi_config AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
   set(KAFKA_OPTIMIZED 1)
   message(STATUS "asio-kafka: optimized, since CMAKE_BUILD_TYPE is empty")
 endif()
 
-if(KAFKA_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+if(KAFKA_CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER AND NOT CMAKE_HOST_WIN32)
   find_program(CCACHE_PROGRAM ccache)
   mark_as_advanced(CCACHE_PROGRAM)
   if(CCACHE_PROGRAM)
@@ -39,7 +40,8 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 
 # Optimization levels of a release build. With KAFKA_SMALL, everything is compiled for size instead.
-if(NOT KAFKA_SMALL)
+# MSVC keeps the level of the build type.
+if(NOT KAFKA_SMALL AND NOT MSVC)
   set(KAFKA_FAST_LEVEL -O2)  # what every record or request passes
   set(KAFKA_COLD_LEVEL -O1)  # what runs rarely, the embedded cluster and kafka-cli: it compiles more quickly than -Os
 endif()
@@ -67,7 +69,7 @@ endif()
 add_library(asio_kafka_internal INTERFACE)
 target_include_directories(asio_kafka_internal INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 target_compile_options(asio_kafka_internal INTERFACE
-  $<$<BOOL:${KAFKA_WERROR}>:-Werror>
+  $<$<BOOL:${KAFKA_WERROR}>:${KAFKA_WARNINGS_AS_ERRORS}>
   # gcc 12 warns of overlapping copies inside std::string that cannot happen (gcc bug 105651).
   $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_LESS:$<CXX_COMPILER_VERSION>,13>>:-Wno-restrict>
   # The archive is position independent too, so that both libraries share their objects; this gives back the inlining
@@ -91,7 +93,7 @@ function(kafka_compile_together target)
   endif()
   # A local name may be another source's, too.
   set_target_properties(${target} PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP
-    UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
+    UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
   target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)  # it takes such sources for headers
 endfunction()
 
@@ -103,6 +105,6 @@ function(kafka_precompile_headers target)
     target_precompile_headers(${target} PRIVATE <algorithm> <chrono> <cstdint> <functional> <map> <memory> <optional> <set>
       <string> <string_view> <unordered_map> <utility> <variant> <vector>)
     # clang forgets that the standard library's precompiled headers may use what they deprecate.
-    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
+    target_compile_options(${target} PRIVATE $<$<CXX_COMPILER_ID:Clang,AppleClang>:-Wno-deprecated-declarations>)
   endif()
 endfunction()

@@ -14,7 +14,7 @@ set(CPACK_VERBATIM_VARIABLES ON)
 find_program(DPKG_DEB dpkg-deb)
 mark_as_advanced(DPKG_DEB)
 set(CPACK_GENERATOR TGZ)
-if(DPKG_DEB)
+if(DPKG_DEB AND KAFKA_LINUX)
   list(APPEND CPACK_GENERATOR DEB)
 endif()
 

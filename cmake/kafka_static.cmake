@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # KAFKA_STATIC: the programs contain every library but glibc. glibc stays shared, because host names are looked up by its
-# plug-ins (NSS), which a program with a copy of its own cannot load reliably.
+# plug-ins (NSS), which a program with a copy of its own cannot load reliably. On macOS the system's libraries stay shared, too.
+# With musl, FreeBSD and MinGW, the programs are fully static.
 # KAFKA_SELF_CONTAINED: librdkafka.so.1 contains them, too. scripts/portable has static libraries that are fit for that.
 
 set(KAFKA_SMALL ${KAFKA_STATIC})
@@ -12,6 +13,9 @@ endif()
 if(KAFKA_STATIC)
   if(BUILD_SHARED_LIBS)
     message(FATAL_ERROR "asio-kafka: KAFKA_STATIC and BUILD_SHARED_LIBS exclude each other")
+  endif()
+  if(MSVC)
+    message(FATAL_ERROR "asio-kafka: KAFKA_STATIC is not available with MSVC: set CMAKE_MSVC_RUNTIME_LIBRARY and use static dependencies")
   endif()
   set(KAFKA_BOTH_LIBRARIES OFF)
   set(CMAKE_FIND_LIBRARY_SUFFIXES .a)
@@ -53,6 +57,16 @@ function(kafka_link_statically target)
     target_link_libraries(${target} PRIVATE asio_kafka_own_libraries)
     # librdkafka's callbacks may throw through OpenSSL, so its tables for unwinding stay.
     target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections,--as-needed,-z,defs,-z,relro,-z,now -s)
+    return()
+  endif()
+  if(APPLE)
+    target_link_options(${target} PRIVATE ${KAFKA_DROP_UNUSED} LINKER:-x)
+    return()
+  endif()
+  include(CheckCXXSymbolExists)
+  check_cxx_symbol_exists(__GLIBC__ features.h KAFKA_HAS_GLIBC)
+  if(NOT KAFKA_HAS_GLIBC)
+    target_link_options(${target} PRIVATE -static ${KAFKA_DROP_UNUSED} -s)
     return()
   endif()
   include(CheckCXXSourceCompiles)

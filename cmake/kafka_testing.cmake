@@ -7,32 +7,40 @@ find_package(Catch2 REQUIRED)
 include(Catch)
 
 # Warnings are for those who change the code, and they build the tests. Others would only wait for them: a fifteenth of the time.
-target_compile_options(asio_kafka_internal INTERFACE -Wall -Wextra -Wconversion -Wshadow -Wsign-conversion)
+target_compile_options(asio_kafka_internal INTERFACE ${KAFKA_WARNINGS})
+
+# Programs for another C library on the same processor need no emulator; their toolchain file names `env` as one.
+set(KAFKA_EMULATED OFF)
+if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR STREQUAL "env")
+  set(KAFKA_EMULATED ON)
+endif()
 
 file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/tests/source_folder.cpp" @ONLY CONTENT "#include \"support/source_folder.hpp\"
 std::string kafka::source_folder() {
   return \"@PROJECT_SOURCE_DIR@\";
 }
 ")
-add_library(kafka_test_main OBJECT "${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp"
+add_library(kafka_test_main OBJECT EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp"
   "${PROJECT_BINARY_DIR}/tests/source_folder.cpp")
 target_link_libraries(kafka_test_main PUBLIC asio_kafka_client Catch2::Catch2 asio_kafka_internal)
 target_include_directories(kafka_test_main PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-target_compile_definitions(kafka_test_main PUBLIC $<$<BOOL:${CMAKE_CROSSCOMPILING}>:KAFKA_TEST_EMULATED>)
+target_compile_definitions(kafka_test_main PUBLIC $<$<BOOL:${KAFKA_EMULATED}>:KAFKA_TEST_EMULATED>)
 set_target_properties(kafka_test_main PROPERTIES CXX_EXTENSIONS OFF)
 
 # Catch2's own code need not be fast, but its copies of inline functions may be linked: with -O0, simulations take twice as long.
 # For the same reason it is sanitized, too.
-set(catch_options $<IF:$<CONFIG:Release>,-O1,-O0>)
-set_source_files_properties("${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp" PROPERTIES COMPILE_OPTIONS "${catch_options}")
+if(NOT MSVC)
+  set(catch_options $<IF:$<CONFIG:Release>,-O1,-O0>)
+  set_source_files_properties("${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp" PROPERTIES COMPILE_OPTIONS "${catch_options}")
 
-# Tests are compiled once and run for a moment: without what -O3 adds they take a third less time in all.
-set(kafka_test_options $<$<CONFIG:Release>:-O1>)
+  # Tests are compiled once and run for a moment: without what -O3 adds they take a third less time in all.
+  set(kafka_test_options $<$<CONFIG:Release>:-O1>)
+endif()
 
 if(KAFKA_PCH)
   # Catch2 and what nearly every test includes; all test programs share the one precompiled header.
   file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/tests/precompiled.cpp" CONTENT "")
-  add_library(kafka_test_pch OBJECT "${PROJECT_BINARY_DIR}/tests/precompiled.cpp")
+  add_library(kafka_test_pch OBJECT EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/tests/precompiled.cpp")
   target_link_libraries(kafka_test_pch PRIVATE kafka_test_main)
   target_compile_options(kafka_test_pch PRIVATE ${kafka_test_options})
   set_target_properties(kafka_test_pch PROPERTIES CXX_EXTENSIONS OFF)
@@ -45,12 +53,12 @@ endif()
 find_program(KAFKA_MOLD mold)
 mark_as_advanced(KAFKA_MOLD)
 set(kafka_fast_linker "")
-if(KAFKA_MOLD AND CMAKE_CROSSCOMPILING)
+if(KAFKA_MOLD AND KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING)
+  set(kafka_fast_linker -fuse-ld=mold)
+elseif(KAFKA_MOLD AND KAFKA_LINUX AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A cross compiler looks for ld.mold among its own programs only. In this folder, mold is called ld.
   cmake_path(GET KAFKA_MOLD PARENT_PATH mold_folder)
   set(kafka_fast_linker "-B${mold_folder}/../libexec/mold")
-elseif(KAFKA_MOLD)
-  set(kafka_fast_linker -fuse-ld=mold)
 endif()
 
 # TOGETHER compiles six sources at a time as one (CMake's unity build). That is for tests that drive the whole client: what they
@@ -73,12 +81,12 @@ function(kafka_add_test name)
   endif()
   target_compile_definitions(${name} PRIVATE ${arg_DEFINITIONS})
   # A local name may be another source's, too.
-  set_target_properties(${name} PROPERTIES UNITY_BUILD_CODE_BEFORE_INCLUDE "#pragma GCC diagnostic ignored \"-Wshadow\"")
+  set_target_properties(${name} PROPERTIES UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
   target_link_options(${name} PRIVATE ${kafka_fast_linker})
   if(KAFKA_PCH)
     target_precompile_headers(${name} REUSE_FROM kafka_test_pch)
   endif()
-  if(CMAKE_CROSSCOMPILING)
+  if(KAFKA_EMULATED)
     # The emulator translates the program again in each process, which takes longer than most test cases: one process for all.
     add_test(NAME ${name} COMMAND ${name})
     set_tests_properties(${name} PROPERTIES LABELS "${arg_LABELS}" TIMEOUT 1800)

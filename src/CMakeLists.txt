@@ -15,7 +15,7 @@ function(kafka_library name output)
     SOVERSION ${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}  # before 1.0 a minor version may change the ABI
     POSITION_INDEPENDENT_CODE ON
     DEFINE_SYMBOL ""  # the same commands for a static and a shared library, so that ccache knows them again
-    INSTALL_RPATH "$ORIGIN"
+    INSTALL_RPATH "${KAFKA_ORIGIN}"
     # To change the search path when it installs, CMake would pad it with empty entries, which mean the current folder.
     BUILD_WITH_INSTALL_RPATH ON
     INSTALL_RPATH_USE_LINK_PATH ON
@@ -26,13 +26,17 @@ function(kafka_library name output)
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_include_directories(${name} PUBLIC
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-  target_link_libraries(${name} PUBLIC Boost::headers Threads::Threads)
+  target_link_libraries(${name} PUBLIC Boost::headers Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
+  target_compile_definitions(${name} PUBLIC ${KAFKA_PUBLIC_DEFINITIONS})
+  if(KAFKA_PUBLIC_OPTIONS)
+    target_compile_options(${name} PUBLIC "$<$<COMPILE_LANGUAGE:CXX>:${KAFKA_PUBLIC_OPTIONS}>")
+  endif()
   target_link_libraries(${name} PRIVATE $<BUILD_INTERFACE:asio_kafka_internal>)
   # The linker leaves out functions that nothing calls: here, and in users' programs with -Wl,--gc-sections.
-  target_compile_options(${name} PRIVATE -ffunction-sections -fdata-sections)
+  target_compile_options(${name} PRIVATE ${KAFKA_SEPARATE_SECTIONS})
   get_target_property(type ${name} TYPE)
-  if(type STREQUAL "SHARED_LIBRARY" AND NOT APPLE)
-    target_link_options(${name} PRIVATE LINKER:--gc-sections LINKER:--exclude-libs,ALL)
+  if(type STREQUAL "SHARED_LIBRARY")
+    target_link_options(${name} PRIVATE ${KAFKA_DROP_UNUSED} ${KAFKA_HIDE_ARCHIVES})
   endif()
 endfunction()
 
@@ -42,6 +46,9 @@ function(kafka_link_shared_libraries_into folder)
     file(MAKE_DIRECTORY "${folder}")
     foreach(library IN ITEMS asio_kafka asio_kafka_fake)
       set(name "lib${library}.so.${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}")
+      if(APPLE)
+        set(name "lib${library}.${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}.dylib")
+      endif()
       file(CREATE_LINK "${PROJECT_BINARY_DIR}/src/${name}" "${folder}/${name}" SYMBOLIC)
     endforeach()
   endif()
@@ -130,6 +137,8 @@ if(KAFKA_SELF_CONTAINED)
 endif()
 
 option(KAFKA_BUILD_RDKAFKA "Build librdkafka.so.1, for programs written for librdkafka" ${PROJECT_IS_TOP_LEVEL})
-if(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_SMALL)
+if(KAFKA_BUILD_RDKAFKA AND WIN32)
+  message(STATUS "asio-kafka: librdkafka off (not available on Windows)")
+elseif(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_SMALL)
   add_subdirectory(rdkafka)
 endif()

@@ -8,13 +8,27 @@ endif()
 if(KAFKA_SANITIZE MATCHES "thread")  # in what has one thread there is nothing to find
   set(folders support unit/base unit/client fake random rdkafka)
 endif()
-if(CMAKE_CROSSCOMPILING)  # what needs no program of the target but the test itself
-  set(folders support ${unit_folders} sim)
-  include(tools/wire_roundtrip.cmake)  # for the golden tests
-  if(TARGET kafka-cli)
-    add_test(NAME kafka-cli/demo COMMAND kafka-cli demo)
+
+# The other suites need Linux, and programs such as Java and kcat beside the tests.
+set(suites "")
+if(KAFKA_EMULATED OR WIN32)
+  set(suites unit sim targets)
+elseif(CMAKE_CROSSCOMPILING OR NOT KAFKA_LINUX)
+  set(suites unit sim fake targets)
+endif()
+set(KAFKA_TEST_SUITES "${suites}" CACHE STRING "Build only these of the suites unit, sim, fake and targets")
+mark_as_advanced(KAFKA_TEST_SUITES)
+if(KAFKA_TEST_SUITES)
+  set(folders ${KAFKA_TEST_SUITES})
+  if("unit" IN_LIST folders)
+    list(PREPEND folders ${unit_folders})
+    include(tools/wire_roundtrip.cmake)  # for the golden tests
+  endif()
+  if(NOT folders STREQUAL "targets")
+    list(PREPEND folders support)
   endif()
 endif()
+
 foreach(folder IN LISTS folders)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

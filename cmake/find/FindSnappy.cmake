@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds Snappy where no CMake package of its own is installed; gives Snappy::snappy, Snappy_FOUND and Snappy_VERSION.
+include("${CMAKE_CURRENT_LIST_DIR}/kafka_vcpkg.cmake")
+kafka_return_if_vcpkg_has(Snappy Snappy::snappy)
+
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(PC_Snappy QUIET snappy)

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds lz4 where no CMake package of its own is installed; gives LZ4::lz4, lz4_FOUND and lz4_VERSION.
+include("${CMAKE_CURRENT_LIST_DIR}/kafka_vcpkg.cmake")
+kafka_return_if_vcpkg_has(lz4 LZ4::lz4 lz4::lz4)
+
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(PC_lz4 QUIET liblz4)

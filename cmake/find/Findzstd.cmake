@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds zstd where no CMake package of its own is installed; gives zstd::libzstd, zstd_FOUND and zstd_VERSION.
+include("${CMAKE_CURRENT_LIST_DIR}/kafka_vcpkg.cmake")
+kafka_return_if_vcpkg_has(zstd zstd::libzstd zstd::libzstd_static zstd::libzstd_shared)
+
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(PC_zstd QUIET libzstd)

@@ -66,7 +66,11 @@ set_target_properties(asio_kafka_rdkafka PROPERTIES
   SOVERSION 1  # of librdkafka, since its first version
   LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")
 target_include_directories(asio_kafka_rdkafka SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
-if(NOT APPLE)
+if(APPLE)
+  # A dylib binds its own symbols to itself without being asked.
+  target_link_options(asio_kafka_rdkafka PRIVATE "LINKER:-exported_symbols_list,${CMAKE_CURRENT_SOURCE_DIR}/exports.list")
+  set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.list")
+else()
   target_link_options(asio_kafka_rdkafka PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map" LINKER:-Bsymbolic LINKER:-z,nodelete)
   set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
 endif()
@@ -77,7 +81,7 @@ target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
 kafka_compile_together(asio_kafka_rdkafka)
 
 if(BUILD_SHARED_LIBS)
-  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "$ORIGIN/..")
+  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "${KAFKA_ORIGIN}/..")
   kafka_link_shared_libraries_into("${CMAKE_BINARY_DIR}")
 else()
   set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "")

@@ -1,4 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
+include(public_headers.cmake)
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME package/the_demo_says_what_to_install COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/demo_test.py")
+set_tests_properties(package/the_demo_says_what_to_install PROPERTIES LABELS package TIMEOUT 300)
+
+file(READ "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json" port)
+string(JSON port_version GET "${port}" version)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json")
+add_test(NAME package/the_vcpkg_port_has_the_version_of_the_project COMMAND test "${port_version}" = "${PROJECT_VERSION}")
+set_tests_properties(package/the_vcpkg_port_has_the_version_of_the_project PROPERTIES LABELS package)
+
 # What `cmake --install` gives is used as a user would.
 if(NOT KAFKA_INSTALL OR NOT TARGET asio_kafka_fake)
   return()

@@ -7,7 +7,7 @@ add_library(kafka_message_json STATIC
 target_link_libraries(kafka_message_json PUBLIC asio_kafka_client asio_kafka_internal)
 target_include_directories(kafka_message_json PUBLIC "${PROJECT_SOURCE_DIR}/tests")
 set_target_properties(kafka_message_json PROPERTIES CXX_EXTENSIONS OFF)
-if(CMAKE_CROSSCOMPILING)
+if(KAFKA_TEST_SUITES)
   return()
 endif()
 

@@ -1,0 +1,39 @@
+# SPDX-License-Identifier: Apache-2.0
+# A quick check that the public headers compile with libc++ and with MinGW. `scripts/test --on TARGET` checks everything else.
+file(GLOB headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/kafka/*.hpp")
+set(ours "")
+set(others "")
+foreach(header IN LISTS headers)
+  string(APPEND ours "#include <${header}>\n")
+  file(STRINGS "${PROJECT_SOURCE_DIR}/include/${header}" lines REGEX "^#include <(boost/.*|[a-z_]+)>")
+  list(APPEND others ${lines})
+endforeach()
+list(REMOVE_DUPLICATES others)
+list(JOIN others "\n" others)
+
+# Boost gets a folder of its own, because MinGW must not see the other headers of this system.
+get_target_property(boost_folders Boost::headers INTERFACE_INCLUDE_DIRECTORIES)
+list(GET boost_folders 0 boost_folder)
+file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/only_boost")
+file(CREATE_LINK "${boost_folder}/boost" "${CMAKE_CURRENT_BINARY_DIR}/only_boost/boost" SYMBOLIC)
+
+# compiles(NAME SOURCE_TEXT COMPILER OPTION...)
+function(compiles name text)
+  file(CONFIGURE OUTPUT ${name}.cpp CONTENT "${text}" @ONLY)
+  add_test(NAME package/${name} COMMAND ${ARGN} -std=c++20 -fsyntax-only ${KAFKA_WARNINGS} -Werror "-I${PROJECT_SOURCE_DIR}/include"
+    -isystem "${CMAKE_CURRENT_BINARY_DIR}/only_boost" "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
+  set_tests_properties(package/${name} PROPERTIES LABELS package TIMEOUT 300)
+endfunction()
+
+compiles(the_public_headers_compile_with_libcxx "${ours}" clang++-19 -stdlib=libc++ -fexperimental-library)
+
+# Asio requires <winsock2.h> before <windows.h>. MinGW's standard library removes the macros min and max, but Microsoft's does not,
+# so they are defined again after it.
+compiles(the_public_headers_compile_after_windows_h "#include <winsock2.h>
+#include <windows.h>
+${others}
+#undef min
+#undef max
+#define min(a, b) min_is_a_macro_on_windows
+#define max(a, b) max_is_a_macro_on_windows
+${ours}" x86_64-w64-mingw32-g++-posix -D_WIN32_WINNT=0x0A00 -DBOOST_ASIO_HAS_PTHREADS=1)
