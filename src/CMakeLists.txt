@@ -62,7 +62,7 @@ function(kafka_link_inside target)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:${inside}>)
 endfunction()
 
-set(kafka_floors base protocol net group client)
+set(kafka_floors system base protocol net group client)
 
 # The client has two parts: what every record or request passes is compiled for speed, the rest to be quick to build.
 foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold)
@@ -124,7 +124,7 @@ if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
 endif()
 
 if(KAFKA_SELF_CONTAINED)
-  add_library(asio_kafka_own_libraries OBJECT base/own_unwinder.cpp net/tls/own_openssl.cpp)
+  add_library(asio_kafka_own_libraries OBJECT system/own_unwinder.cpp net/tls/own_openssl.cpp)
   kafka_library(asio_kafka_own_libraries asio_kafka_own_libraries)
   target_link_libraries(asio_kafka_own_libraries PRIVATE OpenSSL::Crypto)
 endif()

@@ -9,9 +9,10 @@
 #include <vector>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/secret.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The type of resource that an ACL applies to. The values of these four enumerations match Kafka's.
@@ -149,4 +150,4 @@ struct user_result {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
@@ -20,7 +21,7 @@ class acquired_queue;
 class dead_letter;
 }  // namespace kafka::client
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// How a record of a share group is acknowledged. The values match Kafka's.
@@ -162,4 +163,4 @@ struct share_metrics {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

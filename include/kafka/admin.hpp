@@ -19,6 +19,7 @@
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group_admin.hpp>
+#include <kafka/language.hpp>
 #include <kafka/quota_admin.hpp>
 #include <kafka/transaction_admin.hpp>
 #include <kafka/types.hpp>
@@ -27,7 +28,7 @@ namespace kafka::client {
 class admin_engine;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// One partition as the cluster describes it.
@@ -347,4 +348,4 @@ class admin {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -14,6 +14,7 @@
 #include <kafka/config_admin.hpp>
 #include <kafka/consumer.hpp>
 #include <kafka/group_admin.hpp>
+#include <kafka/language.hpp>
 #include <kafka/quota_admin.hpp>
 #include <kafka/transaction_admin.hpp>
 #include <kafka/types.hpp>
@@ -22,7 +23,7 @@ namespace kafka::client {
 class admin_operation;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 struct cluster_description;
@@ -107,4 +108,4 @@ struct admin_calls {
 
 }  // namespace client
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -6,7 +6,7 @@
 
 #include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The requests of the Kafka protocol that this library supports, by the number in the request header.
@@ -79,4 +79,4 @@ enum class api_key : std::int16_t {
 [[nodiscard]] std::string_view to_string(api_key key) noexcept;
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

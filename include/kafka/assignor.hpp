@@ -9,9 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// How a group moves from one assignment to the next (KIP-429).
@@ -132,4 +133,4 @@ class assignor {
 [[nodiscard]] std::shared_ptr<assignor> make_assignor(std::string_view name);
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

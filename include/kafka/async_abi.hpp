@@ -13,7 +13,9 @@
 // KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as 1 or as nothing, otherwise "".
 #define KAFKA_ABI_IF(macro, text) KAFKA_ABI_CHOOSE(macro, text)
 #define KAFKA_ABI_CHOOSE(value, text) KAFKA_ABI_SECOND(KAFKA_ABI_COMMA_##value text, "", )
-#define KAFKA_ABI_SECOND(...) KAFKA_ABI_SECOND_OF(__VA_ARGS__)
+// MSVC's traditional preprocessor splits __VA_ARGS__ into arguments only when it scans them again.
+#define KAFKA_ABI_SECOND(...) KAFKA_ABI_RESCAN(KAFKA_ABI_SECOND_OF(__VA_ARGS__))
+#define KAFKA_ABI_RESCAN(text) text
 #define KAFKA_ABI_SECOND_OF(first, second, ...) second
 #define KAFKA_ABI_COMMA_ ,
 #define KAFKA_ABI_COMMA_1 ,
@@ -21,11 +23,21 @@
 #if defined(BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE) && BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE != 2
 #define KAFKA_ABI_CACHE_SIZE 1
 #endif
+// With MinGW, the order of includes decides which threads Asio uses, unless this macro is defined.
+#if defined(_WIN32) && defined(BOOST_ASIO_HAS_PTHREADS)
+#define KAFKA_ABI_PTHREADS 1
+#endif
+#if defined(_WIN32) && !defined(BOOST_ASIO_HAS_IOCP)
+#define KAFKA_ABI_NO_IOCP 1
+#endif
+#if (defined(__APPLE__) || defined(__FreeBSD__)) && !defined(BOOST_ASIO_HAS_KQUEUE)
+#define KAFKA_ABI_NO_KQUEUE 1
+#endif
 
 /// The settings that change the layout of Asio's objects, or how the application and the library find each other's
 /// objects. The C++ standard and BOOST_ASIO_NO_DEPRECATED affect neither.
 // clang-format off
-#define KAFKA_SAME_ASIO [[gnu::abi_tag("needs_asio_kafka_built_with_boost_" BOOST_LIB_VERSION \
+#define KAFKA_ABI_SETTINGS "needs_asio_kafka_built_with_boost_" BOOST_LIB_VERSION \
   KAFKA_ABI_IF(BOOST_ASIO_NO_TYPEID, "_without_rtti") \
   KAFKA_ABI_IF(_GLIBCXX_DEBUG, "_GLIBCXX_DEBUG") \
   KAFKA_ABI_IF(BOOST_ASIO_DISABLE_THREADS, "_BOOST_ASIO_DISABLE_THREADS") \
@@ -36,5 +48,16 @@
   KAFKA_ABI_IF(BOOST_ASIO_ENABLE_BUFFER_DEBUGGING, "_BOOST_ASIO_ENABLE_BUFFER_DEBUGGING") \
   KAFKA_ABI_IF(BOOST_ASIO_ENABLE_HANDLER_TRACKING, "_BOOST_ASIO_ENABLE_HANDLER_TRACKING") \
   KAFKA_ABI_IF(BOOST_ASIO_DISABLE_SMALL_BLOCK_RECYCLING, "_BOOST_ASIO_DISABLE_SMALL_BLOCK_RECYCLING") \
-  KAFKA_ABI_IF(KAFKA_ABI_CACHE_SIZE, "_BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE"))]]
+  KAFKA_ABI_IF(KAFKA_ABI_CACHE_SIZE, "_BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE") \
+  KAFKA_ABI_IF(KAFKA_ABI_PTHREADS, "_BOOST_ASIO_HAS_PTHREADS") \
+  KAFKA_ABI_IF(KAFKA_ABI_NO_IOCP, "_BOOST_ASIO_DISABLE_IOCP") \
+  KAFKA_ABI_IF(KAFKA_ABI_NO_KQUEUE, "_BOOST_ASIO_DISABLE_KQUEUE")
 // clang-format on
+
+// Microsoft's ABI has no tags. Instead, its linker compares this text between all objects.
+#ifdef _MSC_VER
+#pragma detect_mismatch("asio_kafka", KAFKA_ABI_SETTINGS)
+#define KAFKA_SAME_ASIO
+#else
+#define KAFKA_SAME_ASIO [[gnu::abi_tag(KAFKA_ABI_SETTINGS)]]
+#endif

@@ -19,12 +19,13 @@
 #include <kafka/async_abi.hpp>
 #include <kafka/async_producer.hpp>
 #include <kafka/config.hpp>
+#include <kafka/language.hpp>
 
 namespace kafka::client {
 class admin_engine;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
 /// Adapts the user's handler for one result type to a handler for any result type.
@@ -339,4 +340,4 @@ class admin {
 };
 
 }  // namespace kafka::async
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -23,13 +23,14 @@
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
+#include <kafka/language.hpp>
 #include <kafka/record.hpp>
 
 namespace kafka::client {
 class consumer_engine;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
 /// The types that async_commit can commit. Any other type in that position is a completion token.
@@ -101,11 +102,11 @@ class consumer {
   /// themselves, such as brokers that do not respond: once for as long as they last.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_poll(Token&& token = {}) {
-    return poll(std::chrono::milliseconds::max(), nullptr, std::forward<Token>(token));
+    return poll((std::chrono::milliseconds::max)(), nullptr, std::forward<Token>(token));
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(error& failure, Token&& token = {}) {
-    return poll(std::chrono::milliseconds::max(), &failure, std::forward<Token>(token));
+    return poll((std::chrono::milliseconds::max)(), &failure, std::forward<Token>(token));
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(std::chrono::milliseconds timeout, Token&& token = {}) {
@@ -311,4 +312,4 @@ class consumer {
 };
 
 }  // namespace kafka::async
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

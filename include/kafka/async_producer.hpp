@@ -31,7 +31,7 @@ class producer_engine;
 class share_engine;
 }  // namespace kafka::client
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 /// Common to all operations here:
 /// - After its own arguments, an operation takes these optional ones: a timeout, if it has one; a `kafka::error&`,
 ///   which receives the full error with its cause and must live until completion; and a completion token, by default
@@ -307,4 +307,4 @@ class producer {
 };
 
 }  // namespace kafka::async
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -14,9 +14,10 @@
 
 #include <kafka/acquired_records.hpp>
 #include <kafka/async_producer.hpp>
+#include <kafka/language.hpp>
 #include <kafka/share_consumer.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
 /// The asynchronous version of kafka::share_consumer. The executor sends acknowledgements and renews locks, so a
@@ -61,7 +62,7 @@ class share_consumer {
   /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
   /// acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next one.
   template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(std::chrono::milliseconds timeout = std::chrono::milliseconds::max(), Token&& token = {}) {
+  auto async_poll(std::chrono::milliseconds timeout = (std::chrono::milliseconds::max)(), Token&& token = {}) {
     return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);
   }
   template <class Token = boost::asio::use_awaitable_t<>>
@@ -70,7 +71,7 @@ class share_consumer {
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_poll(Next&& next, Rest&&... rest) {
-    return async_poll(std::chrono::milliseconds::max(), std::forward<Next>(next), std::forward<Rest>(rest)...);
+    return async_poll((std::chrono::milliseconds::max)(), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
   /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for acknowledgements, retries
@@ -146,4 +147,4 @@ class share_consumer {
                                                                share_consumer::record_handler handler);
 
 }  // namespace kafka::async
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -7,7 +7,7 @@
 
 #include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The error codes of the Kafka protocol (Apache Kafka 4.3.1), as brokers return them. An unknown code from a newer
@@ -164,7 +164,7 @@ enum class broker_errc : std::int16_t {
 [[nodiscard]] bool is_retriable(broker_errc code) noexcept;
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS
 
 template <>
 struct std::is_error_code_enum<kafka::broker_errc> : std::true_type {};

@@ -9,9 +9,10 @@
 
 #include <kafka/api_key.hpp>
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// A replica in a broker's log directory.
@@ -133,4 +134,4 @@ struct raw_request {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

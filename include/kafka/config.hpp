@@ -16,13 +16,14 @@
 
 #include <kafka/assignor.hpp>
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/log.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>
 #include <kafka/security.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// What the client does when it can reach none of the brokers in its metadata: go back to the bootstrap servers
@@ -312,4 +313,4 @@ struct admin_config {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

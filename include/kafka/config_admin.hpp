@@ -8,8 +8,9 @@
 #include <vector>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// A resource that has its own configuration. Java's ConfigResource.
@@ -87,4 +88,4 @@ struct config_result {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

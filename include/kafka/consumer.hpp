@@ -16,6 +16,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
+#include <kafka/language.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
@@ -24,7 +25,7 @@ namespace kafka::client {
 class consumer_facade;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Where to start reading.
@@ -235,8 +236,9 @@ class consumer {
   /// For epoll, libuv and other event loops: a file descriptor that is readable while polls have something to return.
   /// Then call poll with a timeout of 0 until it returns no records. In a group, also do so from a timer, at least
   /// every auto_commit_interval: those polls commit offsets and keep the consumer in its group. The descriptor belongs
-  /// to the consumer; only wait for it. Throws kafka::error if the process is out of file descriptors.
-  [[nodiscard]] int descriptor();
+  /// to the consumer; only wait for it. Throws kafka::error if the process is out of file descriptors. On Windows it
+  /// is a socket.
+  [[nodiscard]] native_descriptor descriptor();
 
   /// Call this during long processing. It does what `poll` does, but returns no records. It keeps the consumer in its
   /// group, and it applies rebalances: partitions may be revoked and assigned, and the listener is called inside this
@@ -300,4 +302,4 @@ class consumer {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

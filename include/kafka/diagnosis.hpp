@@ -10,8 +10,9 @@
 
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The steps by which a client connects to a cluster, in this order.
@@ -76,4 +77,4 @@ bool diagnose(const admin_config& config, const diagnosis_options& options,
               const std::function<void(const finding& found)>& report);
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -11,9 +11,10 @@
 #include <system_error>
 
 #include <kafka/broker_errc.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Errors detected by this client. Errors returned by brokers are broker_errc.
@@ -132,7 +133,7 @@ class error : public std::exception {
 std::ostream& operator<<(std::ostream& out, const error& value);
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS
 
 template <>
 struct std::is_error_code_enum<kafka::client_errc> : std::true_type {};

@@ -16,9 +16,10 @@
 #include <kafka/api_key.hpp>
 #include <kafka/fake_request.hpp>
 #include <kafka/fake_security.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The options of a fake cluster. Its nodes have the ids 1 to `nodes`.
@@ -239,4 +240,4 @@ class fake_cluster {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

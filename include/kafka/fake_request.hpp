@@ -7,8 +7,9 @@
 
 #include <kafka/api_key.hpp>
 #include <kafka/broker_errc.hpp>
+#include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// A request that the cluster received. Requests are recorded in the order of arrival, over all nodes.
@@ -96,4 +97,4 @@ class fake_request {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -9,10 +9,11 @@
 #include <string_view>
 #include <vector>
 
+#include <kafka/language.hpp>
 #include <kafka/secret.hpp>
 #include <kafka/security.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The defect of a certificate, if it has one.
@@ -63,4 +64,4 @@ struct fake_security {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -5,9 +5,10 @@
 #include <optional>
 #include <string>
 
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The position of a group in one partition.
@@ -33,4 +34,4 @@ struct group_metadata {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

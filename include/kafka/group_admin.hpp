@@ -10,9 +10,10 @@
 
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The protocol of a group's members. `unknown`: a type that this library does not know.
@@ -178,4 +179,4 @@ struct share_group_offsets {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

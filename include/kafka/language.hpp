@@ -6,6 +6,20 @@
 #error "asio-kafka needs C++20: compile with -std=c++20, or set CXX_STANDARD to 20 in CMake"
 #endif
 
+#include <version>
+#if defined(_LIBCPP_VERSION) && !defined(__cpp_lib_jthread)
+#error "asio-kafka needs std::stop_token: with this version of libc++, compile with -fexperimental-library"
+#endif
+
+/// Enclose the declarations that the shared libraries export. On Windows, the libraries are static.
+#if defined(__GNUC__) && !defined(_WIN32)
+#define KAFKA_BEGIN_EXPORTS _Pragma("GCC visibility push(default)")
+#define KAFKA_END_EXPORTS _Pragma("GCC visibility pop")
+#else
+#define KAFKA_BEGIN_EXPORTS
+#define KAFKA_END_EXPORTS
+#endif
+
 /// Marks a parameter that the result borrows from. clang then warns if it is a temporary.
 #if defined(__clang__) && __has_cpp_attribute(clang::lifetimebound)
 #define KAFKA_BORROWED [[clang::lifetimebound]]

@@ -7,7 +7,7 @@
 
 #include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 enum class log_level : std::uint8_t { debug, info, warning, error };
@@ -25,4 +25,4 @@ using log_handler = std::function<void(log_level level, std::string_view line)>;
 void log_to_stderr(log_level level, std::string_view line) noexcept;
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -10,9 +10,10 @@
 #include <vector>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Count, sum, minimum and maximum of a measured value. Each member of this type documents its unit.
@@ -178,4 +179,4 @@ struct produce_observation {
 using produce_observer = std::function<void(const produce_observation& batch)>;
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -5,10 +5,11 @@
 #include <functional>
 #include <span>
 
+#include <kafka/language.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// How to choose the partition of a record that does not name one. All producers of a topic with keys should use the
@@ -48,4 +49,4 @@ using partition_function = std::function<std::int32_t(const message& record, std
 [[nodiscard]] std::int32_t crc32_partition(bytes_view key, std::int32_t partition_count) noexcept;
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -13,6 +13,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
+#include <kafka/language.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
@@ -23,7 +24,7 @@ class producer_facade;
 struct completed_batch;
 }  // namespace kafka::client
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Where a record was written.
@@ -194,4 +195,4 @@ class producer {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -9,11 +9,12 @@
 
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 
 // Configuration as text, with the property names of Kafka's Java client (`linger.ms`, `acks`, ...) or of librdkafka
 // (`queue.buffering.max.ms`, ...). docs/configuration.md lists them all. These functions are thread-safe as long as
 // threads do not share the arguments.
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Sets the member that belongs to `key`. White space around the value is removed, except for sasl.password. Times are
@@ -107,4 +108,4 @@ error resolve_value(const std::vector<property>& properties, const property& one
 [[nodiscard]] std::string configuration_markdown();
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -9,8 +9,9 @@
 #include <vector>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The entity that a quota applies to, by type: `user`, `client-id`, or both, or `ip`. A type without a name is the
@@ -63,4 +64,4 @@ struct quota_result {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

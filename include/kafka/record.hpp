@@ -11,13 +11,14 @@
 #include <string_view>
 #include <vector>
 
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
 namespace kafka::client {
 struct record_chunk;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// One header of a record. Keys may repeat; values may be null. Borrows.
@@ -207,4 +208,4 @@ class records {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

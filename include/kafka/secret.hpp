@@ -8,7 +8,7 @@
 
 #include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// A password, key or token. It cannot be printed or converted to a string by accident; only reveal() returns the text.
@@ -42,4 +42,4 @@ class secret {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

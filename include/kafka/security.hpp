@@ -8,9 +8,10 @@
 #include <string>
 
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/secret.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The layers between TCP and the Kafka protocol: none, TLS, SASL authentication, or both.
@@ -118,4 +119,4 @@ struct security_config {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -18,7 +18,7 @@ namespace kafka::client {
 class share_engine;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 class admin;
@@ -131,4 +131,4 @@ struct dead_letter_options {
                                                                share_consumer::record_handler handler);
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

@@ -11,9 +11,10 @@
 
 #include <kafka/error.hpp>
 #include <kafka/group_admin.hpp>
+#include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// An idempotent producer, as the leader of a partition knows it.
@@ -112,4 +113,4 @@ struct fenced_producer {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

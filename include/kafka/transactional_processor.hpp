@@ -12,13 +12,14 @@
 
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
+#include <kafka/language.hpp>
 #include <kafka/record.hpp>
 
 namespace kafka::client {
 class transactional_loop;
 }
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// Configuration of kafka::transactional_processor.
@@ -108,4 +109,4 @@ class transactional_processor {
 };
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS

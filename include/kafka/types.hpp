@@ -15,8 +15,15 @@
 
 #include <kafka/language.hpp>
 
-#pragma GCC visibility push(default)
+KAFKA_BEGIN_EXPORTS
 namespace kafka {
+
+/// What an event loop waits for: a file descriptor, or a `SOCKET` on Windows.
+#ifdef _WIN32
+using native_descriptor = std::uintptr_t;
+#else
+using native_descriptor = int;
+#endif
 
 /// A view of bytes that may also be *null*. Kafka distinguishes null from empty: a record with a null value is a
 /// tombstone. Borrows; the bytes must outlive the view. Converts from and to `std::string_view` (a null view converts
@@ -146,7 +153,7 @@ struct node {
 [[nodiscard]] std::string to_string(const node& value);
 
 }  // namespace kafka
-#pragma GCC visibility pop
+KAFKA_END_EXPORTS
 
 template <>
 struct std::hash<kafka::topic_partition> {

@@ -2,7 +2,6 @@
 kafka_sources(asio_kafka_fast GROUP bytes
   backoff.cpp
   buffer_pool.cpp
-  process.cpp
   shared_bytes.cpp)
 # Alone, because the error category must exist once: with internal functions in its object, the shared library of the embedded
 # cluster would link a second copy.

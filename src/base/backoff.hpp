@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include "system/compiler.hpp"
+
 namespace kafka {
 
 /// A small seedable generator (splitmix64). One per purpose, injected, so that a simulation's seed decides everything.
@@ -18,10 +20,7 @@ class random_source {
     return mixed ^ (mixed >> 31U);
   }
   /// Uniform in [0, bound); 0 for bound 0.
-  constexpr std::uint64_t below(std::uint64_t bound) noexcept {
-    __extension__ using wide = unsigned __int128;
-    return static_cast<std::uint64_t>((static_cast<wide>(next()) * bound) >> 64U);
-  }
+  constexpr std::uint64_t below(std::uint64_t bound) noexcept { return system::multiply_high(next(), bound); }
   /// Uniform in [0, 1).
   constexpr double unit() noexcept { return static_cast<double>(next() >> 11U) * 0x1.0p-53; }
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "base/buffer_pool.hpp"
 
-#include <sys/mman.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -14,6 +11,7 @@
 #include <utility>
 
 #include "base/process.hpp"
+#include "system/memory.hpp"
 
 namespace kafka {
 
@@ -26,14 +24,6 @@ constexpr std::size_t class_count = static_cast<std::size_t>(std::bit_width(larg
 
 std::size_t class_of(std::size_t capacity) noexcept {
   return static_cast<std::size_t>(std::bit_width(capacity) - std::bit_width(smallest));
-}
-
-/// Freeing a block is not enough: allocators keep its pages as long as other memory surrounds it.
-void release_pages(base::block& block) noexcept {
-  static const auto page = static_cast<std::size_t>(::sysconf(_SC_PAGESIZE));
-  void* first = block.data();
-  std::size_t bytes = block.capacity;
-  if (std::align(page, page, first, bytes)) ::madvise(first, bytes / page * page, MADV_DONTNEED);
 }
 
 /// The idle blocks of one size, linked through block::owner. The last one that was returned is lent first.
@@ -210,7 +200,8 @@ void buffer_pool::free_unused() noexcept {
   lock.unlock();
   while (surplus.first) {
     base::block* const block = surplus.pop();
-    release_pages(*block);
+    // Freeing a block is not enough: allocators keep its pages as long as other memory surrounds it.
+    system::release_pages(block->data(), block->capacity);
     free_it(block);
   }
 }

@@ -8,17 +8,23 @@
 #include <memory>
 #include <utility>
 
+#include "system/forks.hpp"
+
 namespace kafka {
 
 /// The process in which an object was made. Thread-safe.
 class process_origin {
  public:
-  process_origin() noexcept;
+  process_origin() noexcept {
+    system::count_forks();
+    generation_ = system::fork_count.load(std::memory_order_relaxed);
+  }
   /// Whether the calling process is a descendant of that one.
-  [[nodiscard]] bool is_inherited() const noexcept { return generation_ != forks.load(std::memory_order_relaxed); }
+  [[nodiscard]] bool is_inherited() const noexcept {
+    return generation_ != system::fork_count.load(std::memory_order_relaxed);
+  }
 
  private:
-  static inline constinit std::atomic<std::uint32_t> forks{0};
   std::uint32_t generation_ = 0;
 };
 

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cxxabi.h>
-
-#include <utility>
+#include "system/thread_exit.hpp"
 
 namespace kafka {
 
@@ -18,16 +16,19 @@ class thread_kept {
       here = new T();
       // A thread_local object with a destructor could do this once only, not again for objects that are destroyed
       // later.
-      abi::__cxa_thread_atexit([](void*) { delete std::exchange(here, nullptr); }, nullptr, &anchor);
+      system::at_thread_exit(destroy, here);
     }
     return *here;
   }
 
  private:
+  static void destroy(void* made) {
+    here = nullptr;
+    delete static_cast<T*>(made);
+  }
+
   // A pointer has no destructor, so it can be read to the very end of the thread.
   static inline constinit thread_local T* here = nullptr;
-  // The library that has this address stays loaded while threads have something of it to destroy.
-  static inline constinit char anchor = 0;
 };
 
 }  // namespace kafka

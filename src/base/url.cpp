@@ -6,6 +6,8 @@
 #include <cstddef>
 #include <system_error>
 
+#include "system/file.hpp"
+
 namespace kafka {
 
 namespace {
@@ -25,13 +27,13 @@ bool take(std::string_view& text, std::string_view prefix) noexcept {
 }
 
 bool is_host_character(char one) noexcept {
-  const char small = lower(one);
-  return (small >= 'a' && small <= 'z') || (one >= '0' && one <= '9') || one == '.' || one == '-' || one == '_';
+  const char letter = lower(one);
+  return (letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || one == '.' || one == '-' || one == '_';
 }
 
 bool is_address_character(char one) noexcept {
-  const char small = lower(one);
-  return (small >= 'a' && small <= 'f') || (one >= '0' && one <= '9') || one == ':' || one == '.';
+  const char letter = lower(one);
+  return (letter >= 'a' && letter <= 'f') || (one >= '0' && one <= '9') || one == ':' || one == '.';
 }
 
 /// Removes the host from the front and returns it, an IPv6 address without its brackets. Empty if there is no host.
@@ -97,15 +99,15 @@ std::optional<std::string> parse_file_url(std::string_view text) {
   const std::string path(percent_decoded(text).view());
   // A NUL would end the name early.
   if (!path.starts_with('/') || path.starts_with("//") || path.find('\0') != std::string::npos) return std::nullopt;
-  return path;
+  return system::starts_with_drive(path.substr(1)) ? path.substr(1) : path;
 }
 
 void append_percent_encoded(secret_text& out, std::string_view text, std::string_view kept) {
   constexpr std::string_view digits = "0123456789ABCDEF";
   for (const char one : text) {
     const auto byte = static_cast<unsigned char>(one);
-    const char small = lower(one);
-    if ((small >= 'a' && small <= 'z') || (one >= '0' && one <= '9') || kept.find(one) != std::string_view::npos) {
+    const char letter = lower(one);
+    if ((letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || kept.find(one) != std::string_view::npos) {
       out.push_back(one);
     } else {
       out.push_back('%');

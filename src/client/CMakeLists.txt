@@ -25,8 +25,6 @@ kafka_sources(asio_kafka_fast GROUP client
   engine/producer_engine_waiting.cpp
   engine/unpacking.cpp
   engine/waiting_records.cpp
-  engine/wakeup_flag.cpp
-  engine/wakeup_pipe.cpp
   facade/producer.cpp
   loops/consumer_workers_reading.cpp
   loops/consumer_workers_threads.cpp

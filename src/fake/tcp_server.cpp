@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "fake/tcp_server.hpp"
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/buffer.hpp>
@@ -13,7 +10,6 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/system/system_error.hpp>
-#include <cerrno>
 #include <chrono>
 #include <deque>
 #include <future>
@@ -22,15 +18,15 @@
 #include <stdexcept>
 #include <string>
 #include <system_error>
-#include <thread>
 #include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/process.hpp"
-#include "base/signals.hpp"
 #include "fake/tcp_server_link.hpp"
 #include "fake/tcp_server_tls.hpp"
+#include "system/socket.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::fake {
 
@@ -58,7 +54,7 @@ instant read_clocks() {
 }
 
 /// The port of one node. While the node does not run, the port stays bound but refuses connections, so that nobody else
-/// takes it.
+/// takes it. Where such a port would not refuse them, it is released instead.
 class listener {
  public:
   listener(asio::io_context& context, std::int32_t node, const tcp::endpoint& endpoint)
@@ -70,45 +66,49 @@ class listener {
   [[nodiscard]] std::int32_t node() const noexcept { return node_; }
   [[nodiscard]] std::uint16_t port() const noexcept { return endpoint_.port(); }
   [[nodiscard]] bool listening() const noexcept { return listening_; }
+  /// How often it has started to listen.
+  [[nodiscard]] std::uint64_t runs() const noexcept { return runs_; }
   [[nodiscard]] tcp::acceptor& acceptor() noexcept { return acceptor_; }
 
   void listen() {
+    if (!acceptor_.is_open()) bind();
     error_code failure;
     acceptor_.listen(asio::socket_base::max_listen_connections, failure);
     if (failure) refuse(failure, endpoint_);
     acceptor_.non_blocking(true);
     listening_ = true;
+    ++runs_;
   }
   void stop() {
     error_code ignored;
     acceptor_.close(ignored);
     listening_ = false;
-    bind();
+    if (system::bound_port_refuses) bind();
   }
   /// False if no connection waits to be accepted.
   [[nodiscard]] bool accept(tcp::socket& socket) {
     error_code failure;
-    adopt(socket, ::accept4(acceptor_.native_handle(), nullptr, nullptr, SOCK_CLOEXEC), failure);
+    adopt(socket, system::accept_socket(acceptor_.native_handle()), failure);
     return !failure;
   }
 
  private:
-  /// Descriptors are created here and not by Asio, because child processes of the application would inherit Asio's.
   template <class Socket>
-  void adopt(Socket& into, int descriptor, error_code& failure) {
-    if (descriptor < 0) {
-      failure = {errno, boost::system::system_category()};
+  void adopt(Socket& into, native_descriptor descriptor, error_code& failure) {
+    if (descriptor == system::no_socket) {
+      failure = {system::last_socket_error(), boost::system::system_category()};
       return;
     }
     into.assign(endpoint_.protocol(), descriptor, failure);
-    if (failure) ::close(descriptor);
+    if (failure) system::close_socket(descriptor);
   }
 
   void bind() {
     error_code failure;
     const tcp protocol = endpoint_.protocol();
-    adopt(acceptor_, ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, protocol.protocol()), failure);
-    if (!failure) acceptor_.set_option(asio::socket_base::reuse_address(true), failure);
+    adopt(acceptor_, system::open_socket(protocol.family(), protocol.type(), protocol.protocol()), failure);
+    if (!failure && !system::allow_rebinding(acceptor_.native_handle()))
+      failure = {system::last_socket_error(), boost::system::system_category()};
     if (!failure) acceptor_.bind(endpoint_, failure);
     if (failure) refuse(failure, endpoint_);
   }
@@ -117,6 +117,7 @@ class listener {
   tcp::endpoint endpoint_;
   tcp::acceptor acceptor_;
   bool listening_ = false;
+  std::uint64_t runs_ = 0;
 };
 
 struct session {
@@ -188,7 +189,7 @@ class tcp_server::impl {
   steady_time armed_ = never;
   std::vector<std::byte> buffer_ = std::vector<std::byte>(read_bytes);
   process_origin origin_;
-  std::thread thread_;
+  system::thread thread_;
 };
 
 tcp_server::impl::impl(const fake_cluster_options& options, std::shared_ptr<const net::tls_context> tls)
@@ -205,8 +206,7 @@ tcp_server::impl::impl(const fake_cluster_options& options, std::shared_ptr<cons
     node.port = listeners_.back().port();
   }
   follow_nodes();
-  const signals_blocked during_the_start;
-  thread_ = std::thread([this] { context_.run(); });
+  thread_ = system::thread([this] { context_.run(); });
 }
 
 tcp_server::impl::~impl() {
@@ -217,7 +217,7 @@ tcp_server::impl::~impl() {
 void tcp_server::impl::run(const std::function<void(cluster&, instant)>& work) {
   // On this thread, only a control function can be the caller. It runs inside a step, and run_actions() follows that
   // step anyway.
-  if (std::this_thread::get_id() == thread_.get_id()) return work(cluster_, read_clocks());
+  if (context_.get_executor().running_in_this_thread()) return work(cluster_, read_clocks());
   std::packaged_task<void()> task([&] {
     work(cluster_, read_clocks());
     run_actions();
@@ -230,6 +230,17 @@ void tcp_server::impl::run(const std::function<void(cluster&, instant)>& work) {
 // --- sockets ---------------------------------------------------------------------------------------------------------
 
 void tcp_server::impl::accept_on(listener& from) {
+  if constexpr (!system::can_wait_for_listener) {
+    return from.acceptor().async_accept(
+        [this, &from, run = from.runs()](const error_code& failure, tcp::socket socket) {
+          if (!from.listening() || from.runs() != run) return;
+          if (!failure) {
+            system::prevent_inheritance(socket.native_handle());
+            take_client(from, std::move(socket));
+          }
+          accept_on(from);
+        });
+  }
   from.acceptor().async_wait(tcp::acceptor::wait_read, [this, &from](const error_code& stopped) {
     if (stopped || !from.listening()) return;
     for (;;) {

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "fake/tcp_server_link.hpp"
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/steady_timer.hpp>
-#include <cerrno>
 #include <cstddef>
 #include <deque>
 #include <memory>
@@ -16,6 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "system/socket.hpp"
 
 namespace kafka::fake {
 
@@ -122,16 +119,16 @@ server_socket through_delayed_link(server_socket client, std::chrono::nanosecond
   server_socket broker(client.get_executor());
   const auto inner = std::make_shared<server_socket>(client.get_executor());
   // Asio's connect_pair would make descriptors that child processes of the application inherit.
-  std::array<int, 2> ends{};
-  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) {
-    failure = {errno, boost::system::system_category()};
+  std::array<native_descriptor, 2> ends{};
+  if (!system::open_socket_pair(ends)) {
+    failure = {system::last_socket_error(), boost::system::system_category()};
     return broker;
   }
-  const boost::asio::generic::stream_protocol local(AF_UNIX, 0);
+  const boost::asio::generic::stream_protocol local(0, 0);  // Asio needs no family for an open socket
   broker.assign(local, ends[0], failure);
   if (!failure) inner->assign(local, ends[1], failure);
-  if (!broker.is_open()) ::close(ends[0]);
-  if (!inner->is_open()) ::close(ends[1]);
+  if (!broker.is_open()) system::close_socket(ends[0]);
+  if (!inner->is_open()) system::close_socket(ends[1]);
   if (failure) return broker;
 
   const auto outer = std::make_shared<server_socket>(std::move(client));

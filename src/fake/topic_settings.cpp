@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "system/number.hpp"
+
 namespace kafka::fake {
 
 namespace {
@@ -114,7 +116,7 @@ std::optional<std::string> number_problem(const config_key& key, std::string_vie
            std::string(why);
   };
   if (key.type == float64) {
-    const auto number = parsed<double>(value);
+    const auto number = system::parse_double(value);
     if (!number) return refused("Not a number of type DOUBLE");
     if (*number >= 0 && *number <= 1) return std::nullopt;
     const bool is_whole = value.find_first_of(".eE") == std::string_view::npos;

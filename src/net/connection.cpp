@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/error_parts.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::net {
 
@@ -86,8 +87,8 @@ void connection::look_up() {
   dialer_.start(time());
   boost::system::error_code not_literal;
   const asio::ip::address literal = asio::ip::make_address(host_, not_literal);
-  const int family = literal.is_v4() ? AF_INET : AF_INET6;
-  if (!not_literal && options_->family != AF_UNSPEC && options_->family != family) {
+  const int family = literal.is_v4() ? system::ipv4_family : system::ipv6_family;
+  if (!not_literal && options_->family != system::any_family && options_->family != family) {
     const char* const why = literal.is_v4()
                                 ? "this is an IPv4 address, but only IPv6 is allowed (broker.address.family)"
                                 : "this is an IPv6 address, but only IPv4 is allowed (broker.address.family)";

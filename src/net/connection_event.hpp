@@ -10,6 +10,7 @@
 #include "base/shared_bytes.hpp"
 #include "net/request.hpp"
 #include "protocol/api.hpp"
+#include "system/socket.hpp"
 
 namespace kafka::net {
 
@@ -17,8 +18,8 @@ namespace event {
 /// The handshake is done: requests may be sent, in the versions that the broker supports.
 struct ready {
   protocol::api_versions versions;
-  /// For observers; -1 without one.
-  int socket = -1;
+  /// For observers; system::no_socket without one.
+  native_descriptor socket = system::no_socket;
   friend bool operator==(const ready&, const ready&) = default;
 };
 /// The body of a response, without its header; a slice of the received frame.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <sys/socket.h>
-
 #include <boost/asio/any_io_executor.hpp>
 #include <chrono>
 #include <cstddef>
@@ -17,6 +15,7 @@
 #include "net/session.hpp"
 #include "net/stream_options.hpp"
 #include "net/tls/tls_context.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::net {
 
@@ -48,7 +47,7 @@ struct connection_options {
   /// Called when changed certificate files cannot be used.
   std::function<void(const error&)> warn = {};
   /// Connects to literal addresses only if they are of this family: AF_INET or AF_INET6. AF_UNSPEC: to all.
-  int family = AF_UNSPEC;
+  int family = system::any_family;
   /// The idle timeout of connections to a host; null: that of `session` for all.
   std::function<std::chrono::milliseconds(const std::string& host)> idle_timeout = {};
   /// `resolve` gets `host:port`, also for literal addresses.

@@ -1,23 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/resolver.hpp"
 
-#include <netdb.h>
-#include <sys/socket.h>
-
-#include <array>
 #include <atomic>
 #include <boost/asio/post.hpp>
 #include <chrono>
-#include <cstring>
 #include <future>
 #include <mutex>
 #include <system_error>
-#include <thread>
 #include <utility>
 #include <vector>
 
-#include "base/signals.hpp"
 #include "base/time.hpp"
+#include "system/addresses.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::net {
 
@@ -29,25 +24,10 @@ constexpr std::chrono::seconds ipv6_patience{1};
 constexpr std::chrono::minutes ipv6_silence{5};
 
 resolution ask_system(const std::string& host, int family) {
-  addrinfo hints{};
-  hints.ai_family = family;
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  resolution out;
-  if (const int code = ::getaddrinfo(host.c_str(), nullptr, &hints, &found); code != 0) {
-    out.is_passing = code == EAI_AGAIN || code == EAI_SYSTEM || code == EAI_MEMORY;
-    out.problem = code == EAI_SYSTEM ? std::generic_category().message(errno) : std::string(::gai_strerror(code));
-    if (family != AF_UNSPEC) out.problem += family == AF_INET ? " (for IPv4 only)" : " (for IPv6 only)";
-    return out;
-  }
-  for (const addrinfo* at = found; at != nullptr; at = at->ai_next) {
-    std::array<char, NI_MAXHOST> text{};
-    if (::getnameinfo(at->ai_addr, at->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0) {
-      out.addresses.emplace_back(text.data());
-    }
-  }
-  ::freeaddrinfo(found);
-  return out;
+  system::host_addresses found = system::look_up_host(host, family);
+  if (!found.problem.empty() && family != system::any_family)
+    found.problem += family == system::ipv4_family ? " (for IPv4 only)" : " (for IPv6 only)";
+  return {std::move(found.addresses), std::move(found.problem), found.is_temporary};
 }
 
 }  // namespace
@@ -56,27 +36,27 @@ resolution resolve_in_time(std::function<resolution()> whole, const std::functio
                            std::chrono::milliseconds patience) {
   std::packaged_task<resolution()> work(std::move(whole));
   std::future<resolution> found = work.get_future();
-  std::thread(std::move(work)).detach();
+  system::thread(std::move(work)).detach();
   if (found.wait_for(patience) == std::future_status::ready) return found.get();
   resolution quick = ipv4();
   return quick.addresses.empty() ? found.get() : quick;
 }
 
 resolution resolve_by_system(const std::string& host) {
-  return resolve_family(host, AF_UNSPEC);
+  return resolve_family(host, system::any_family);
 }
 
 resolution resolve_family(const std::string& host, int family, const std::function<void()>& begin) {
-  if (family != AF_UNSPEC) return ask_system(host, family);
+  if (family != system::any_family) return ask_system(host, family);
   // Shared by all clients, because the name servers are.
   static std::atomic<steady_time> ipv4_until{steady_time::min()};
-  const auto ipv4 = [&host] { return ask_system(host, AF_INET); };
+  const auto ipv4 = [&host] { return ask_system(host, system::ipv4_family); };
   if (std::chrono::steady_clock::now() < ipv4_until.load()) {
     if (resolution found = ipv4(); !found.addresses.empty()) return found;
   }
   const auto whole = [host, begin] {
     if (begin) begin();
-    return ask_system(host, AF_UNSPEC);
+    return ask_system(host, system::any_family);
   };
   const auto quick = [&] {
     resolution found = ipv4();
@@ -86,7 +66,7 @@ resolution resolve_family(const std::string& host, int family, const std::functi
   try {
     return resolve_in_time(whole, quick, ipv6_patience);
   } catch (const std::system_error&) {  // there is no room for another thread
-    return ask_system(host, AF_UNSPEC);
+    return ask_system(host, system::any_family);
   }
 }
 
@@ -166,8 +146,7 @@ resolver::ticket resolver::resolve(const std::string& host, handler done) {
   slot->waiting.emplace_back(++last_ticket_, std::move(done));
   if (running) return last_ticket_;
   try {
-    const signals_blocked during_the_start;
-    std::thread([state = slot, function = function_] { state->run(function); }).detach();
+    system::thread([state = slot, function = function_] { state->run(function); }).detach();
   } catch (const std::system_error& failure) {
     resolution none{{}, std::string("cannot start a thread for the DNS lookup: ") + failure.what()};
     boost::asio::post(executor_, [state = slot, none = std::move(none)] { state->complete(none); });

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <sys/socket.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
 #include <boost/asio/any_io_executor.hpp>
@@ -21,6 +18,7 @@
 
 #include "net/stream_options.hpp"
 #include "net/tls/tls_channel.hpp"
+#include "system/socket.hpp"
 
 namespace kafka::net {
 
@@ -53,7 +51,7 @@ class stream {
     tls_->start(std::move(judge));
     unreported_ = 0;
   }
-  [[nodiscard]] int descriptor() noexcept { return socket_.native_handle(); }
+  [[nodiscard]] native_descriptor descriptor() noexcept { return socket_.native_handle(); }
   /// Null without TLS.
   [[nodiscard]] const tls_channel* tls() const noexcept { return tls_.get(); }
   /// Why TLS failed. Says more than the error code of the failed operation; no error without TLS.
@@ -73,8 +71,7 @@ class stream {
     if (failure != 0) close_socket();  // the wait ends at once then
     socket_.async_wait(boost::asio::socket_base::wait_write, [this, failure, handler = std::forward<Handler>(handler)](
                                                                  boost::system::error_code waited) mutable {
-      socklen_t size = sizeof failure;
-      if (!waited) ::getsockopt(socket_.native_handle(), SOL_SOCKET, SO_ERROR, &failure, &size);
+      if (!waited) failure = system::connect_result(socket_.native_handle());
       handler(failure != 0 ? boost::system::error_code(failure, boost::system::system_category()) : waited);
     });
   }
@@ -91,6 +88,7 @@ class stream {
   /// of the wake-ups while a large response arrives.
   void expect(std::size_t count) noexcept {
     if (tls_) tls_->expect(count);
+    if (!system::has_receive_low_watermark) return;
     // Up to one TLS record of them may have left the socket already.
     const std::size_t coming = count - std::min(count, tls_ ? tls_record_max : 0);
     const int wanted = coming < wake_bytes_min ? 1 : static_cast<int>(std::min(coming, wake_bytes_max));
@@ -200,13 +198,15 @@ class stream {
   /// Returns 0, or the number of an error.
   int open(const boost::asio::ip::tcp& protocol, const stream_options& options) {
     errno = EINVAL;
-    const int made = options.open ? options.open(protocol.family(), SOCK_STREAM, protocol.protocol())
-                                  : ::socket(protocol.family(), SOCK_STREAM | SOCK_CLOEXEC, protocol.protocol());
-    if (made < 0) return errno;
+    const native_descriptor made = options.open
+                                       ? options.open(protocol.family(), protocol.type(), protocol.protocol())
+                                       : system::open_socket(protocol.family(), protocol.type(), protocol.protocol());
+    if (!system::is_socket(made)) return system::last_socket_error();
+    if (options.open) system::prevent_sigpipe(made);
     close_ = options.close;
     boost::system::error_code failure;
     socket_.assign(protocol, made, failure);
-    if (failure) ::close(made);
+    if (failure) system::close_socket(made);
     set_options(options);
     return failure.value();
   }
@@ -227,7 +227,7 @@ class stream {
   }
 
   boost::asio::ip::tcp::socket socket_;
-  std::function<void(int)> close_;
+  std::function<void(native_descriptor)> close_;
   std::unique_ptr<tls_channel> tls_;
   int wake_at_ = 1;             // the socket's low-water mark
   std::size_t unreported_ = 0;  // bytes that are encrypted but not yet reported as written

@@ -6,6 +6,8 @@
 #include <functional>
 #include <string>
 
+#include <kafka/types.hpp>
+
 #include "net/tls/certificate_judge.hpp"
 
 struct sockaddr;
@@ -18,9 +20,10 @@ struct stream_options {
   std::int32_t receive_buffer_bytes = -1;
   /// In the place of socket(), connect() and close(); null: the system's. `connect` gets a socket that does not block,
   /// and returns 0 or the number of an error.
-  std::function<int(int family, int type, int protocol)> open = {};
-  std::function<int(int socket, const sockaddr* address, std::size_t size, const std::string& peer)> connect = {};
-  std::function<void(int socket)> close = {};
+  std::function<native_descriptor(int family, int type, int protocol)> open = {};
+  std::function<int(native_descriptor socket, const sockaddr* address, std::size_t size, const std::string& peer)>
+      connect = {};
+  std::function<void(native_descriptor socket)> close = {};
   /// Makes the judge for a peer, `host:port`; null: the settings alone decide.
   std::function<certificate_judge(const std::string& peer)> judge = {};
   /// SO_KEEPALIVE and TCP_NODELAY.

@@ -8,7 +8,6 @@ kafka_sources(asio_kafka_fast GROUP bytes
   compression/compression_snappy.cpp
   compression/compression_zstd.cpp
   crc32c.cpp
-  crc32c_hardware.cpp
   frame.cpp
   messages/instantiate_busy.cpp
   murmur2.cpp

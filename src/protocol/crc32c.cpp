@@ -5,6 +5,7 @@
 #include <atomic>
 
 #include "protocol/crc32c_tables.hpp"
+#include "system/crc32c_instructions.hpp"
 
 namespace kafka::protocol {
 
@@ -14,9 +15,9 @@ constexpr crc::tables castagnoli_tables = crc::make_tables<crc::castagnoli>();
 
 // Element n: the factor by which 2^n following bytes multiply a CRC, which is x^(8 * 2^n).
 constexpr std::array<std::uint32_t, 64> over_bytes = [] {
-  std::array<std::uint32_t, 64> made{crc::power_of_x(8)};
+  std::array<std::uint32_t, 64> made{system::crc::power_of_x(8)};
   for (std::size_t index = 1; index < made.size(); ++index)
-    made[index] = crc::multiply(made[index - 1], made[index - 1]);
+    made[index] = system::crc::multiply(made[index - 1], made[index - 1]);
   return made;
 }();
 
@@ -44,9 +45,17 @@ std::uint32_t crc32c_software(std::span<const std::byte> bytes, std::uint32_t se
   return ~crc::update(castagnoli_tables, ~seed, bytes);
 }
 
+crc32c_function crc32c_hardware() noexcept {
+  return system::crc::with_instruction();
+}
+
+crc32c_function crc32c_wide_hardware() noexcept {
+  return system::crc::with_wide_instructions();
+}
+
 std::uint32_t crc32c_shift(std::uint32_t crc, std::uint64_t bytes) noexcept {
   for (std::size_t index = 0; bytes != 0; bytes >>= 1U, ++index)
-    if ((bytes & 1U) != 0) crc = crc::multiply(crc, over_bytes[index]);
+    if ((bytes & 1U) != 0) crc = system::crc::multiply(crc, over_bytes[index]);
   return crc;
 }
 

@@ -7,12 +7,14 @@
 #include <cstdint>
 #include <span>
 
+#include "system/crc32c_instructions.hpp"
+
 /// The common part of CRC32C (record batches) and CRC-32 (messages of format 0 and 1). Both are computed bit-reversed
 /// ("reflected"), and inverted before and after.
 namespace kafka::protocol::crc {
 
 /// The reflected polynomials: the coefficient of x^31 is the lowest bit.
-inline constexpr std::uint32_t castagnoli = 0x82F63B78U;
+using system::crc::castagnoli;
 inline constexpr std::uint32_t ieee = 0xEDB88320U;
 
 using tables = std::array<std::array<std::uint32_t, 256>, 8>;
@@ -49,27 +51,6 @@ template <std::uint32_t polynomial>
   }
   for (; left != 0; --left, ++at) state = (state >> 8U) ^ table[0][(state ^ *at) & 0xFFU];
   return state;
-}
-
-/// The product of two reflected polynomials modulo the Castagnoli polynomial.
-[[nodiscard]] constexpr std::uint32_t multiply(std::uint32_t left, std::uint32_t right) noexcept {
-  std::uint32_t product = 0;
-  for (std::uint32_t bit = 0x80000000U; bit != 0; bit >>= 1U) {
-    if ((left & bit) != 0) product ^= right;
-    right = (right >> 1U) ^ ((right & 1U) != 0 ? castagnoli : 0U);
-  }
-  return product;
-}
-
-/// x to the power of `exponent` modulo the Castagnoli polynomial, reflected.
-[[nodiscard]] constexpr std::uint32_t power_of_x(std::uint64_t exponent) noexcept {
-  std::uint32_t result = 0x80000000U;  // x^0
-  std::uint32_t square = 0x40000000U;  // x^1, x^2, x^4, ...
-  for (; exponent != 0; exponent >>= 1U) {
-    if ((exponent & 1U) != 0) result = multiply(result, square);
-    square = multiply(square, square);
-  }
-  return result;
 }
 
 }  // namespace kafka::protocol::crc

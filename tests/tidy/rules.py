@@ -61,26 +61,26 @@ def _matches(pattern, text):
 
 # The first pattern that fits a file decides. "ours" are folders under src/, "boost" the Boost libraries and "system" the
 # others that the file may name beyond the standard library; None: anything. Public headers: see _PUBLIC_BY_FLOOR.
+# All of src/ may include src/system.
 _LAW = (
     (r"include/kafka/async(_abi|_admin|_consumer|_producer|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
     (r"include/", dict(ours=(), boost=(), system=())),
-    (r"src/base/(process|buffer_pool)\.cpp", dict(ours=("base",), boost=(), system=("posix",))),
+    (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
-    (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict", "intrin"))),
+    (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
-    (r"src/client/(runtime/|async/|diagnosis/diagnose\.|facade/(async|password_salting))", dict(ours=("base", "protocol", "group", "client", "net"), boost=("asio", "system"), system=("posix",))),
+    (r"src/client/(runtime/|async/|diagnosis/diagnose\.|facade/(async|password_salting))", dict(ours=("base", "protocol", "group", "client", "net"), boost=("asio", "system"), system=())),
     (r"src/client/cluster/network_actions", dict(ours=("base", "protocol", "client", "net"), boost=(), system=())),
     (r"src/client/config/login_settings", dict(ours=("base", "client", "net"), boost=(), system=())),
-    (r"src/client/engine/wakeup_(flag|pipe)", dict(ours=("base", "client"), boost=(), system=("posix",))),
     (r"src/client/", dict(ours=("base", "protocol", "group", "client"), boost=(), system=())),
-    (r"src/net/", dict(ours=("base", "protocol", "net"), boost=("asio", "system"), system=("openssl", "posix"))),
-    (r"src/fake/tcp_server", dict(ours=("base", "protocol", "fake", "net"), boost=("asio", "system"), system=("posix",))),
+    (r"src/net/", dict(ours=("base", "protocol", "net"), boost=("asio", "system"), system=("openssl",))),
+    (r"src/fake/tcp_server", dict(ours=("base", "protocol", "fake", "net"), boost=("asio", "system"), system=())),
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
     (r"src/rdkafka/launcher/", dict(ours=("rdkafka",), boost=(), system=("posix", "intrin"))),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
-    (r"src/rdkafka/(config/|cluster/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
+    (r"src/rdkafka/(config/|cluster/|system/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
@@ -110,7 +110,7 @@ _ROOMS = {
 }
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")
 _PUBLIC_BY_FLOOR = (
-    (r"src/(base|protocol|group|net)/", ()),
+    (r"src/(system|base|protocol|group|net)/", ()),
     (r"src/client/(runtime|async|facade)/", ("admin", "async", "consumer", "producer")),
     (r"src/client/", ("admin", "consumer", "producer")),
     (r"src/fake/", ("fake_cluster",)),
@@ -133,7 +133,8 @@ def _include_fault(tree, name, law, quoted, target):
             return "public headers go in <>, private ones by their path below src/"
         folder = target.split("/")[0]
         if "/" in target and (tree.root / "src" / folder).is_dir():
-            return None if folder in law["ours"] else f"may not include {folder}/"
+            is_open = folder == "system" and name.startswith("src/")
+            return None if is_open or folder in law["ours"] else f"may not include {folder}/"
         own = name.split("/")[0]
         if own in ("cli", "bench", "examples") and (folder == own or "/" not in target):
             return None
@@ -153,12 +154,13 @@ def _include_fault(tree, name, law, quoted, target):
 
 
 def _room_fault(name, target):
-    """`target` as it stands between quotes: below src/ or, for the command line, below the project."""
+    """`target` as it stands between quotes: below src/ or, for the command line, below the project. A floor's system/
+    may be included by all its rooms."""
     for floor, rooms in _ROOMS.items():
         prefix = floor.removeprefix("src/") + "/"
         if name.startswith(floor + "/") and target.startswith(prefix):
             own, other = (path.rpartition("/")[0].partition("/")[0] for path in (name[len(floor) + 1 :], target[len(prefix) :]))
-            if own != other and other not in rooms.get(own, ()):
+            if other not in (own, "system", *rooms.get(own, ())):
                 return f"{floor}/{own} may not include {floor}/{other}"
     return None
 
@@ -177,6 +179,39 @@ def include_law(tree):
                 yield name, line, f"{fault}: {match[2]}"
 
 
+# --- what differs between systems -------------------------------------------------------------------------------------
+
+_SYSTEM_FOLDERS = r"src/(system|rdkafka/(system|launcher|librdkafka))/"
+# Public headers cannot include src/system, so these have the few conditions that they need.
+_PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
+_PORTABLE_HEADER = r"\w+|(kafka|boost|openssl)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
+_UNPORTABLE_WORDS = (
+    # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
+    (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_[A-Z]\w*)", "belongs to a compiler or a system"),
+    (r"\b(gnu|clang|msvc)::\w+|\basm\b|#[ \t]*pragma[ \t]+(?!once\b)\w+", "belongs to a compiler"),
+    (r"(?m)^[ \t]*#[ \t]*(el)?if.*\b(WIN32|linux|unix|BOOST_(ASIO_)?(WINDOWS|MSVC|GCC|CLANG|OS_)\w*)\b", "is a condition on the system"),
+    (r"\bstd::(jthread|async|thread(?!::))\b", "has the system's stack size and receives signals"),
+)
+
+
+def portable_code(tree):
+    """In the libraries, only the system folders have system headers, compiler extensions and conditions on the system.
+    The headers of src/system include no system header either, because their macros would reach every includer."""
+    for name in tree.files(*CODE):
+        if not name.startswith(("src/", "include/")):
+            continue
+        is_system = re.match(_SYSTEM_FOLDERS, name)
+        if not is_system or re.fullmatch(r"src/system/.*\.hpp", name):
+            for line, match in _matches(r"(?m)^[ \t]*#[ \t]*include[ \t]*<([^>]+)>", without_comments(tree.text(name))):
+                if not re.fullmatch(_PORTABLE_HEADER, match[1]):
+                    yield name, line, f"<{match[1]}> is a system header: include it in a source of src/system"
+        if not is_system and not re.fullmatch(_PUBLIC_CONDITIONS, name):
+            code = code_only(tree.text(name))
+            for pattern, why in _UNPORTABLE_WORDS:
+                for line, match in _matches(pattern, code):
+                    yield name, line, f"'{match[0].strip()}' {why}: use src/system"
+
+
 # --- words --------------------------------------------------------------------------------------------------------------
 
 _PURE = r"src/(base|protocol|group|fake|client)/"
@@ -186,7 +221,7 @@ _CODE_WORDS = (
     (r"src/|include/|tests/(?!integration/)", None, r"\b(sleep_for|sleep_until|usleep|nanosleep)\b", "time is an argument; nobody sleeps"),
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
-    (_PURE, _IMPURE, r"\bstd::(j?thread|async)\b", "a pure floor has no threads"),
+    (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),
     (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
     (r"src/|include/", None, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.
@@ -261,8 +296,8 @@ def header_form(tree):
         code = code_only(tree.text(name))
         if not re.search(r"(?m)^#pragma once$", code):
             yield name, 1, "no #pragma once"
-        if name.startswith("include/") and "\nnamespace kafka" in code and "#pragma GCC visibility push(default)" not in code:
-            yield name, 1, "the shared library does not export it: #pragma GCC visibility push(default)"
+        if name.startswith("include/") and "\nnamespace kafka" in code and "\nKAFKA_BEGIN_EXPORTS\n" not in code:
+            yield name, 1, "the shared library does not export it: KAFKA_BEGIN_EXPORTS"
         for line, _ in () if name.startswith("tests/") else _matches(r"(?m)^using namespace\b", code):
             yield name, line, "a header gives its includers no using-directive"
 
@@ -330,6 +365,6 @@ def clang_format(tree, program="clang-format-19"):
 
 
 ALL = (
-    include_law, banned_words, unfinished_work, machine_names, searched_errors, licence_line, header_form,
+    include_law, portable_code, banned_words, unfinished_work, machine_names, searched_errors, licence_line, header_form,
     listed_sources, folder_size, test_names, clang_format,
 )

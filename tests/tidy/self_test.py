@@ -12,14 +12,32 @@ SPDX = "// SPDX-License-Identifier: Apache-2.0\n"
 
 # rule: (files that break it, files that keep it). A file is (path, text).
 REFUSED = {
+    "portable_code": [
+        ("src/net/a.cpp", "#include <unistd.h>\n"),
+        ("src/base/a.cpp", "#  include <windows.h>\n"),
+        ("src/rdkafka/handle/a.cpp", "#include <syslog.h>\n"),
+        ("src/system/a.hpp", "#include <sys/socket.h>\n"),
+        ("include/kafka/types.hpp", "#include <winsock2.h>\n"),
+        ("src/protocol/a.cpp", "bool b = __builtin_add_overflow(1, 2, &c);\n"),
+        ("src/base/a.hpp", "unsigned __int128 wide;\n"),
+        ("src/client/a.hpp", "[[gnu::always_inline]] void f();\n"),
+        ("src/client/a.hpp", "void f() __attribute__((noinline));\n"),
+        ("src/fake/a.cpp", "#ifdef _WIN32\n#endif\n"),
+        ("src/fake/a.cpp", "#if defined(__APPLE__)\n#endif\n"),
+        ("src/net/a.cpp", "#if defined(BOOST_ASIO_WINDOWS)\n#endif\n"),
+        ("include/kafka/producer.hpp", "#pragma GCC visibility push(default)\n"),
+        ("src/net/a.cpp", "std::thread(work).detach();\n"),
+    ],
     "include_law": [
+        ("src/system/a.cpp", '#include "base/time.hpp"\n'),
+        ("cli/a.cpp", '#include "system/thread.hpp"\n'),
         ("src/base/a.hpp", '#include "protocol/reader.hpp"\n'),
         ("src/protocol/a.hpp", '#include "client/core.hpp"\n'),
         ("src/group/a.hpp", '#include "net/connection.hpp"\n'),
         ("src/client/core.hpp", "#include <boost/asio/post.hpp>\n"),
         ("src/client/facade/producer.cpp", "#include <boost/asio/post.hpp>\n"),
         ("src/client/config/a.cpp", '#include "client/cluster/router.hpp"\n'),
-        ("src/client/core.hpp", '#include "client/engine/wakeup_pipe.hpp"\n'),
+        ("src/client/core.hpp", '#include "client/engine/poll_waiter.hpp"\n'),
         ("cli/text/a.cpp", '#include "cli/session/interrupts.hpp"\n'),
         ("src/client/core.hpp", "#include <boost/asio.hpp>\n"),
         ("src/client/core.cpp", '# include "net/connection.hpp"\n'),
@@ -105,7 +123,18 @@ REFUSED = {
 }
 
 ALLOWED = {
+    "portable_code": [
+        ("src/system/a.cpp", "#ifdef _WIN32\n#include <windows.h>\n#endif\n"),
+        ("src/system/a.hpp", "#include <cstdint>\n#ifdef __GNUC__\n[[gnu::noinline]] void f();\n#endif\n"),
+        ("src/rdkafka/system/a.cpp", "#include <syslog.h>\n"),
+        ("src/net/a.cpp", "#include <openssl/ssl.h>\n#include <boost/asio/post.hpp>\n#if KAFKA_WITH_ZLIB\n#endif\n"),
+        ("src/fake/a.hpp", '#pragma once\nauto topic = "__consumer_offsets";  // not _WIN32\nstd::thread::id owner;\n'),
+        ("include/kafka/language.hpp", "#ifdef _MSC_VER\n#endif\n"),
+        ("tests/unit/a_test.cpp", "#include <unistd.h>\n"),
+    ],
     "include_law": [
+        ("src/base/a.cpp", '#include "system/thread.hpp"\n'),
+        ("src/rdkafka/base/a.cpp", '#include "rdkafka/system/a.hpp"\n'),
         ("src/base/a.hpp", '#include <vector>\n#include <kafka/types.hpp>\n#include "base/b.hpp"\n'),
         ("src/protocol/a.hpp", '#include <boost/endian/conversion.hpp>\n#include "base/b.hpp"\n#include <zstd.h>\n'),
         ("src/client/core.hpp", '#include "group/member.hpp"\n// #include "net/connection.hpp"\n'),
@@ -153,7 +182,7 @@ class EachRule(unittest.TestCase):
     def faults(self, rule, path, text):
         with tempfile.TemporaryDirectory() as folder:
             root = Path(folder)
-            for floor in ("base", "protocol", "net", "group", "client", "fake"):
+            for floor in ("system", "base", "protocol", "net", "group", "client", "fake"):
                 (root / "src" / floor).mkdir(parents=True)
             (root / ".clang-format").write_text("BasedOnStyle: Google\n")
             (root / "src/base/CMakeLists.txt").write_text("target_sources(x PRIVATE listed.cpp unforgotten.cpp)\n")

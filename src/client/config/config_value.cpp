@@ -10,6 +10,7 @@
 #include "base/iso_duration.hpp"
 #include "base/pem.hpp"
 #include "client/config/config_table.hpp"
+#include "system/number.hpp"
 
 namespace kafka::client {
 namespace {
@@ -195,11 +196,9 @@ error check_file_name(const value_rule& rule, std::string_view text) {
 }
 
 error set_fraction(const value_rule& rule, double& member, std::string_view text) {
-  double value = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc{} || end != text.data() + text.size() || !is_allowed(rule, thousandths(value)))
-    return bad_number(rule, text);
-  member = value;
+  const std::optional<double> value = system::parse_double(text);
+  if (!value || !is_allowed(rule, thousandths(*value))) return bad_number(rule, text);
+  member = *value;
   return {};
 }
 

@@ -2,10 +2,12 @@
 #include "client/config/value_references.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <cstdlib>
-#include <fstream>
 #include <optional>
 #include <utility>
+
+#include "system/file.hpp"
 
 namespace kafka::client {
 namespace {
@@ -75,12 +77,13 @@ error append_file(const std::string& path, file_texts& texts, std::string& text)
   constexpr std::size_t most = 1U << 20U;
   auto known = texts.find(path);
   if (known == texts.end()) {
-    std::ifstream file(path, std::ios::binary);
+    // Not a stream: those of libc++ do not tell an error, such as reading a directory, from the end of the file.
+    const system::owned_file file = system::open_for_reading(path);
     std::string content;
     char piece[4096];
-    while (content.size() <= most && (file.read(piece, sizeof piece) || file.gcount() > 0))
-      content.append(piece, static_cast<std::size_t>(file.gcount()));
-    if (!file.is_open() || file.bad()) return {client_errc::invalid_argument, "cannot be read"};
+    while (file && content.size() <= most && std::feof(file.get()) == 0 && std::ferror(file.get()) == 0)
+      content.append(piece, std::fread(piece, 1, sizeof piece, file.get()));
+    if (!file || std::ferror(file.get()) != 0) return {client_errc::invalid_argument, "cannot be read"};
     if (content.size() > most) return {client_errc::invalid_argument, "is larger than 1 MiB"};
     known = texts.emplace(path, std::move(content)).first;
   }
@@ -149,7 +152,7 @@ error value_references::read(provider from, std::string_view location, std::stri
     text += value;
     return {};
   }
-  const std::size_t colon = std::min(location.find(':'), location.size());
+  const std::size_t colon = std::min(location.find(':', system::starts_with_drive(location) ? 2 : 0), location.size());
   std::string path(location.substr(0, colon));
   const std::string_view below = location.substr(std::min(colon + 1, location.size()));
   if (from == provider::file && colon < location.size()) return append_property(path, below, texts_, text);

@@ -9,7 +9,7 @@
 #include <stop_token>
 
 #include "base/time.hpp"
-#include "client/engine/wakeup_flag.hpp"
+#include "system/wakeup_flag.hpp"
 
 namespace kafka::client {
 
@@ -89,7 +89,7 @@ class poll_waiter {
 
  private:
   const std::chrono::milliseconds sign_interval_;
-  wakeup_flag wakeup_flag_;
+  system::wakeup_flag wakeup_flag_;
   std::atomic<bool> woken_{false};
   std::atomic<bool> loops_stopped_{false};
   std::atomic<bool> abandoned_{false};

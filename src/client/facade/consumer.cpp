@@ -11,10 +11,10 @@
 #include "base/process.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
-#include "client/engine/wakeup_pipe.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/loops/consumer_loop.hpp"
 #include "client/loops/consumer_workers.hpp"
+#include "system/wakeup_pipe.hpp"
 
 namespace kafka {
 
@@ -78,9 +78,9 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     return {};
   }
 
-  int descriptor() {
+  native_descriptor descriptor() {
     if (!signal_) {
-      signal_ = std::make_shared<wakeup_pipe>();
+      signal_ = std::make_shared<system::wakeup_pipe>();
       await_signal();
     }
     return signal_->descriptor();
@@ -225,7 +225,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   std::shared_ptr<consumer_engine> engine_;
-  std::shared_ptr<wakeup_pipe> signal_;  // null until somebody asks for a descriptor
+  std::shared_ptr<system::wakeup_pipe> signal_;  // null until somebody asks for a descriptor
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};  // and the IO thread is done with everything
   std::atomic<bool> is_closing_{false};
@@ -278,7 +278,7 @@ records consumer::poll(std::chrono::milliseconds timeout, std::stop_token stop) 
   if (failure) throw failure;
   return out;
 }
-int consumer::descriptor() {
+native_descriptor consumer::descriptor() {
   return facade_->descriptor();
 }
 void consumer::keep_alive() {

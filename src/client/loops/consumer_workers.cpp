@@ -7,7 +7,6 @@
 #include <functional>
 #include <utility>
 
-#include "base/signals.hpp"
 #include "client/runtime/thread_start.hpp"
 
 namespace kafka::client {
@@ -41,14 +40,11 @@ void consumer_workers::run() {
   const std::stop_callback wake(stop_, [this] { engine_.nudge(); });
   progress_.begin();
   choices_ = engine_.choices();
-  {
-    const signals_blocked during_the_start;
-    for (worker& each : workers_) {
-      each.thread = std::thread([this, &each] {
-        begin_thread(engine_.config().connection, "worker");
-        work(each);
-      });
-    }
+  for (worker& each : workers_) {
+    each.thread = system::thread([this, &each] {
+      begin_thread(engine_.config().connection, "worker");
+      work(each);
+    });
   }
   while (goes_on()) {
     heed_choices(true);

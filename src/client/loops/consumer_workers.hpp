@@ -11,7 +11,6 @@
 #include <memory>
 #include <mutex>
 #include <stop_token>
-#include <thread>
 #include <vector>
 
 #include <kafka/consumer.hpp>
@@ -22,6 +21,7 @@
 #include "client/loops/claimed_records.hpp"
 #include "client/loops/consumer_loop.hpp"
 #include "client/loops/kept_batch.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::client {
 
@@ -71,7 +71,7 @@ class consumer_workers {
     kept_batch* of = nullptr;
   };
   struct worker {
-    std::thread thread;
+    system::thread thread;
     claimed_records taken;
     /// How many records to take together: more where handlers are quick.
     std::size_t pace = 1;

@@ -2,12 +2,11 @@
 #include "client/loops/share_workers.hpp"
 
 #include <algorithm>
-#include <thread>
 #include <vector>
 
-#include "base/signals.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "client/share/dead_letter.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::client {
 
@@ -39,9 +38,8 @@ void share_workers::run(std::size_t threads) {
 }
 
 void share_workers::on_threads(std::size_t threads, const std::function<void()>& each) noexcept {
-  std::vector<std::jthread> others;
+  std::vector<system::thread> others;
   try {
-    const signals_blocked during_the_start;
     while (others.size() + 1 < threads) {
       others.emplace_back([&] {
         begin_thread(engine_.config().connection, "worker");

@@ -29,6 +29,7 @@
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/produce_status.hpp"
 #include "protocol/records/record_batch_writer.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::client {
 
@@ -108,7 +109,7 @@ struct producer_batch {
   void reserve_note() {
     if (notes.size() == notes.capacity()) notes.reserve(std::max<std::size_t>(2 * notes.size(), 1));
   }
-  [[gnu::always_inline]] void add_note(const message& record, const record_note& note) {
+  KAFKA_ALWAYS_INLINE void add_note(const message& record, const record_note& note) {
     notes.push_back(note);
     content_bytes += record.key.size() + record.value.size();
   }
@@ -196,7 +197,7 @@ class accumulator {
   /// when it was sent; its linger time and its timeout count from then.
   append_result append(queue& to, const message& record, const record_note& note, steady_time since = never);
   /// The short way for that, if the open batch takes the record and stays open.
-  [[gnu::always_inline]] bool append_if_open(queue& to, const message& record, const record_note& note) {
+  KAFKA_ALWAYS_INLINE bool append_if_open(queue& to, const message& record, const record_note& note) {
     const std::lock_guard lock(to.mutex_);
     producer_batch* const batch = to.open_.get();
     if (!batch || is_closed() || is_paused() || batch->writer.size() >= to.bytes_limit_ ||

@@ -27,13 +27,13 @@ bool has_same_topic(const message& left, const message& right) noexcept {
 
 partition_chooser::partition_chooser(const producer_config& config, std::int32_t partition_count,
                                      std::vector<std::int32_t> available, backlog_of backlog, std::uint64_t seed,
-                                     std::vector<std::int32_t> near, std::function<steady_time()> clock)
+                                     std::vector<std::int32_t> nearby, std::function<steady_time()> clock)
     : kind_(effective(config)),
       adaptive_(config.adaptive_partitioning),
       custom_(config.custom_partitioner),
       count_(partition_count),
       available_(std::move(available)),
-      near_(near.empty() ? available_ : std::move(near)),
+      near_(nearby.empty() ? available_ : std::move(nearby)),
       backlog_(std::move(backlog)),
       random_(seed),
       current_(0),
@@ -142,14 +142,14 @@ std::int32_t partition_chooser::choose_one(const message& record) {
 
 std::vector<std::int32_t> partitions_in_rack(const producer_config& config, const cluster_view& cluster,
                                              const topic_view& topic) {
-  std::vector<std::int32_t> near;
-  if (!config.rack_aware_partitioning || config.client_rack.empty() || !cluster.racks) return near;
+  std::vector<std::int32_t> nearby;
+  if (!config.rack_aware_partitioning || config.client_rack.empty() || !cluster.racks) return nearby;
   for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
     const auto rack = cluster.racks->find(topic.partitions[index].leader);
     if (rack != cluster.racks->end() && rack->second == config.client_rack)
-      near.push_back(static_cast<std::int32_t>(index));
+      nearby.push_back(static_cast<std::int32_t>(index));
   }
-  return near;
+  return nearby;
 }
 
 }  // namespace kafka::client

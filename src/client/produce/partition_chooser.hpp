@@ -24,11 +24,11 @@ class partition_chooser {
   /// The number of full batches of a partition that wait to be sent; null: all partitions are treated alike.
   using backlog_of = std::function<std::uint32_t(std::int32_t partition)>;
 
-  /// `available`: the partitions with a leader; must not be empty. `near`: those of them to use for records that may go
-  /// to any partition; empty: all. `clock` is called once for 64 KiB of records; null: however fast they come, they
+  /// `available`: the partitions with a leader; must not be empty. `nearby`: those of them to use for records that may
+  /// go to any partition; empty: all. `clock` is called once for 64 KiB of records; null: however fast they come, they
   /// change the partition after 64 KiB.
   partition_chooser(const producer_config& config, std::int32_t partition_count, std::vector<std::int32_t> available,
-                    backlog_of backlog, std::uint64_t seed, std::vector<std::int32_t> near = {},
+                    backlog_of backlog, std::uint64_t seed, std::vector<std::int32_t> nearby = {},
                     std::function<steady_time()> clock = {});
 
   struct choice {

@@ -9,12 +9,10 @@
 #include <boost/system/system_error.hpp>
 #include <optional>
 #include <system_error>
-#include <thread>
 #include <utility>
 
 #include "base/pool_sweeper.hpp"
 #include "base/process.hpp"
-#include "base/signals.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
 #include "client/runtime/runtime_connections.hpp"
@@ -22,6 +20,7 @@
 #include "client/runtime/runtime_on_executor.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "net/connection_pool.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::client {
 
@@ -179,8 +178,7 @@ class threaded_runtime final : public runtime {
   explicit threaded_runtime(runtime_options options)
       : loop_(std::make_shared<runtime_loop>()),
         driver_(std::make_shared<driver>(loop_->context().get_executor(), options)) {
-    const signals_blocked during_the_start;
-    thread_ = std::thread([loop = loop_, running = std::weak_ptr(driver_), config = std::move(options.connection)] {
+    thread_ = system::thread([loop = loop_, running = std::weak_ptr(driver_), config = std::move(options.connection)] {
       begin_thread(config, "io");
       loop->run([&] {
         const auto alive = running.lock();
@@ -246,7 +244,7 @@ class threaded_runtime final : public runtime {
  private:
   std::shared_ptr<runtime_loop> loop_;
   std::shared_ptr<driver> driver_;
-  std::thread thread_;
+  system::thread thread_;
   /// Records that a child process destroys still call here, and must not reach the loop of the parent.
   process_origin origin_;
 };

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/runtime_connections.hpp"
 
-#include <sys/socket.h>
-
 #include <algorithm>
 #include <cstdint>
 #include <memory>
@@ -14,6 +12,7 @@
 #include "client/config/property_names.hpp"
 #include "client/config/software_version.hpp"
 #include "client/runtime/thread_start.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::client {
 
@@ -51,7 +50,9 @@ void warn_of(const security_config& security, const log_handler& log) {
 }
 
 int system_family(address_family family) noexcept {
-  return family == address_family::any ? AF_UNSPEC : family == address_family::v4 ? AF_INET : AF_INET6;
+  return family == address_family::any  ? system::any_family
+         : family == address_family::v4 ? system::ipv4_family
+                                        : system::ipv6_family;
 }
 
 /// librdkafka's 0 means the same as Java's -1.

@@ -32,7 +32,7 @@ racks::racks(const group_index& group) : member_racks_(group.members().size(), n
   for (const rack_number rack : member_racks_) ++members_in_[rack];
 }
 
-bool racks::near(member_number member, partition_number partition) const noexcept {
+bool racks::is_near(member_number member, partition_number partition) const noexcept {
   if (!has_rack(member)) return false;
   const std::vector<rack_number>& of = partition_racks_[partition];
   return std::binary_search(of.begin(), of.end(), member_racks_[member]);

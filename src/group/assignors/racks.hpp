@@ -16,7 +16,7 @@ class racks {
 
   [[nodiscard]] bool has_rack(member_number member) const noexcept { return member_racks_[member] != no_rack; }
   /// Whether the member has a rack and a replica of the partition is in it.
-  [[nodiscard]] bool near(member_number member, partition_number partition) const noexcept;
+  [[nodiscard]] bool is_near(member_number member, partition_number partition) const noexcept;
   /// Whether racks can change the assignment: at least one of these members shares a rack with one of these partitions
   /// (`count` partitions from `first` on), and not all of these partitions are in the same racks.
   [[nodiscard]] bool matter(const std::vector<member_number>& members, partition_number first, std::size_t count) const;

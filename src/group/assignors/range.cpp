@@ -73,7 +73,7 @@ class range_assignment {
     return racks_.matter(topic.members(), topic.first(), topic.partitions());
   }
   [[nodiscard]] bool suits(member_number member, partition_number partition) const {
-    return !racks_.has_rack(member) || racks_.near(member, partition);
+    return !racks_.has_rack(member) || racks_.is_near(member, partition);
   }
 
   template <class May>

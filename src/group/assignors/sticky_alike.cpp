@@ -87,7 +87,7 @@ class alike_assignment {
   [[nodiscard]] std::vector<partition_number> keepable(member_number member) {
     std::vector<partition_number> owned;
     for (const partition_number partition : previous_.kept[member]) {
-      if (takes_away_ && racks_.has_rack(member) && !racks_.near(member, partition)) {
+      if (takes_away_ && racks_.has_rack(member) && !racks_.is_near(member, partition)) {
         given_up_by_[partition] = member;
       } else {
         owned.push_back(partition);
@@ -121,7 +121,7 @@ class alike_assignment {
   [[nodiscard]] std::size_t next_near(partition_number partition, const List& list, std::size_t first) const {
     for (std::size_t step = 0; step < list.size(); ++step) {
       const std::size_t index = (first + step) % list.size();
-      if (racks_.near(list[index], partition)) return index;
+      if (racks_.is_near(list[index], partition)) return index;
     }
     return list.size();
   }

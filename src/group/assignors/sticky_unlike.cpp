@@ -122,13 +122,13 @@ class unlike_assignment {
     return group_.topics()[group_.topic_of(partition)];
   }
   [[nodiscard]] bool suits(member_number member, partition_number partition) const {
-    return !racks_.has_rack(member) || racks_.near(member, partition);
+    return !racks_.has_rack(member) || racks_.is_near(member, partition);
   }
 
   [[nodiscard]] std::size_t near_count(const ownership& owners) const {
     std::size_t count = 0;
     for (partition_number partition = 0; partition < owners.size(); ++partition) {
-      if (racks_.near(owners[partition], partition)) ++count;
+      if (racks_.is_near(owners[partition], partition)) ++count;
     }
     return count;
   }

@@ -11,6 +11,7 @@
 #include "net/sasl/aws_answer.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/secret_file.hpp"
+#include "system/file.hpp"
 
 namespace kafka::net {
 
@@ -142,7 +143,7 @@ aws_login::step aws_login::use_variables(time now) {
 
 std::string aws_login::home_file(const char* variable, std::string_view usual) const {
   const std::string named = variables_(variable);
-  const std::string home = variables_("HOME");
+  const std::string home = variables_(system::home_variable);
   if (named.empty()) return home + std::string(usual);
   return named.starts_with("~/") ? home + named.substr(1) : named;
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/sasl/http_proxy.hpp"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -13,6 +11,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::net {
 
@@ -20,18 +19,11 @@ namespace {
 
 constexpr std::int32_t usual_port = 1080;  // curl's
 
-/// The bytes of an address, in network order: 4 or 16. None for a name.
-std::string_view address_bytes(const std::string& text, std::array<char, 16>& out) noexcept {
-  if (::inet_pton(AF_INET, text.c_str(), out.data()) == 1) return {out.data(), 4};
-  if (::inet_pton(AF_INET6, text.c_str(), out.data()) == 1) return {out.data(), 16};
-  return {};
-}
-
 /// Whether `network`, an address that may have a number of bits behind a slash, includes the address.
 bool includes(std::string_view network, std::string_view address) {
   const std::size_t slash = std::min(network.find('/'), network.size());
   std::array<char, 16> place{};
-  const std::string_view begin = address_bytes(std::string(network.substr(0, slash)), place);
+  const std::string_view begin = system::address_bytes(std::string(network.substr(0, slash)), place);
   if (begin.size() != address.size()) return false;
   std::size_t bits = address.size() * 8;
   if (slash != network.size()) {
@@ -127,7 +119,7 @@ error read_proxy(const named_value& variable, http_proxy& out) {
 bool is_listed(std::string_view host, std::string_view list) {
   if (list == "*") return true;
   std::array<char, 16> place{};
-  const std::string_view address = address_bytes(std::string(host), place);
+  const std::string_view address = system::address_bytes(std::string(host), place);
   if (host.ends_with('.')) host.remove_suffix(1);
   while (!list.empty()) {
     const std::size_t end = std::min(list.find_first_of(", \t"), list.size());

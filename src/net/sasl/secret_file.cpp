@@ -8,6 +8,7 @@
 #include "base/secret_text.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
+#include "system/file.hpp"
 
 namespace kafka::net {
 
@@ -15,7 +16,7 @@ std::optional<secret> read_secret_file(const std::string& path) {
   // Reading ends here, because the path may name a device that never ends.
   constexpr std::size_t most = 1U << 20U;
   constexpr std::string_view space = " \t\r\n";
-  std::ifstream file(path, std::ios::binary);
+  std::ifstream file(system::to_path(path), std::ios::binary);
   if (!file) return std::nullopt;
   secret_text text;
   for (char one = 0; text.size() < most && file.get(one);) text.push_back(one);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/tls/certificates.hpp"
 
-#include <arpa/inet.h>
 #include <openssl/asn1.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
@@ -19,6 +18,7 @@
 
 #include "base/error_parts.hpp"
 #include "net/tls/openssl_objects.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::net {
 
@@ -62,10 +62,8 @@ std::string_view bytes_of(const ASN1_STRING* text) {
 }
 
 std::string address_text(std::string_view bytes) {
-  std::array<char, INET6_ADDRSTRLEN> text{};
-  if (bytes.size() != 4 && bytes.size() != 16) return "an unreadable address";
-  inet_ntop(bytes.size() == 4 ? AF_INET : AF_INET6, bytes.data(), text.data(), static_cast<socklen_t>(text.size()));
-  return text.data();
+  const std::string text = system::address_text(bytes);
+  return text.empty() ? "an unreadable address" : text;
 }
 
 /// The host names and addresses in the certificate; empty if it has none.

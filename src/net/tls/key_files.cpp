@@ -26,6 +26,7 @@
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
 #include "net/tls/pkcs12.hpp"
+#include "system/file.hpp"
 
 namespace kafka::net {
 
@@ -136,7 +137,7 @@ const char* why_unknown(const key_text& text) {
 error read_file(const std::string& property, const std::string& path, key_text& out) {
   out.property = property;
   out.path = path;
-  const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file(std::fopen(path.c_str(), "rbe"), &std::fclose);
+  const system::owned_file file = system::open_for_reading(path);
   if (!file) return unusable(out, std::generic_category().message(errno));
   // Without another buffer, and in a single block that is wiped.
   std::setvbuf(file.get(), nullptr, _IONBF, 0);

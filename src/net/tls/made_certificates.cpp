@@ -18,6 +18,9 @@ namespace kafka::net {
 
 namespace {
 
+struct free_name {
+  void operator()(X509_NAME* name) const noexcept { X509_NAME_free(name); }
+};
 struct free_names {
   void operator()(GENERAL_NAMES* names) const noexcept { GENERAL_NAMES_free(names); }
 };
@@ -43,6 +46,13 @@ bool set_serial(X509& certificate) {
   return RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof serial) == 1 &&
          // Positive, and not zero.
          ASN1_INTEGER_set_uint64(X509_get_serialNumber(&certificate), (serial >> 1U) | 1U) == 1;
+}
+
+bool set_subject(X509& certificate, const std::string& common_name) {
+  const std::unique_ptr<X509_NAME, free_name> subject(X509_NAME_new());
+  const auto* text = reinterpret_cast<const unsigned char*>(common_name.c_str());
+  return subject && X509_NAME_add_entry_by_txt(subject.get(), "CN", MBSTRING_UTF8, text, -1, -1, 0) == 1 &&
+         X509_set_subject_name(&certificate, subject.get()) == 1;
 }
 
 bool set_times(X509& certificate, const certificate_request& request) {
@@ -113,14 +123,13 @@ made_certificate make_certificate(const certificate_request& request, const made
   X509& parent = issuer ? *issued_by : *certificate;
 
   made_certificate out;
-  const auto* name = reinterpret_cast<const unsigned char*>(request.name.c_str());
-  const bool made =
-      key && certificate && X509_set_version(certificate.get(), 2) == 1 && set_serial(*certificate) &&
-      set_times(*certificate, request) && X509_set_pubkey(certificate.get(), key.get()) == 1 &&
-      X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate.get()), "CN", MBSTRING_UTF8, name, -1, -1, 0) == 1 &&
-      X509_set_issuer_name(certificate.get(), X509_get_subject_name(&parent)) == 1 &&
-      add_extensions(*certificate, parent, request.is_authority) && add_hosts(*certificate, request.hosts, failure) &&
-      X509_sign(certificate.get(), issuer ? signed_with.get() : key.get(), EVP_sha256()) != 0;
+  const bool made = key && certificate && X509_set_version(certificate.get(), 2) == 1 && set_serial(*certificate) &&
+                    set_times(*certificate, request) && X509_set_pubkey(certificate.get(), key.get()) == 1 &&
+                    set_subject(*certificate, request.name) &&
+                    X509_set_issuer_name(certificate.get(), X509_get_subject_name(&parent)) == 1 &&
+                    add_extensions(*certificate, parent, request.is_authority) &&
+                    add_hosts(*certificate, request.hosts, failure) &&
+                    X509_sign(certificate.get(), issuer ? signed_with.get() : key.get(), EVP_sha256()) != 0;
   if (made) out.key_pem = private_key_pem(*key);
   if (out.key_pem.empty()) {
     const std::string why = take_openssl_reason();

@@ -11,10 +11,8 @@ namespace {
 /// The system's openssl.cnf is for the system's OpenSSL: it may name modules and options that this one lacks, and then
 /// no connection would succeed. A file that the user names is read.
 /// Nothing is freed at exit, when the threads of a client that was not destroyed may still use it.
-[[gnu::constructor]] void start_own_openssl() {
-  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT | (std::getenv("OPENSSL_CONF") ? 0 : OPENSSL_INIT_NO_LOAD_CONFIG),
-                      nullptr);
-}
+[[maybe_unused]] const int own_openssl_started = OPENSSL_init_crypto(
+    OPENSSL_INIT_NO_ATEXIT | (std::getenv("OPENSSL_CONF") ? 0 : OPENSSL_INIT_NO_LOAD_CONFIG), nullptr);
 
 }  // namespace
 

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <sys/stat.h>
-
 #include <chrono>
-#include <cstdint>
-#include <filesystem>
-#include <system_error>
 #include <utility>
 
 #include "net/tls/tls_context.hpp"
 #include "net/tls/trusted_certificates.hpp"
+#include "system/file.hpp"
 
 namespace kafka::net {
 
@@ -18,16 +14,7 @@ constexpr auto look_again_after = std::chrono::seconds(1);
 
 }  // namespace
 
-/// Detects changes: a renamed link leads to another inode, and a rewritten file has another time or size. All zero: no
-/// file.
-struct tls_source::file_state {
-  std::uint64_t device = 0;
-  std::uint64_t inode = 0;
-  std::int64_t size = 0;
-  std::filesystem::file_time_type written = {};
-
-  friend bool operator==(const file_state&, const file_state&) = default;
-};
+struct tls_source::file_state : system::file_version {};
 
 tls_source::tls_source(const security_config& config, error& failure, tls_peer peer)
     : config_(config), peer_(peer), seen_(look()) {
@@ -44,13 +31,7 @@ std::vector<tls_source::file_state> tls_source::look() const {
   for (const std::string* location :
        {&config_.ca_location, &config_.keystore_location, &config_.certificate_location, &config_.key_location}) {
     if (location->empty()) continue;
-    for (const std::string& path : files_at(*location)) {
-      struct stat found = {};
-      std::error_code ignored;
-      file_state& one = states.emplace_back();
-      if (::stat(path.c_str(), &found) != 0) continue;
-      one = {found.st_dev, found.st_ino, found.st_size, std::filesystem::last_write_time(path, ignored)};
-    }
+    for (const std::string& path : files_at(*location)) states.push_back({system::version_of_file(path)});
   }
   return states;
 }

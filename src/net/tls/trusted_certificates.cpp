@@ -7,7 +7,6 @@
 #include <openssl/x509_vfy.h>
 
 #include <algorithm>
-#include <array>
 #include <cstdlib>
 #include <filesystem>
 #include <new>
@@ -15,23 +14,14 @@
 
 #include "base/error_parts.hpp"
 #include "net/tls/key_files.hpp"
+#include "system/file.hpp"
+#include "system/trust_store.hpp"
 
 namespace kafka::net {
 
 namespace {
 
 namespace fs = std::filesystem;
-
-/// Where systems keep their trusted authorities, in addition to the paths built into this OpenSSL. A program that was
-/// linked elsewhere needs them, because those paths are of the system that it was built on.
-constexpr std::array usual_bundles = {"/etc/ssl/certs/ca-certificates.crt",                 // Debian, Alpine, Arch
-                                      "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",  // Fedora, Red Hat
-                                      "/etc/pki/tls/certs/ca-bundle.crt",                   // the same, older
-                                      "/etc/ssl/ca-bundle.pem",                             // SUSE
-                                      "/etc/ssl/cert.pem",                                  // Alpine, BSD, macOS
-                                      "/opt/homebrew/etc/openssl@3/cert.pem"};              // Homebrew
-/// Folders with a file for each authority, named by OpenSSL's hash of its name.
-constexpr std::array usual_folders = {"/etc/ssl/certs", "/etc/pki/tls/certs"};
 
 void add(X509_STORE& store, const std::vector<owned_certificate>& certificates) {
   for (const owned_certificate& each : certificates) {
@@ -69,19 +59,39 @@ error trust_file(X509_STORE& store, const security_config& config) {
 bool has_hashed_files(const std::string& folder) {
   constexpr std::size_t hash_size = 8;
   std::error_code failure;
-  for (fs::directory_iterator at(folder, failure), end; !failure && at != end; at.increment(failure)) {
-    const std::string name = at->path().filename().string();
+  for (fs::directory_iterator at(system::to_path(folder), failure), end; !failure && at != end; at.increment(failure)) {
+    const std::string name = system::to_text(at->path().filename());
     if (name.find_first_not_of("0123456789abcdef") == hash_size && name[hash_size] == '.') return true;
   }
   return false;
+}
+
+error trust_system_store(X509_STORE& store) {
+  std::vector<owned_certificate> certificates;
+  for (const std::string& bytes : system::trust_store_certificates()) {
+    const auto* first = reinterpret_cast<const unsigned char*>(bytes.data());
+    owned_certificate parsed(d2i_X509(nullptr, &first, static_cast<long>(bytes.size())));
+    if (parsed) certificates.push_back(std::move(parsed));
+  }
+  ERR_clear_error();
+  add(store, certificates);
+  if (!certificates.empty()) return {};
+  return error_parts::about("ssl.truststore.location",
+                            {client_errc::invalid_config,
+                             "is not set, and the system's certificate store has no trusted roots: specify a file"},
+                            " ")
+      .about_file();
 }
 
 /// OpenSSL's own functions report success even if there are no certificates.
 error trust_system(SSL_CTX& context) {
   const char* const named_file = std::getenv(X509_get_default_cert_file_env());
   const char* const named_folder = std::getenv(X509_get_default_cert_dir_env());
-  const std::string file = named_file ? named_file : X509_get_default_cert_file();
-  const std::string folder = named_folder ? named_folder : X509_get_default_cert_dir();
+  if (system::has_trust_store && !named_file && !named_folder)
+    return trust_system_store(*SSL_CTX_get_cert_store(&context));
+  const auto built_in = [](const char* path) { return system::has_trust_store ? "" : path; };
+  const std::string file = named_file ? named_file : built_in(X509_get_default_cert_file());
+  const std::string folder = named_folder ? named_folder : built_in(X509_get_default_cert_dir());
   bool found = SSL_CTX_load_verify_locations(&context, file.c_str(), nullptr) == 1;
   if (!found && named_file) {
     ERR_clear_error();
@@ -93,13 +103,14 @@ error trust_system(SSL_CTX& context) {
   if (has_hashed_files(folder) || named_folder) {
     found = SSL_CTX_load_verify_locations(&context, nullptr, folder.c_str()) == 1 || found;
   }
+  // The paths built into OpenSSL are those of the system that it was built on, which may be another one.
   std::string looked_at = file + ", " + folder;
-  for (const char* const bundle : usual_bundles) {
+  for (const char* const bundle : system::trusted_bundles()) {
     if (found) break;
     found = SSL_CTX_load_verify_locations(&context, bundle, nullptr) == 1;
     looked_at += std::string(", ") + bundle;
   }
-  for (const char* const each : usual_folders) {
+  for (const char* const each : system::trusted_directories()) {
     if (found) break;
     found = has_hashed_files(each) && SSL_CTX_load_verify_locations(&context, nullptr, each) == 1;
   }
@@ -118,11 +129,11 @@ error trust_system(SSL_CTX& context) {
 
 std::vector<std::string> files_at(const std::string& path) {
   std::error_code failure;
-  if (!fs::is_directory(path, failure)) return {path};
+  if (!fs::is_directory(system::to_path(path), failure)) return {path};
   std::vector<std::string> files;
-  for (fs::directory_iterator at(path, failure), end; !failure && at != end; at.increment(failure)) {
+  for (fs::directory_iterator at(system::to_path(path), failure), end; !failure && at != end; at.increment(failure)) {
     std::error_code ignored;
-    if (at->is_regular_file(ignored)) files.push_back(at->path().string());
+    if (at->is_regular_file(ignored)) files.push_back(system::to_text(at->path()));
   }
   std::ranges::sort(files);
   return files;
@@ -135,7 +146,7 @@ error trust(ssl_ctx_st& context, const security_config& config, bool allows_empt
   X509_STORE_set_flags(&store, X509_V_FLAG_PARTIAL_CHAIN);
   if (!config.ca_location.empty()) {
     std::error_code ignored;
-    const bool is_folder = fs::is_directory(config.ca_location, ignored);
+    const bool is_folder = fs::is_directory(system::to_path(config.ca_location), ignored);
     if (error failure = is_folder ? trust_folder(store, config, allows_empty_folder) : trust_file(store, config))
       return failure;
   }

@@ -8,6 +8,7 @@
 
 #include "protocol/compression/compression.hpp"
 #include "protocol/records/legacy_message.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::protocol {
 
@@ -35,7 +36,7 @@ const char* contradiction(const record_batch_header& header, bool lenient) noexc
   std::int64_t next = 0;
   if (header.record_count < 0) return "the batch's record count is negative";
   if (lenient) return nullptr;
-  if (__builtin_add_overflow(header.base_offset, std::int64_t{header.last_offset_delta} + 1, &next))
+  if (system::add_overflows(header.base_offset, std::int64_t{header.last_offset_delta} + 1, next))
     return "the batch's last offset overflows 64 bits";
   if (header.record_count > std::int64_t{header.last_offset_delta} + 1)
     return "the batch's record count is greater than its range of offsets";
@@ -115,7 +116,7 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
   std::int64_t offset_base = 0;
   if (header_.magic == 1 && wrapper.offset != 0) {
     if (wrapper.offset < inner.offset) return corrupt("a compressed message's offset is less than its last record's");
-    if (__builtin_sub_overflow(wrapper.offset, inner.offset, &offset_base))
+    if (system::subtract_overflows(wrapper.offset, inner.offset, offset_base))
       return corrupt("a message's offset overflows 64 bits");
   }
   std::optional<timestamp_ms> log_append_time;
@@ -170,7 +171,7 @@ record_batch_reader::step record_batch_reader::next_batch(std::size_t size) {
   batch_.header_ = header;
   failure_.base_offset = header.base_offset;
   const bool next_is_known =
-      !__builtin_add_overflow(header.base_offset, std::int64_t{header.last_offset_delta} + 1, &failure_.next_offset);
+      !system::add_overflows(header.base_offset, std::int64_t{header.last_offset_delta} + 1, failure_.next_offset);
   if (!next_is_known) failure_.next_offset = -1;
   if (limits_.checks_crc && batch_crc(bytes) != header.crc)
     return fail(size, corrupt("the CRC of the batch at offset " + std::to_string(header.base_offset) + " is wrong"));

@@ -15,6 +15,7 @@
 #include "protocol/compression/compression.hpp"
 #include "protocol/records/record_batch_format.hpp"
 #include "protocol/varint.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::protocol {
 
@@ -90,8 +91,8 @@ class record_batch_writer {
   /// Appends a record at the next offset; copies all bytes before it returns. False, and nothing changed, if it does
   /// not fit into bytes_max, may_grow refused or the batch is sealed. Throws std::bad_alloc when the buffer cannot
   /// grow.
-  [[gnu::always_inline]] bool append(timestamp_ms timestamp, bytes_view key, bytes_view value,
-                                     std::span<const record_header> headers = {}) {
+  KAFKA_ALWAYS_INLINE bool append(timestamp_ms timestamp, bytes_view key, bytes_view value,
+                                  std::span<const record_header> headers = {}) {
     return append_at(next_delta_, timestamp, key, value, headers);
   }
   /// The same at base offset + `offset_delta`, which is greater than any before (gaps are what compaction leaves).
@@ -105,12 +106,12 @@ class record_batch_writer {
 
   /// For callers that unlock after each record: that waits until the record is in the cache, unless it was fetched
   /// ahead.
-  [[gnu::always_inline]] void prefetch() const noexcept {
+  KAFKA_ALWAYS_INLINE void prefetch() const noexcept {
     constexpr std::ptrdiff_t ahead = 512;
     constexpr std::ptrdiff_t line = 64;
     if (limit_ - at_ < ahead) return;
-    __builtin_prefetch(at_ + ahead - line, 1);
-    __builtin_prefetch(at_ + ahead, 1);
+    system::prefetch_for_writing(at_ + ahead - line);
+    system::prefetch_for_writing(at_ + ahead);
   }
 
   /// An upper limit for the size of the record in any batch. A batch with only this record has at most record_bytes_max
@@ -162,9 +163,9 @@ class record_batch_writer {
 };
 
 // Otherwise the linker may take the copy of a source that was compiled for size.
-[[gnu::always_inline]] inline bool record_batch_writer::append_at(std::int64_t offset_delta, timestamp_ms timestamp,
-                                                                  bytes_view key, bytes_view value,
-                                                                  std::span<const record_header> headers) {
+KAFKA_ALWAYS_INLINE inline bool record_batch_writer::append_at(std::int64_t offset_delta, timestamp_ms timestamp,
+                                                               bytes_view key, bytes_view value,
+                                                               std::span<const record_header> headers) {
   if (!headers.empty()) [[unlikely]]
     return append_with_headers(offset_delta, timestamp, key, {&value, 1}, value.is_null(), headers);
   if (offset_delta < next_delta_ || offset_delta > std::numeric_limits<std::int32_t>::max()) [[unlikely]]

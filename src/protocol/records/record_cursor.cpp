@@ -2,6 +2,7 @@
 #include "protocol/records/record_cursor.hpp"
 
 #include "protocol/records/legacy_message.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka {
 
@@ -141,7 +142,7 @@ const char* record_cursor::read_record(record_ref& out) noexcept {
   if (at) at = read_varint(at, end, bits);
   if (!at) return "a record's timestamp or offset is malformed";
   out.timestamp = plus_timestamp(unzigzag_long(timestamp_bits));
-  if (__builtin_add_overflow(base_offset_, std::int64_t{unzigzag(bits)}, &out.offset) && !offsets_wrap_)
+  if (system::add_overflows(base_offset_, std::int64_t{unzigzag(bits)}, out.offset) && !offsets_wrap_)
     return "a record's offset overflows 64 bits";
 
   at = read_delimited(at, end, out.key);
@@ -162,7 +163,7 @@ const char* record_cursor::read_record(record_ref& out) noexcept {
 const char* record_cursor::read_message(record_ref& out) noexcept {
   legacy_message message;
   if (const char* why = read_legacy_message({at_, end_}, message)) return why;
-  if (__builtin_add_overflow(base_offset_, message.offset, &out.offset)) return "a message's offset overflows 64 bits";
+  if (system::add_overflows(base_offset_, message.offset, out.offset)) return "a message's offset overflows 64 bits";
   const bool own_timestamp = message.magic == 0 || timestamp_delta_mask_ != 0;
   out.timestamp = own_timestamp ? message.timestamp : base_timestamp_;
   out.key = message.key;

@@ -13,6 +13,7 @@
 
 #include "protocol/records/record_batch_format.hpp"
 #include "protocol/varint.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::protocol {
 
@@ -102,7 +103,7 @@ struct record_cursor::step {
   bool found = false;
 };
 
-[[gnu::always_inline]] inline bool record_cursor::take(const std::byte*& at, std::uint32_t& bits) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::take(const std::byte*& at, std::uint32_t& bits) noexcept {
   const auto byte = [at](std::size_t index) { return std::to_integer<std::uint32_t>(at[index]); };
   bits = byte(0);
   if (bits < 0x80U) {
@@ -122,8 +123,8 @@ struct record_cursor::step {
   return false;
 }
 
-[[gnu::always_inline]] inline bool record_cursor::take_bytes(const std::byte*& at, const std::byte* end,
-                                                             std::uint32_t bits, bytes_view& out) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::take_bytes(const std::byte*& at, const std::byte* end,
+                                                          std::uint32_t bits, bytes_view& out) noexcept {
   if ((bits & 1U) != 0) {  // negative: null
     out = bytes_view();
     return true;
@@ -135,7 +136,7 @@ struct record_cursor::step {
   return true;
 }
 
-[[gnu::always_inline]] inline bool record_cursor::next_quickly(record_ref& out) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next_quickly(record_ref& out) noexcept {
   constexpr std::ptrdiff_t front_bytes_max = 3 + 1 + 3 + 3 + 3;  // length, attributes, both deltas, key length
   constexpr std::ptrdiff_t back_bytes_max = 3 + 1;               // value length, header count
   const std::byte* at = at_;
@@ -150,7 +151,7 @@ struct record_cursor::step {
   if (!take(at, timestamp) || !take(at, offset) || !take(at, size)) return false;
   if (!take_bytes(at, end, size, out.key) || end_ - at < back_bytes_max || !take(at, size)) return false;
   if (!take_bytes(at, end, size, out.value) || end - at != 1 || *at != std::byte{0}) return false;
-  if (__builtin_add_overflow(base_offset_, std::int64_t{unzigzag(offset)}, &out.offset)) return false;
+  if (system::add_overflows(base_offset_, std::int64_t{unzigzag(offset)}, out.offset)) return false;
   out.timestamp = plus_timestamp(unzigzag(timestamp));
   out.headers = header_range();
   at_ = end;
@@ -158,15 +159,14 @@ struct record_cursor::step {
   return true;
 }
 
-[[gnu::always_inline]] inline bytes_view record_cursor::take_checked(const std::byte*& at,
-                                                                     std::uint32_t bits) noexcept {
+KAFKA_ALWAYS_INLINE inline bytes_view record_cursor::take_checked(const std::byte*& at, std::uint32_t bits) noexcept {
   if ((bits & 1U) != 0) return {};  // negative: null
   const std::string_view bytes(reinterpret_cast<const char*>(at), bits >> 1U);
   at += bytes.size();
   return bytes;
 }
 
-[[gnu::always_inline]] inline bool record_cursor::next_checked(record_ref& out) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next_checked(record_ref& out) noexcept {
   const std::byte* at = at_;
   std::uint32_t length = 0;
   std::uint32_t timestamp = 0;
@@ -189,7 +189,7 @@ struct record_cursor::step {
   return true;
 }
 
-[[gnu::always_inline]] inline bool record_cursor::next(record_ref& out) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next(record_ref& out) noexcept {
   if (next_quickly(out)) [[likely]]
     return true;
   if (remaining_ <= 0 && at_ == end_) return false;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocol/records/record_chunk.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka {
 
@@ -63,7 +64,7 @@ records::iterator records::begin() const {
 void records::iterator::advance() {
   static_assert(sizeof(protocol::record_cursor) <= sizeof(cursor_) && alignof(protocol::record_cursor) <= 8 &&
                 std::is_trivially_copyable_v<protocol::record_cursor>);
-  const auto show = [](iterator& self, const protocol::record_ref& next) __attribute__((always_inline)) {
+  const auto show = [](iterator& self, const protocol::record_ref& next) KAFKA_ALWAYS_INLINE_LAMBDA {
     --self.left_;
     self.current_.offset_ = next.offset;
     self.current_.timestamp_ = next.timestamp;
@@ -77,7 +78,7 @@ void records::iterator::advance() {
   protocol::record_ref next;
   if (left_ > 0 && simple->next_checked(next)) return show(*this, next);
   // Headers, large records and the next chunk. Not inlined, so that simple records cost less.
-  const auto go_on = [](iterator& self, auto& visit) __attribute__((noinline)) {
+  const auto go_on = [](iterator& self, auto& visit) KAFKA_NEVER_INLINE_LAMBDA {
     auto* cursor = std::launder(reinterpret_cast<protocol::record_cursor*>(self.cursor_));
     while (true) {
       if (self.left_ > 0) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/wakeup_flag.hpp"
+#include "system/wakeup_flag.hpp"
 
 #include <pthread.h>
 
@@ -9,12 +9,14 @@
 #include <csignal>
 #include <thread>
 
+#include "base/time.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {
 namespace {
 
 using namespace std::chrono_literals;
+using system::wakeup_flag;
 
 steady_time in(std::chrono::milliseconds time) {
   return std::chrono::steady_clock::now() + time;

@@ -1,19 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <algorithm>
+#include "system/crc32c_instructions.hpp"
 
-#include "protocol/crc32c.hpp"
-#include "protocol/crc32c_tables.hpp"
-
-#if defined(__x86_64__) && defined(__GNUC__)
+#if defined(__x86_64__) || (defined(_M_X64) && !defined(_M_ARM64EC))
 #define KAFKA_CRC32C_X86 1
 #include <immintrin.h>
-#elif defined(__aarch64__) && defined(__GNUC__) && defined(__linux__)
+#ifdef _MSC_VER
+#include <intrin.h>
+#else
+#include <cpuid.h>
+#endif
+#elif defined(__AARCH64EL__) && (defined(__ARM_FEATURE_CRC32) || defined(__linux__) || defined(__FreeBSD__))
 #define KAFKA_CRC32C_ARM 1
 #include <arm_acle.h>
+#ifndef __ARM_FEATURE_CRC32
 #include <sys/auxv.h>
 #endif
+#endif
 
-namespace kafka::protocol {
+#include <array>
+#include <bit>
+#include <cstring>
+
+// MSVC allows every instruction in every function.
+#if defined(__GNUC__) || defined(__clang__)
+#define KAFKA_TARGET(features) __attribute__((target(features)))
+#else
+#define KAFKA_TARGET(features)
+#endif
+
+namespace kafka::system::crc {
 
 #if defined(KAFKA_CRC32C_X86) || defined(KAFKA_CRC32C_ARM)
 
@@ -24,7 +39,7 @@ namespace {
 // bytes that follow them, which is a multiplication by a power of x, and added to the third.
 
 #if defined(KAFKA_CRC32C_X86)
-#define KAFKA_CRC32C_TARGET __attribute__((target("sse4.2,pclmul")))
+#define KAFKA_CRC32C_TARGET KAFKA_TARGET("sse4.2,pclmul")
 
 KAFKA_CRC32C_TARGET inline std::uint64_t step_8(std::uint64_t state, std::uint64_t word) noexcept {
   return _mm_crc32_u64(state, word);
@@ -38,7 +53,7 @@ KAFKA_CRC32C_TARGET inline std::uint64_t product(std::uint64_t left, std::uint32
       _mm_cvtsi64_si128(static_cast<long long>(left)), _mm_cvtsi32_si128(static_cast<int>(right)), 0)));
 }
 #else
-#define KAFKA_CRC32C_TARGET __attribute__((target("+crc")))
+#define KAFKA_CRC32C_TARGET KAFKA_TARGET("+crc")
 
 KAFKA_CRC32C_TARGET inline std::uint64_t step_8(std::uint64_t state, std::uint64_t word) noexcept {
   return __crc32cd(static_cast<std::uint32_t>(state), word);
@@ -54,8 +69,11 @@ inline std::uint64_t product(std::uint64_t left, std::uint32_t right) noexcept {
 }
 #endif
 
+// These processors are little-endian.
 std::uint64_t load(const unsigned char* at) noexcept {
-  return boost::endian::load_little_u64(at);
+  std::uint64_t word = 0;
+  std::memcpy(&word, at, sizeof word);
+  return word;
 }
 
 // One block of three lanes of `lane_bytes` each.
@@ -64,8 +82,8 @@ KAFKA_CRC32C_TARGET inline std::uint64_t block(std::uint64_t state, const unsign
   static_assert(lane_bytes % 8 == 0 && lane_bytes >= 16);
   // The product of two reflected polynomials comes out one bit too low, and the step that adds it in multiplies by
   // x^32.
-  constexpr std::uint32_t over_two = crc::power_of_x(2 * 8 * lane_bytes - 33);
-  constexpr std::uint32_t over_one = crc::power_of_x(8 * lane_bytes - 33);
+  constexpr std::uint32_t over_two = power_of_x(2 * 8 * lane_bytes - 33);
+  constexpr std::uint32_t over_one = power_of_x(8 * lane_bytes - 33);
   std::uint64_t first = state;
   std::uint64_t second = 0;
   std::uint64_t third = 0;
@@ -102,17 +120,17 @@ KAFKA_CRC32C_TARGET std::uint32_t compute(std::span<const std::byte> bytes, std:
 // Where carry-less multiplication has 256 bits, it does as much as the CRC instruction, and at the same time: it folds
 // a fourth part of the block. Folding multiplies 16 bytes by the power of x that moves them over the following
 // `distance` bytes, where they are added to the next 16.
-#define KAFKA_CRC32C_WIDE_TARGET __attribute__((target("avx2,vpclmulqdq,sse4.2,pclmul")))
+#define KAFKA_CRC32C_WIDE_TARGET KAFKA_TARGET("avx2,vpclmulqdq,sse4.2,pclmul")
 
 constexpr std::size_t folded_step = 128;  // four registers
 constexpr std::size_t lane_step = 40;     // five words; with three lanes, they take as long
 
 // The factors for the first eight of 16 bytes, and for the others. The product comes out one bit too low.
 constexpr long long factor_of_first(std::uint64_t distance) noexcept {
-  return static_cast<long long>(std::uint64_t{crc::power_of_x(8 * distance + 64 - 1)} << 32U);
+  return static_cast<long long>(std::uint64_t{power_of_x(8 * distance + 64 - 1)} << 32U);
 }
 constexpr long long factor_of_second(std::uint64_t distance) noexcept {
-  return static_cast<long long>(std::uint64_t{crc::power_of_x(8 * distance - 1)} << 32U);
+  return static_cast<long long>(std::uint64_t{power_of_x(8 * distance - 1)} << 32U);
 }
 
 KAFKA_CRC32C_WIDE_TARGET inline __m256i load_32(const unsigned char* at) noexcept {
@@ -154,9 +172,9 @@ constexpr std::size_t wide_block_bytes = steps * (3 * lane_step + folded_step);
 template <std::size_t steps>
 KAFKA_CRC32C_WIDE_TARGET std::uint64_t wide_block(std::uint64_t state, const unsigned char* lanes) noexcept {
   constexpr std::size_t lane_bytes = steps * lane_step;
-  constexpr std::uint32_t over_two = crc::power_of_x(2 * 8 * lane_bytes - 33);
-  constexpr std::uint32_t over_one = crc::power_of_x(8 * lane_bytes - 33);
-  constexpr std::uint32_t over_folded = crc::power_of_x(8 * steps * folded_step - 33);
+  constexpr std::uint32_t over_two = power_of_x(2 * 8 * lane_bytes - 33);
+  constexpr std::uint32_t over_one = power_of_x(8 * lane_bytes - 33);
+  constexpr std::uint32_t over_folded = power_of_x(8 * steps * folded_step - 33);
   const __m256i factors = _mm256_set_epi64x(factor_of_second(folded_step), factor_of_first(folded_step),
                                             factor_of_second(folded_step), factor_of_first(folded_step));
   const unsigned char* at = lanes + 3 * lane_bytes;
@@ -210,38 +228,78 @@ std::uint32_t compute_wide(std::span<const std::byte> bytes, std::uint32_t seed)
   seed = wide_blocks<4>(bytes, seed);
   return compute(bytes, seed);
 }
+
+struct cpuid_result {
+  std::uint32_t eax, ebx, ecx, edx;
+};
+
+cpuid_result read_cpuid(int leaf) noexcept {
+#ifdef _MSC_VER
+  std::array<int, 4> values{};
+  __cpuidex(values.data(), leaf, 0);
+  return std::bit_cast<cpuid_result>(values);
+#else
+  cpuid_result out{};
+  __cpuid_count(leaf, 0, out.eax, out.ebx, out.ecx, out.edx);
+  return out;
 #endif
+}
+
+constexpr bool has_bits(std::uint64_t value, std::uint64_t bits) noexcept {
+  return (value & bits) == bits;
+}
 
 bool processor_can() noexcept {
-#if defined(KAFKA_CRC32C_X86)
-  return __builtin_cpu_supports("sse4.2") && __builtin_cpu_supports("pclmul");
+  constexpr std::uint32_t pclmul = 1U << 1U;
+  constexpr std::uint32_t sse4_2 = 1U << 20U;
+  return has_bits(read_cpuid(1).ecx, pclmul | sse4_2);
+}
+
+KAFKA_TARGET("xsave") bool processor_can_fold() noexcept {
+  constexpr std::uint32_t osxsave = 1U << 27U;
+  constexpr std::uint32_t avx2 = 1U << 5U;
+  constexpr std::uint32_t vpclmulqdq = 1U << 10U;
+  constexpr std::uint32_t xmm_and_ymm = 6;  // the registers that the operating system must preserve
+  if (read_cpuid(0).eax < 7 || !has_bits(read_cpuid(1).ecx, osxsave)) return false;
+  const cpuid_result extended = read_cpuid(7);
+  return has_bits(extended.ebx, avx2) && has_bits(extended.ecx, vpclmulqdq) &&
+         has_bits(static_cast<std::uint64_t>(_xgetbv(0)), xmm_and_ymm);
+}
+#else
+bool processor_can() noexcept {
+#if defined(__ARM_FEATURE_CRC32)  // all of Apple's
+  return true;
+#elif defined(__FreeBSD__)
+  unsigned long features = 0;
+  return elf_aux_info(AT_HWCAP, &features, sizeof features) == 0 && (features & (1UL << 7U)) != 0;  // HWCAP_CRC32
 #else
   return (getauxval(AT_HWCAP) & (1UL << 7U)) != 0;  // HWCAP_CRC32
 #endif
 }
+#endif
 
 }  // namespace
 
-crc32c_function crc32c_hardware() noexcept {
+function with_instruction() noexcept {
   return processor_can() ? compute : nullptr;
 }
 
-crc32c_function crc32c_wide_hardware() noexcept {
+function with_wide_instructions() noexcept {
 #if defined(KAFKA_CRC32C_X86)
-  if (processor_can() && __builtin_cpu_supports("avx2") && __builtin_cpu_supports("vpclmulqdq")) return compute_wide;
+  if (processor_can() && processor_can_fold()) return compute_wide;
 #endif
   return nullptr;
 }
 
 #else
 
-crc32c_function crc32c_hardware() noexcept {
+function with_instruction() noexcept {
   return nullptr;
 }
-crc32c_function crc32c_wide_hardware() noexcept {
+function with_wide_instructions() noexcept {
   return nullptr;
 }
 
 #endif
 
-}  // namespace kafka::protocol
+}  // namespace kafka::system::crc

@@ -1,0 +1,19 @@
+# SPDX-License-Identifier: Apache-2.0
+# In groups of their own, so that the macros of system headers reach no other source.
+kafka_sources(asio_kafka_fast GROUP crc crc32c_instructions.cpp)
+kafka_sources(asio_kafka_cold GROUP system
+  addresses.cpp
+  file.cpp
+  forks.cpp
+  memory.cpp
+  number.cpp
+  thread.cpp
+  thread_exit.cpp
+  trust_store.cpp
+  wakeup_flag.cpp
+  wakeup_pipe.cpp)
+if(WIN32)
+  kafka_sources(asio_kafka_cold GROUP system socket_windows.cpp)
+else()
+  kafka_sources(asio_kafka_cold GROUP system socket_posix.cpp)
+endif()
