@@ -13,6 +13,7 @@ kafka_sources(asio_kafka_cold GROUP settings
   log.cpp
   log_to_stderr.cpp
   name_matcher.cpp
+  pattern_program.cpp
   redact.cpp
   secret.cpp
   types.cpp

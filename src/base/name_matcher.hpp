@@ -7,8 +7,12 @@
 
 namespace kafka {
 
-/// Returns whether a regular expression matches a whole name. Throws std::runtime_error that says what is wrong with
-/// the expression; the result throws it if matching takes too many steps.
+/// Returns a function that tells whether a regular expression matches a whole name. Throws std::runtime_error that says
+/// what is wrong with the expression.
+///
+/// The syntax and the results are those of libstdc++'s std::regex. That one recurses for each character of the pattern
+/// and of the name, so a long topic name overflows a small stack. This one does not recurse. Without back references,
+/// it also never needs exponential time.
 [[nodiscard]] std::function<bool(std::string_view)> name_matcher(const std::string& pattern);
 
 }  // namespace kafka

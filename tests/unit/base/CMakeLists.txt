@@ -8,5 +8,6 @@ kafka_add_test(unit_base SOURCES
   deadline_test.cpp
   iso_duration_test.cpp
   json_object_test.cpp
+  name_matcher_test.cpp
   shared_bytes_test.cpp
   url_test.cpp)

@@ -4,7 +4,6 @@ find_package(ZLIB REQUIRED)
 kafka_add_test(unit_client
   SOURCES
     produce/accumulator_test.cpp
-    engine/wakeup_flag_test.cpp
     engine/client_base_test.cpp
     engine/group_inbox_test.cpp
     engine/partition_table_test.cpp

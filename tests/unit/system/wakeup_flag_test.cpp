@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/wakeup_flag.hpp"
 
+#ifndef _WIN32
 #include <pthread.h>
+#endif
 
 #include <atomic>
 #include <cerrno>
@@ -12,20 +14,13 @@
 #include "base/time.hpp"
 #include "support/catch.hpp"
 
-namespace kafka::client {
+namespace kafka::system {
 namespace {
 
 using namespace std::chrono_literals;
-using system::wakeup_flag;
 
 steady_time in(std::chrono::milliseconds time) {
   return std::chrono::steady_clock::now() + time;
-}
-
-std::atomic<wakeup_flag*> rung_by_signal{nullptr};
-
-void on_signal(int) {
-  if (wakeup_flag* one = rung_by_signal.load()) one->wake();
 }
 
 TEST_CASE("a ring ends the wait, or the next one, and many are one") {
@@ -43,6 +38,13 @@ TEST_CASE("a wait ends by its time, and not before") {
   const steady_time until = in(30ms);
   REQUIRE_FALSE(one.wait_until(until));
   REQUIRE(std::chrono::steady_clock::now() >= until);
+}
+
+#ifndef _WIN32
+std::atomic<wakeup_flag*> rung_by_signal{nullptr};
+
+void on_signal(int) {
+  if (wakeup_flag* one = rung_by_signal.load()) one->wake();
 }
 
 TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that is not for it") {
@@ -77,6 +79,7 @@ TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that 
   rung_by_signal = nullptr;
   ::sigaction(SIGUSR2, &before, nullptr);
 }
+#endif
 
 }  // namespace
-}  // namespace kafka::client
+}  // namespace kafka::system
