@@ -45,6 +45,11 @@ kafka_sources(asio_kafka_rdkafka GROUP client
   events.cpp
   statistics.cpp
   topic_functions.cpp)
+kafka_sources(asio_kafka_rdkafka GROUP system
+  system/addresses.cpp
+  system/descriptors.cpp
+  system/plugin.cpp
+  system/system_log.cpp)
 kafka_sources(asio_kafka_rdkafka GROUP admin
   admin/access.cpp
   admin/cluster.cpp

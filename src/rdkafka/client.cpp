@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/client.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -17,6 +15,7 @@
 #include "rdkafka/mock/mock.hpp"
 #include "rdkafka/produce/producer.hpp"
 #include "rdkafka/statistics.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -51,14 +50,14 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
     char problem[512] = "";
     const rd_kafka_resp_err_t why = one.call(this, conf.get(), one.opaque, problem, sizeof problem);
     if (why != RD_KAFKA_RESP_ERR_NO_ERROR)
-      log(LOG_ERR, "ICFAIL", one.name + ": " + rd_kafka_err2str(why) + " " + problem);
+      log(severity::error, "ICFAIL", one.name + ": " + rd_kafka_err2str(why) + " " + problem);
   }
   if (const auto nodes = static_cast<int>(conf->texts.number("test.mock.num.brokers")); nodes > 0) {
     mock_ = std::make_unique<rd_kafka_mock_cluster_s>(this, nodes);
     (void)rd_kafka_mock_broker_set_rtt(mock_.get(), -1, static_cast<int>(conf->texts.number("test.mock.broker.rtt")));
   }
   if (brokers().add(mock_ ? mock_->bootstrap_servers : conf->texts.get("metadata.broker.list")) == 0) {
-    log(LOG_NOTICE, "CONFWARN",
+    log(severity::notice, "CONFWARN",
         "No `bootstrap.servers` configured: this client cannot connect to a cluster until brokers are added");
   }
   (void)login().tick(made_at);
@@ -71,7 +70,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();
   const kafka::signals_blocked during_the_start;
   timer_ = std::thread([this] { keep_time(); });
-  log(LOG_DEBUG, "INIT",
+  log(severity::debug, "INIT",
       "asio-kafka as librdkafka v" + std::string(rd_kafka_version_str()) + ": " + name +
           " initialized (builtin.features " + conf->texts.get("builtin.features") + ", debug " +
           conf->texts.get("debug") + ")");

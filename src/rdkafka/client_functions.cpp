@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions that make, destroy and describe clients.
-#include <syslog.h>
 
 #include <cstdlib>
 #include <memory>
@@ -11,6 +10,7 @@
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -45,13 +45,13 @@ void rd_kafka_destroy(rd_kafka_t* client) {
 void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
   if (!client || client->origin.is_inherited()) return;
   if (announced_thread::owner == client) {
-    client->log(LOG_ERR, "DESTROY",
+    client->log(severity::error, "DESTROY",
                 "rd_kafka_destroy() was called on one of this client's threads: the client is destroyed after the "
                 "callback returns");
     return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
   }
   if (calling_back::of == client)
-    return client->log(LOG_ERR, "DESTROY", "rd_kafka_destroy() inside a callback of this client has no effect");
+    return client->log(severity::error, "DESTROY", "rd_kafka_destroy() inside a callback of this client has no effect");
   if (consumer_of(*client) && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0) (void)consumer_of(*client)->close();
   client->interceptors.on_destroy.call(client);
   const auto of_conf = client->conf->interceptors.on_destroy;

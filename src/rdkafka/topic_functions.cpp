@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions for the handles of topics.
-#include <syslog.h>
 
 #include <memory>
 #include <string>
@@ -9,6 +8,7 @@
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/producer.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -25,7 +25,7 @@ rd_kafka_topic_t* rd_kafka_topic_new(rd_kafka_t* client, const char* topic, rd_k
     return out;
   } catch (const std::exception& wrong) {
     rd_kafka_topic_destroy(out);
-    client->log(LOG_ERR, "TOPICCONF", std::string(topic) + ": " + wrong.what());
+    client->log(severity::error, "TOPICCONF", std::string(topic) + ": " + wrong.what());
     return report(RD_KAFKA_RESP_ERR__INVALID_ARG), nullptr;
   }
 }

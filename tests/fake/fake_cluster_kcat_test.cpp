@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
-#include <filesystem>
-#include <fstream>
 #include <kafka/fake_cluster.hpp>
 #include <set>
 #include <sstream>
@@ -15,6 +13,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
 
 namespace kafka {
 namespace {
@@ -22,42 +21,30 @@ namespace {
 /// A folder for one test's files.
 class scratch {
  public:
-  scratch() {
-    std::string pattern = (std::filesystem::temp_directory_path() / "fake-kcat-XXXXXX").string();
-    REQUIRE(::mkdtemp(pattern.data()));
-    folder_ = pattern;
-  }
-  ~scratch() { std::filesystem::remove_all(folder_); }
-
   /// Runs kcat with these arguments and this standard input; checks that it succeeds and gives its output.
   std::string kcat(const std::string& arguments, const std::string& input = {}) {
-    std::ofstream(folder_ / "in") << input;
+    folder_.write("in", input);
     const int status = run(arguments);
     INFO(arguments);
-    INFO(read("err"));
+    INFO(folder_.read("err"));
     CHECK((WIFEXITED(status) && WEXITSTATUS(status) == 0));
-    return read("out");
+    return folder_.read("out");
   }
   /// The same without input and without checks, which are for one thread alone.
   std::string output_of_kcat(const std::string& arguments) {
-    std::ofstream(folder_ / "in").flush();
+    folder_.write("in", "");
     (void)run(arguments);
-    return read("out");
+    return folder_.read("out");
   }
 
  private:
   int run(const std::string& arguments) {
-    const std::string at = folder_.string();
+    const std::string& at = folder_.path();
     const std::string command = "timeout 60 kcat " + arguments + " <" + at + "/in >" + at + "/out 2>" + at + "/err";
     return std::system(command.c_str());
   }
-  std::string read(const char* name) {
-    std::ostringstream out;
-    out << std::ifstream(folder_ / name).rdbuf();
-    return out.str();
-  }
 
-  std::filesystem::path folder_;
+  scratch_folder folder_;
 };
 
 /// The lines in order, with blanks between.
@@ -72,8 +59,8 @@ std::string sorted_lines(const std::string& text) {
 }
 
 bool kcat_is_here() {
-  static const bool here = std::system("kcat -V >/dev/null 2>&1") == 0;
-  if (!here) WARN("skipped: kcat is not installed; scripts/setup installs it");
+  static const bool here = std::system("timeout 60 kcat -V >/dev/null 2>&1") == 0;
+  if (!here) WARN("skipped: kcat or timeout is not installed; scripts/setup installs them");
   CHECK((here || std::getenv("KAFKA_TEST_NEEDS_KCAT") == nullptr));
   return here;
 }

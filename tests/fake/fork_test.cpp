@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a child process may do with the clients of its parent.
+#ifdef __linux__
 #include <malloc.h>
+#endif
 
 #include <boost/asio/io_context.hpp>
 #include <chrono>

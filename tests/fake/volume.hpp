@@ -7,12 +7,12 @@
 
 #include <array>
 #include <cstddef>
-#include <fstream>
 #include <functional>
 #include <kafka/fake_cluster.hpp>
 #include <string>
 
 #include "support/catch.hpp"
+#include "support/system.hpp"
 
 namespace kafka::volume {
 
@@ -29,14 +29,7 @@ inline constexpr std::size_t records_an_allocation = sanitized ? 20 : 100;
 /// How far full buffers may differ from half of a test to the other; a leak in each record would be many times that.
 inline constexpr std::size_t memory_slack = 16U << 20U;
 
-/// Bytes of this process that are in memory now.
-inline std::size_t resident_bytes() {
-  std::ifstream file("/proc/self/statm");
-  std::size_t all = 0;
-  std::size_t resident = 0;
-  file >> all >> resident;
-  return resident * static_cast<std::size_t>(sysconf(_SC_PAGESIZE));
-}
+using test::resident_bytes;
 
 /// A cluster in a process of its own, so that what is measured here is the client.
 class other_process {

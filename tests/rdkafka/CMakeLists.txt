@@ -44,6 +44,14 @@ kafka_add_test(rdkafka_functions TOGETHER SOURCES
     values_test.cpp
   LIBS asio_kafka_rdkafka)
 
+# Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.
+add_library(rdkafka_test_plugin SHARED plugin.c)
+target_link_libraries(rdkafka_test_plugin PRIVATE asio_kafka_rdkafka)
+target_sources(rdkafka_functions PRIVATE plugin_test.cpp)
+add_dependencies(rdkafka_functions rdkafka_test_plugin)
+set_source_files_properties(plugin_test.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON SKIP_UNITY_BUILD_INCLUSION ON COMPILE_DEFINITIONS
+  "KAFKA_TEST_PLUGIN=\"$<TARGET_FILE:rdkafka_test_plugin>\";KAFKA_TEST_NO_PLUGIN=\"$<TARGET_FILE:asio_kafka_rdkafka>\"")
+
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_subdirectory(finder)
 add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
@@ -57,6 +65,8 @@ add_test(NAME rdkafka/the_properties_page_matches_the_code
 set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
   rdkafka/the_properties_page_matches_the_code PROPERTIES LABELS rdkafka)
 
+add_test(NAME rdkafka/launcher/OtherLoaders COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/launcher/other_loaders_test.py")
+set_tests_properties(rdkafka/launcher/OtherLoaders PROPERTIES LABELS rdkafka)
 if(TARGET asio_kafka_audit AND KAFKA_INSTALL AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   foreach(class IN ITEMS Replacing NothingElse Checking)
     add_test(NAME rdkafka/launcher/${class}

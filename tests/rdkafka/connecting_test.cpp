@@ -13,6 +13,7 @@
 
 #include "administering.hpp"
 #include "support/scratch_file.hpp"
+#include "support/scratch_folder.hpp"
 
 namespace kafka::rdkafka_tests {
 namespace {
@@ -149,9 +150,8 @@ TEST_CASE("a key that is given as text wins over the one in a file") {
 
 TEST_CASE("a client with an empty CA directory is created, and trusts no broker unless its callback does") {
   const fake_cluster brokers({.security = {.protocol = security_protocol::ssl}});
-  std::string folder = std::filesystem::temp_directory_path() / "authorities-XXXXXX";
-  REQUIRE(::mkdtemp(folder.data()));
-  rd_kafka_conf_t* const conf = conf_for(brokers, {{"security.protocol", "ssl"}, {"ssl.ca.location", folder}});
+  const scratch_folder folder;
+  rd_kafka_conf_t* const conf = conf_for(brokers, {{"security.protocol", "ssl"}, {"ssl.ca.location", folder.path()}});
   const auto doubting = make_client(RD_KAFKA_PRODUCER, rd_kafka_conf_dup(conf));
   REQUIRE(rd_kafka_conf_set_ssl_cert_verify_cb(conf, [](rd_kafka_t*, const char*, std::int32_t, int* finding, int,
                                                         const char*, std::size_t, char*, std::size_t, void*) {
@@ -159,7 +159,6 @@ TEST_CASE("a client with an empty CA directory is created, and trusts no broker 
             return 1;
           }) == RD_KAFKA_CONF_OK);
   const auto trusting = make_client(RD_KAFKA_PRODUCER, conf);
-  std::filesystem::remove(folder);
   CHECK(reach(trusting.get()) == no_error);
   CHECK(reach(doubting.get(), 300) != no_error);
 }

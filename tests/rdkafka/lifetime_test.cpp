@@ -1,21 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 // Threads, and the order in which things end. The sanitizers judge these tests, too.
 #include <atomic>
-#include <filesystem>
-#include <iterator>
 #include <string_view>
 
 #include "session.hpp"
+#include "support/system.hpp"
 
 namespace kafka::rdkafka_tests {
 namespace {
 
-auto count_of(const char* folder) {
-  return std::distance(std::filesystem::directory_iterator(folder), {});
-}
-
 TEST_CASE("creating, using and destroying a thousand clients leaks no thread or descriptor") {
-  const auto descriptors = count_of("/proc/self/fd");
+  const auto descriptors = test::open_descriptors();
   {
     const cluster brokers;
     for (int round = 0; round < 1000; ++round) {
@@ -27,7 +22,7 @@ TEST_CASE("creating, using and destroying a thousand clients leaks no thread or 
   }
   REQUIRE(rd_kafka_wait_destroyed(0) == 0);
   REQUIRE(rd_kafka_thread_cnt() == 0);
-  REQUIRE(count_of("/proc/self/fd") == descriptors);
+  REQUIRE(test::open_descriptors() == descriptors);
 }
 
 TEST_CASE("messages, topics and queues may outlive their client") {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Topic handles of a producer: their settings, and messages that wait for metadata.
+#ifdef __linux__
 #include <malloc.h>
+#endif
 
 #include <atomic>
 #include <string>

@@ -21,7 +21,8 @@ TEST_CASE("a descriptor is written to when the empty queue gets an element, unti
   const auto client = quiet_consumer(brokers);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(client.get()));
   std::array<int, 2> ends{};
-  REQUIRE(pipe2(ends.data(), O_NONBLOCK) == 0);
+  REQUIRE(pipe(ends.data()) == 0);
+  for (const int end : ends) REQUIRE(fcntl(end, F_SETFL, O_NONBLOCK) == 0);
   const auto written_after_two_events = [&] {
     for (int count = 0; count < 2; ++count)
       REQUIRE(rd_kafka_commit_queue(client.get(), nullptr, queue.get(), nullptr, nullptr) == 0);

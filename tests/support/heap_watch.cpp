@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "support/heap_watch.hpp"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <cstdlib>
 #include <new>
+
+#include "support/system.hpp"
 
 namespace {
 
@@ -16,7 +16,7 @@ thread_local std::size_t count = 0;
 void* take(std::size_t size) {
   void* memory = std::malloc(size);
   if (!memory) throw std::bad_alloc();
-  now += malloc_usable_size(memory);
+  now += kafka::test::allocated_size(memory);
   most = std::max(most, now);
   ++count;
   return memory;
@@ -25,7 +25,7 @@ void* take(std::size_t size) {
 void give_back(void* memory) noexcept {
   if (!memory) return;
   // The memory may have been allocated by another thread, or before counting began.
-  now -= std::min(now, malloc_usable_size(memory));
+  now -= std::min(now, kafka::test::allocated_size(memory));
   std::free(memory);
 }
 

@@ -1,35 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <filesystem>
-#include <fstream>
 #include <string>
 #include <string_view>
-#include <system_error>
 
-#include <unistd.h>
+#include "support/scratch_folder.hpp"
 
 namespace kafka {
 
 /// A file that is gone when the test is over.
 class scratch_file {
  public:
-  explicit scratch_file(std::string_view text)
-      : path_(std::filesystem::temp_directory_path() /
-              ("kafka_scratch_file." + std::to_string(::getpid()) + '.' + std::to_string(++made))) {
-    std::ofstream(path_, std::ios::binary) << text;
-  }
-  scratch_file(const scratch_file&) = delete;
-  scratch_file& operator=(const scratch_file&) = delete;
-  ~scratch_file() {
-    std::error_code ignored;
-    std::filesystem::remove(path_, ignored);
-  }
-  [[nodiscard]] std::string path() const { return path_.string(); }
+  explicit scratch_file(std::string_view text) : path_(folder_.write("file", text)) {}
+  [[nodiscard]] std::string path() const { return path_; }
 
  private:
-  inline static int made = 0;
-  std::filesystem::path path_;
+  scratch_folder folder_;
+  std::string path_;
 };
 
 }  // namespace kafka

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/base/queue.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
 #include <iterator>
@@ -11,6 +9,7 @@
 
 #include "base/deadline.hpp"
 #include "rdkafka/base/deferred_calls.hpp"
+#include "rdkafka/system/descriptors.hpp"
 
 namespace kafka::rdkafka {
 
@@ -273,9 +272,7 @@ void queue::set_signal(std::function<void()> write, std::shared_ptr<listener> ca
 void queue::signal_with(int descriptor, std::string payload) {
   if (descriptor < 0) return set_signal(nullptr, nullptr);
   // A full pipe has enough in it to wake its reader.
-  const auto write_payload = [descriptor, payload = std::move(payload)] {
-    [[maybe_unused]] const auto written = write(descriptor, payload.data(), payload.size());
-  };
+  const auto write_payload = [descriptor, payload = std::move(payload)] { try_write(descriptor, payload); };
   set_signal(write_payload, nullptr);
 }
 

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/brokers.hpp"
 
-#include <strings.h>
-#include <syslog.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -12,6 +9,7 @@
 #include "net/connection_pool.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/connecting.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -244,8 +242,8 @@ int broker_table::add(std::string_view addresses) {
   for (std::string word : words_of(addresses, ", ")) {
     if (const std::size_t end = word.find("://"); end != std::string::npos) {
       const std::string protocol = client_.conf->texts.get("security.protocol");
-      if (strcasecmp(word.substr(0, end).c_str(), protocol.c_str()) != 0) {
-        client_.log(LOG_WARNING, "BROKER", word.append(" is ignored: security.protocol is ").append(protocol));
+      if (!equal_ignoring_case(word.substr(0, end), protocol)) {
+        client_.log(severity::warning, "BROKER", word.append(" is ignored: security.protocol is ").append(protocol));
         continue;
       }
       word.erase(0, end + 3);
@@ -259,7 +257,7 @@ int broker_table::add(std::string_view addresses) {
     }
     std::vector<node> parsed;
     if (const error wrong = client::parse_bootstrap_servers(word, parsed))
-      client_.log(LOG_WARNING, "BROKER", wrong.cause());
+      client_.log(severity::warning, "BROKER", wrong.cause());
     for (const node& one : parsed) std::ranges::move(connector_->bootstrap_names(one), std::back_inserter(added));
   }
   {
@@ -313,7 +311,7 @@ void broker_table::update_state(broker_state& broker, notices& out) {
   if (std::string_view(std::exchange(broker.state, now)) == now) return;
   broker.changed_at = std::chrono::steady_clock::now();
   out.emplace_back([this, now, address = broker.address, name = broker.name()] {
-    client_.log(LOG_DEBUG, "STATE", name + " is " + now);
+    client_.log(severity::debug, "STATE", name + " is " + now);
     const std::string protocol = client_.conf->texts.get("security.protocol");
     client_.interceptors.on_broker_state_change.call(&client_, address.id, protocol.c_str(), address.host.c_str(),
                                                      address.port, now);
@@ -335,7 +333,7 @@ void broker_table::on_failure(broker_state& broker, const net::event::closed& en
     const bool is_disconnect = end.why == client_errc::connection_lost;
     out.emplace_back([this, code, is_disconnect, text = broker.name() + ": " + end.why.message()] {
       if (is_disconnect && !client_.conf->texts.flag("log.connection.close")) return;
-      client_.log(is_disconnect ? LOG_INFO : LOG_ERR, "FAIL", text);
+      client_.log(is_disconnect ? severity::info : severity::error, "FAIL", text);
       client_.report_error(code, text);
     });
   }
@@ -366,7 +364,7 @@ void broker_table::learn(const cluster_facts& cluster) {
     }
   }
   if (before.empty() || before == cluster.id) return;
-  client_.log(LOG_WARNING, "CLUSTERID",
+  client_.log(severity::warning, "CLUSTERID",
               "a broker reports different ClusterId " + cluster.id + " (previously " + before + ")");
 }
 

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/connecting.hpp"
 
-#include <netdb.h>
-#include <syslog.h>
-
-#include <cstdlib>
 #include <string>
 #include <utility>
 
@@ -12,36 +8,12 @@
 #include "net/connection_pool.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/config/certificates.hpp"
+#include "rdkafka/system/addresses.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
 namespace {
-
-net::resolution resolve_with(const rd_kafka_conf_t& conf, const std::string& peer, int family) {
-  const std::size_t colon = peer.rfind(':');
-  const std::string host = peer.front() == '[' ? peer.substr(1, colon - 2) : peer.substr(0, colon);
-  addrinfo hints{};
-  hints.ai_flags = AI_ADDRCONFIG;
-  hints.ai_family = family;
-  hints.ai_socktype = SOCK_STREAM;
-  hints.ai_protocol = IPPROTO_TCP;
-  addrinfo* found = nullptr;
-  if (const int failure = conf.resolve(host.c_str(), peer.c_str() + colon + 1, &hints, &found, conf.opaque))
-    return {{}, gai_strerror(failure)};
-  net::resolution out{{}, "resolve_cb returned no address"};
-  for (const addrinfo* one = found; one; one = one->ai_next) {
-    char address[NI_MAXHOST];
-    char port[NI_MAXSERV];
-    if (getnameinfo(one->ai_addr, one->ai_addrlen, address, sizeof address, port, sizeof port,
-                    NI_NUMERICHOST | NI_NUMERICSERV) != 0)
-      continue;
-    out.addresses.emplace_back(address);
-    out.port = static_cast<int>(std::strtol(port, nullptr, 10));
-    out.problem.clear();
-  }
-  conf.resolve(nullptr, nullptr, nullptr, &found, conf.opaque);  // frees them
-  return out;
-}
 
 net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
   std::int32_t id = -1;
@@ -59,21 +31,10 @@ net::certificate_judge judge_for(rd_kafka_t& client, const std::string& peer) {
   };
 }
 
-/// The name that a literal address has, or else the address.
-std::string name_of_address(const std::string& address) {
-  addrinfo hints{};
-  hints.ai_flags = AI_NUMERICHOST;
-  addrinfo* found = nullptr;
-  if (getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return address;
-  char name[NI_MAXHOST];
-  const bool has_name = getnameinfo(found->ai_addr, found->ai_addrlen, name, sizeof name, nullptr, 0, 0) == 0;
-  freeaddrinfo(found);
-  return has_name ? name : address;
-}
-
 std::shared_ptr<const net::tls_context> tls_of(rd_kafka_t& client) {
   if (client.conf->texts.number("test.mock.num.brokers") > 0) return nullptr;
-  return load_certificates(*client.conf, [&](const std::string& line) { client.log(LOG_WARNING, "CONFWARN", line); });
+  return load_certificates(*client.conf,
+                           [&](const std::string& line) { client.log(severity::warning, "CONFWARN", line); });
 }
 
 }  // namespace
@@ -97,7 +58,7 @@ net::resolution connector::ask_application(const std::string& peer, int family) 
     --callbacks_;
     returned_.notify_all();
   });
-  return resolve_with(*client_.conf, peer, family);
+  return resolve_with(client_.conf->resolve, client_.conf->opaque, peer, family);
 }
 
 net::resolution connector::look_up(const std::string& name, const net::resolve_function& ask) {

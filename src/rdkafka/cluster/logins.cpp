@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/logins.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -13,6 +11,7 @@
 #include "protocol/printer.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -143,7 +142,7 @@ void logins::set_failure(const std::string& text) {
   const std::string line = "Failed to acquire SASL OAUTHBEARER token: " + text;
   if (is_new)
     client_.wants_errors() ? client_.report_error(RD_KAFKA_RESP_ERR__AUTHENTICATION, line)
-                           : client_.log(LOG_ERR, "ERROR", line);
+                           : client_.log(severity::error, "ERROR", line);
 }
 
 void logins::end() {

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/cluster/settings.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <string>
@@ -12,6 +10,7 @@
 
 #include "client/config/config_table.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -227,7 +226,7 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   config.fetch_bytes_min = count_of(texts, "fetch.min.bytes");
   config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), config.connection.request_timeout / 2);
   if (config.fetch_wait_max < time_of(texts, "fetch.wait.max.ms"))
-    client.log(LOG_WARNING, "CONFWARN", "`fetch.wait.max.ms` was reduced to half of `socket.timeout.ms`");
+    client.log(severity::warning, "CONFWARN", "`fetch.wait.max.ms` was reduced to half of `socket.timeout.ms`");
   config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
   const std::int64_t queued =
       std::max(texts.number("queued.max.messages.kbytes") * 1024, texts.number("message.max.bytes"));

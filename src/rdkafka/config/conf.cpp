@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/config/conf.hpp"
 
-#include <dlfcn.h>
-#include <strings.h>
-
 #include <algorithm>
 #include <cctype>
 #include <charconv>
@@ -15,6 +12,8 @@
 #include <vector>
 
 #include "rdkafka/base/errors.hpp"
+#include "rdkafka/base/words.hpp"
+#include "rdkafka/system/plugin.hpp"
 
 namespace kafka::rdkafka {
 
@@ -57,9 +56,8 @@ constexpr std::string_view unsupported[] = {"sasl.oauthbearer.assertion.algorith
                                             "ut_handle_ProduceResponse"};
 
 bool has_word(std::string_view words, std::string_view word) {
-  return std::ranges::any_of(words_of(words, ", "), [&](const std::string& one) {
-    return strcasecmp(one.c_str(), std::string(word).c_str()) == 0;
-  });
+  return std::ranges::any_of(words_of(words, ", "),
+                             [&](const std::string& one) { return equal_ignoring_case(one, word); });
 }
 
 /// The normal form of a value; what is wrong with it goes to `problem`.
@@ -212,14 +210,13 @@ const char** dump(const Conf& conf, size_t* count) {
 /// Each library gets the configuration, and adds its interceptors. It stays loaded, since copies and clients call it.
 rd_kafka_conf_res_t load_plugins(rd_kafka_conf_t& conf, std::string_view paths, char* text, std::size_t text_size) {
   for (const std::string& path : words_of(paths, ";")) {
-    void* library = dlopen(path.c_str(), RTLD_NOW | RTLD_LOCAL);
-    if (!library) library = dlopen((path + ".so").c_str(), RTLD_NOW | RTLD_LOCAL);
+    std::string problem;
     auto* const begin =
-        library ? reinterpret_cast<rd_kafka_plugin_f_conf_init_t*>(dlsym(library, "conf_init")) : nullptr;
+        reinterpret_cast<rd_kafka_plugin_f_conf_init_t*>(load_plugin_function(path, "conf_init", problem));
     char why[512] = "";
     void* opaque = nullptr;
     if (begin && begin(&conf, &opaque, why, sizeof why) == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    write_text("plugin " + path + ": " + (begin ? why : dlerror()), text, text_size);
+    write_text("plugin " + path + ": " + (begin ? why : problem), text, text_size);
     return RD_KAFKA_CONF_INVALID;
   }
   return RD_KAFKA_CONF_OK;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/consume/committer.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <system_error>
@@ -10,6 +8,7 @@
 #include <vector>
 
 #include "rdkafka/base/errors.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -50,7 +49,7 @@ void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& of
   if (reply.to)
     return reply.to->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), reply.call, reply.opaque));
   if (!has_listener && code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR__NO_OFFSET)
-    client.log(LOG_WARNING, "COMMITFAIL", cause);
+    client.log(severity::warning, "COMMITFAIL", cause);
 }
 
 }  // namespace

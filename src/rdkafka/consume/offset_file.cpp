@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/consume/offset_file.hpp"
 
-#include <fcntl.h>
-#include <sys/stat.h>
-#include <unistd.h>
-
 #include <array>
 #include <cerrno>
 #include <cstdlib>
+#include <filesystem>
 #include <system_error>
+
+#include "rdkafka/system/descriptors.hpp"
 
 namespace kafka::rdkafka {
 
@@ -16,7 +15,7 @@ namespace {
 
 std::string path_of(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& topic, std::int32_t partition) {
   std::string out = topic.conf.texts.get("offset.store.path");
-  if (struct stat found{}; ::stat(out.c_str(), &found) != 0 || !S_ISDIR(found.st_mode)) return out;
+  if (std::error_code ignored; !std::filesystem::is_directory(out, ignored)) return out;
   std::string name = topic.name + "-" + std::to_string(partition);
   if (conf.texts.is_set("group.id")) name += "-" + conf.texts.get("group.id");
   if (!out.ends_with('/')) out += '/';
@@ -33,19 +32,16 @@ offset_file::offset_file(const rd_kafka_conf_t& conf, const rd_kafka_topic_t& to
       syncs_(topic.conf.texts.number("offset.store.sync.interval.ms") >= 0) {}
 
 offset_file::~offset_file() {
-  if (file_ >= 0) ::close(file_);
+  if (file_ >= 0) close_descriptor(file_);
 }
 
 void offset_file::open() noexcept {
   if (file_ >= 0) return;
-  constexpr int flags = O_CREAT | O_RDWR | O_CLOEXEC;
-  constexpr mode_t mode = 0644;
-  const int made =
-      conf_.open_file ? conf_.open_file(path_.c_str(), flags, mode, conf_.opaque) : ::open(path_.c_str(), flags, mode);
+  const int made = open_for_update(path_.c_str(), conf_.open_file, conf_.opaque);
   if (made < 0) {
     open_failure_ = errno;
   } else if (int none = -1; !file_.compare_exchange_strong(none, made)) {
-    ::close(made);
+    close_descriptor(made);
   }
 }
 
@@ -60,7 +56,7 @@ void offset_file::fail(int code, const char* what) const {
 
 std::int64_t offset_file::read() const {
   std::array<char, 32> text{};
-  const ssize_t size = ::pread(descriptor(), text.data(), text.size() - 1, 0);
+  const std::ptrdiff_t size = read_from_start(descriptor(), std::span(text).first(text.size() - 1));
   if (size < 0) fail(errno, "cannot read");
   if (size == 0) return RD_KAFKA_OFFSET_INVALID;
   char* end = nullptr;
@@ -69,13 +65,9 @@ std::int64_t offset_file::read() const {
   return out;
 }
 
-/// Truncates last: a process that dies in between leaves a file that begins with the whole number.
 void offset_file::write(std::int64_t offset) const {
   const std::string text = std::to_string(offset) + "\n";
-  errno = EIO;  // for a short write
-  if (::pwrite(descriptor(), text.data(), text.size(), 0) != std::ssize(text) ||
-      ::ftruncate(file_, std::ssize(text)) != 0 || (syncs_ && ::fsync(file_) != 0))
-    fail(errno, "cannot write");
+  if (!replace_content(descriptor(), text) || (syncs_ && !sync_file(file_))) fail(errno, "cannot write");
 }
 
 }  // namespace kafka::rdkafka

@@ -8,7 +8,7 @@
 namespace kafka::rdkafka {
 
 /// Some messages, which follow in the same memory, and all that they refer to. It ends with the last of them.
-struct message_block {
+struct alignas(message_box) message_block {
   /// Few enough to stay in the processor's cache.
   static constexpr std::size_t messages_max = 128;
 

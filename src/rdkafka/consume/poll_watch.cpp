@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/consume/poll_watch.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <string>
 #include <utility>
 
 #include "base/deadline.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -24,7 +23,7 @@ steady_time poll_watch::check(steady_time now) {
   // Also if a poll has come since the last check: the engine has not heard of it, and has left the group.
   if (is_needed_ && now - polled_at_ >= limit && !std::exchange(is_late_, true)) {
     const std::string text = "Application maximum poll interval (" + std::to_string(limit.count()) + "ms) exceeded";
-    context_.log(LOG_WARNING, "MAXPOLL", text + ": leaving the group");
+    context_.log(severity::warning, "MAXPOLL", text + ": leaving the group");
     context_.report(RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED, text);
   }
   bool was_polled = !is_needed_;

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/consume/rebalancer.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <string_view>
@@ -11,6 +9,7 @@
 #include "base/deadline.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -262,7 +261,7 @@ rd_kafka_error_t* rebalancer::assign(const rd_kafka_topic_partition_list_t* whic
     which = nullptr;
     how = change::replace;
   } else if (rd_kafka_error_t* const refused = check(which, how)) {
-    context_.log(LOG_WARNING, "ASSIGN", refused->text);
+    context_.log(severity::warning, "ASSIGN", refused->text);
     return refused;
   }
   assignment::partitions going;
@@ -288,7 +287,7 @@ steady_time rebalancer::tick(steady_time now) {
     if (is_closing()) stage_ends_at_ = deadline_after(now, context_.engine().config().max_poll_interval);
   }
   if (now >= stage_ends_at_ && stage_ == stage::revoking) {
-    context_.log(LOG_WARNING, "CLOSE",
+    context_.log(severity::warning, "CLOSE",
                  "the application did not handle the final rebalance within max.poll.interval.ms: leaving the group");
     leave();
   } else if (now >= stage_ends_at_) {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/handle/handle.hpp"
 
-#include <syslog.h>
-
 #include <optional>
 #include <utility>
+
+#include "rdkafka/system/system_log.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -31,7 +31,7 @@ void serve_message(rd_kafka_t& client, rd_kafka_message_t& message) {
   } else if (conf.on_error) {
     conf.on_error(&client, message.err, rd_kafka_message_errstr(&message), conf.opaque);
   } else {
-    client.log(LOG_ERR, "ERROR", rd_kafka_message_errstr(&message));
+    client.log(severity::error, "ERROR", rd_kafka_message_errstr(&message));
   }
   rd_kafka_message_destroy(&message);
 }
@@ -42,7 +42,8 @@ rd_kafka_s::rd_kafka_s(rd_kafka_type_t what, const rd_kafka_conf_t& settings)
     : type(what),
       conf(std::make_unique<rd_kafka_conf_t>(settings)),
       name(name_of(what, settings)),
-      log_level(settings.texts.is_set("debug") ? LOG_DEBUG : static_cast<int>(settings.texts.number("log_level"))),
+      log_level(settings.texts.is_set("debug") ? severity::debug
+                                               : static_cast<int>(settings.texts.number("log_level"))),
       logger(settings.on_log),
       topics(
           std::make_shared<topic_table>(this, conf->topic_defaults ? *conf->topic_defaults : rd_kafka_topic_conf_t())),
@@ -65,7 +66,7 @@ bool rd_kafka_s::fail(rd_kafka_resp_err_t code, const std::string& text) {
     has_failed = true;
   }
   const std::string line = "Fatal error: " + std::string(rd_kafka_err2str(code)) + ": " + text;
-  log(LOG_EMERG, "FATAL", line);
+  log(severity::emergency, "FATAL", line);
   if (!role->report_fatal_error(line)) {
     main->push(std::make_unique<fatal_op>(RD_KAFKA_EVENT_ERROR, code, text, [this, line](notice_op&) {
       if (conf->on_error) conf->on_error(this, RD_KAFKA_RESP_ERR__FATAL, line.c_str(), conf->opaque);

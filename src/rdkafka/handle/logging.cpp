@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // The log of a client: to a callback, to standard error, or as events.
-#include <syslog.h>
 
 #include <chrono>
 #include <cstdio>
 #include <utility>
 
 #include "rdkafka/handle/handle.hpp"
+#include "rdkafka/system/system_log.hpp"
+
+namespace severity = kafka::rdkafka::severity;
 
 namespace {
 
@@ -36,12 +38,12 @@ class log_op final : public rd_kafka_op_s {
 kafka::log_handler rd_kafka_s::log_handler() {
   return [this](kafka::log_level level, std::string_view line) {
     const bool is_serious = level == kafka::log_level::error || level == kafka::log_level::warning;
-    log(is_serious ? LOG_WARNING : LOG_DEBUG, is_serious ? "CLIENT" : "DEBUG", std::string(line));
+    log(is_serious ? severity::warning : severity::debug, is_serious ? "CLIENT" : "DEBUG", std::string(line));
   };
 }
 
 void rd_kafka_s::log(int level, const char* facility, const std::string& line) {
-  if (level > log_level || (level == LOG_DEBUG && !conf->texts.is_set("debug"))) return;
+  if (level > log_level || (level == severity::debug && !conf->texts.is_set("debug"))) return;
   const char* const thread = kafka::rdkafka::announced_thread::owner ? "[thrd:main]: " : "[thrd:app]: ";
   auto made =
       std::make_unique<log_op>(this, level, facility, conf->texts.flag("log.thread.name") ? thread + line : line);
@@ -67,7 +69,7 @@ void rd_kafka_log_print(const rd_kafka_t* client, int level, const char* facilit
                      static_cast<int>(ms % 1000), facility, client ? client->name.c_str() : "", line);
 }
 void rd_kafka_log_syslog(const rd_kafka_t* client, int level, const char* facility, const char* line) {
-  syslog(level, "%s: %s: %s", facility, client ? client->name.c_str() : "", line);
+  kafka::rdkafka::write_to_syslog(level, facility, client ? client->name.c_str() : "", line);
 }
 
 // --- events of the log

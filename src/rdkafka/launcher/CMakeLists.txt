@@ -3,6 +3,11 @@
 include(CheckCXXSymbolExists)
 check_cxx_symbol_exists(__GLIBC__ features.h KAFKA_HAS_GLIBC)
 
+set(uses_dyld false)
+if(APPLE)
+  set(uses_dyld true)
+endif()
+
 set(has_auditor false)
 if(KAFKA_HAS_GLIBC)
   set(has_auditor true)

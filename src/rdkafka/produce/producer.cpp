@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/produce/producer.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -14,6 +12,7 @@
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/produce/partitioners.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -112,7 +111,7 @@ void producer::start() {
 void producer::end() {
   if (!engine_) return;
   if (const std::size_t left = waiting()) {
-    client_.log(LOG_WARNING, "TERMINATE",
+    client_.log(severity::warning, "TERMINATE",
                 "Producer terminating with " + std::to_string(left) +
                     " messages still awaiting a delivery report: call flush() first");
   }

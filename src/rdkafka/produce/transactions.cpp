@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/produce/transactions.hpp"
 
-#include <syslog.h>
-
 #include <chrono>
 #include <memory>
 #include <utility>
@@ -10,6 +8,7 @@
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/produce/producer.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 namespace kafka::rdkafka {
 
@@ -70,7 +69,7 @@ void transactions::on_failure(rd_kafka_resp_err_t code, const std::string& text,
     set_state(state::must_abort);
     abort_reason_ = {.code = code, .text = text, .requires_abort = true};
   }
-  client_.log(LOG_ERR, "TXNERR", text);
+  client_.log(severity::error, "TXNERR", text);
   producer_of(client_)->purge(RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING);
 }
 

@@ -144,7 +144,8 @@ TEST_CASE("bytes outlive the pool they came from") {
 TEST_CASE("a request beyond any memory is refused and harms nothing") {
   kafka::buffer_pool pool;
   CHECK_THROWS_AS(pool.take(SIZE_MAX), std::bad_alloc);
-  CHECK_THROWS_AS(pool.take(std::size_t{1} << 40U), std::bad_alloc);
+  constexpr unsigned too_many_bits = sizeof(std::size_t) >= 8 ? 40 : 31;
+  CHECK_THROWS_AS(pool.take(std::size_t{1} << too_many_bits), std::bad_alloc);
   CHECK(pool.take(100).capacity() == 256);
 }
 

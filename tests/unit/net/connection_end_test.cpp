@@ -81,7 +81,7 @@ TEST_CASE("a refused connection is told as one") {
   with.call([&] { with.pool->open(1, "127.0.0.1", port); });
   with.run_until_reported(1);
   CHECK(with.ends[1] == client_errc::connect_failed);
-  CHECK(with.ends[1].cause().find("Connection refused") != std::string::npos);
+  CHECK(with.ends[1].cause().find(system_text(asio::error::connection_refused)) != std::string::npos);
 }
 
 TEST_CASE("a reset in the middle of a response fails the request and tells how far it came") {
@@ -96,7 +96,7 @@ TEST_CASE("a reset in the middle of a response fails the request and tells how f
   with.run_until_reported(3);
   CHECK(with.reported == std::vector<std::string>{"ready 1", "failed 10 unknown", "closed 1"});
   CHECK(with.ends[1] == client_errc::connection_lost);
-  CHECK(with.ends[1].cause().find("Connection reset") != std::string::npos);
+  CHECK(with.ends[1].cause().find(system_text(asio::error::connection_reset)) != std::string::npos);
 }
 
 TEST_CASE("an idle connection that the broker closes is told at once") {

@@ -2,8 +2,6 @@
 // The real driver on loopback: connecting, sending, receiving. How connections end is in connection_end_test.cpp.
 #include "net/connection_pool.hpp"
 
-#include <dirent.h>
-
 #include <atomic>
 #include <chrono>
 #include <memory>
@@ -11,6 +9,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/system.hpp"
 #include "unit/net/loopback.hpp"
 
 using namespace kafka;
@@ -24,33 +23,6 @@ net::connection_options resolving_to(std::vector<std::string> addresses) {
   options.resolve = [addresses = std::move(addresses)](const std::string&) { return net::resolution{addresses, {}}; };
   return options;
 }
-
-std::size_t open_descriptors() {
-  DIR* folder = ::opendir("/proc/self/fd");
-  REQUIRE(folder);
-  std::size_t count = 0;
-  while (::readdir(folder)) ++count;
-  ::closedir(folder);
-  return count;
-}
-
-/// Listens at an address without ever accepting, its queue full: a connect to it hangs.
-class black_hole {
- public:
-  black_hole(asio::io_context& io, const tcp::endpoint& at) : acceptor_(io) {
-    acceptor_.open(at.protocol());
-    acceptor_.bind(at);
-    acceptor_.listen(0);
-    for (int filler = 0; filler < 4; ++filler) {
-      auto& socket = fillers_.emplace_back(io);
-      socket.async_connect(at, [](boost::system::error_code) {});
-    }
-  }
-
- private:
-  tcp::acceptor acceptor_;
-  std::vector<tcp::socket> fillers_;
-};
 
 }  // namespace
 
@@ -124,7 +96,8 @@ TEST_CASE("a large response that comes in small pieces wakes the client up a few
   }
   with.run_until_reported(2);
   CHECK(with.bodies[10].size() == 270'000);
-  CHECK(woken < 10);
+  // The client sets a low-water mark only on Linux.
+  if (test::on_linux) CHECK(woken < 10);
 }
 
 TEST_CASE("a hundred megabytes in pieces of one are written whole and without a copy") {
@@ -216,13 +189,37 @@ TEST_CASE("a host may have an idle timeout of its own") {
 }
 
 TEST_CASE("the next address is tried when the first refuses, and remembered") {
-  loopback with(resolving_to({"127.0.0.2", "not an address", "127.0.0.1"}));
+  loopback with(resolving_to({test::other_loopback_address, "not an address", "127.0.0.1"}));
   for (net::connection_id id = 1; id <= 2; ++id) {
     with.open(id, "broker.test");
     with.run_until_reported(id);
     CHECK(with.reported.back() == "ready " + std::to_string(id));
   }
 }
+
+// Other systems may reset a connection that finds the queue full, and may lack these addresses.
+#ifdef __linux__
+namespace {
+
+/// Listens at an address without ever accepting, its queue full: a connect to it hangs.
+class black_hole {
+ public:
+  black_hole(asio::io_context& io, const tcp::endpoint& at) : acceptor_(io) {
+    acceptor_.open(at.protocol());
+    acceptor_.bind(at);
+    acceptor_.listen(0);
+    for (int filler = 0; filler < 4; ++filler) {
+      auto& socket = fillers_.emplace_back(io);
+      socket.async_connect(at, [](boost::system::error_code) {});
+    }
+  }
+
+ private:
+  tcp::acceptor acceptor_;
+  std::vector<tcp::socket> fillers_;
+};
+
+}  // namespace
 
 TEST_CASE("the next address is tried when the first does not answer") {
   auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
@@ -246,11 +243,14 @@ TEST_CASE("when no address accepts, each is named with its reason") {
                                     ": 127.0.0.2: the connection attempt timed out; 127.0.0.3: Connection refused");
   CHECK(with.pool->size() == 0);
 }
+#endif
 
 TEST_CASE("a name is looked up again for each connection") {
   std::atomic<int> asked = 0;
   net::connection_options options;
-  options.resolve = [&](const std::string&) { return net::resolution{{++asked == 1 ? "127.0.0.2" : "127.0.0.1"}, {}}; };
+  options.resolve = [&](const std::string&) {
+    return net::resolution{{++asked == 1 ? test::other_loopback_address : "127.0.0.1"}, {}};
+  };
   loopback with(options);
   with.open(1, "broker.test");
   with.run_until_reported(1);
@@ -279,7 +279,7 @@ TEST_CASE("a name without an address, a host without a name, and ports that are 
 TEST_CASE("ten thousand connections leave no descriptor behind") {
   loopback with;
   with.open_and_wait(0);
-  const std::size_t before = open_descriptors();
+  const std::size_t before = test::open_descriptors();
   for (net::connection_id id = 1; id <= 10'000; ++id) {
     const std::size_t reported = with.reported.size();
     with.on_request = answer_politely;
@@ -298,7 +298,7 @@ TEST_CASE("ten thousand connections leave no descriptor behind") {
     with.reported.clear();
   }
   with.run_until_idle();
-  CHECK(open_descriptors() <= before + 1);
+  CHECK(test::open_descriptors() <= before + 1);
   CHECK(with.ends.size() == 10'000);
   CHECK(with.pool->size() == 1);
 }

@@ -25,6 +25,11 @@ namespace kafka::net_test {
 namespace asio = boost::asio;
 using tcp = asio::ip::tcp;
 
+/// The system's text for a socket error.
+inline std::string system_text(asio::error::basic_errors code) {
+  return boost::system::error_code(code).message();
+}
+
 /// The broker's end of one connection.
 class peer : public std::enable_shared_from_this<peer> {
  public:

@@ -2,8 +2,8 @@
 #include "client/config/file_layout.hpp"
 
 #include <chrono>
-#include <cstdlib>
 
+#include "support/system.hpp"
 #include "unit/client/config/load_for_all.hpp"
 
 using namespace kafka;
@@ -74,7 +74,7 @@ kafka.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule r
 
 TEST_CASE("application values may refer to variables, and an error does not echo their content") {
   constexpr const char* variable = "KAFKA_PROVIDER_FILES_TEST";
-  ::setenv(variable, "hunter2", 1);
+  const test::scoped_variable secret_value(variable, "hunter2");
   const scratch_file file(
       "spring.kafka.bootstrap-servers=${KAFKA_NO_SUCH_VARIABLE:a:1,b:2}\n"
       "spring.kafka.client-id=${env:KAFKA_PROVIDER_FILES_TEST}\nspring.kafka.properties.sasl.jaas.config="
@@ -90,7 +90,6 @@ TEST_CASE("application values may refer to variables, and an error does not echo
   CHECK_THAT(load_properties(wrong.path(), admin).cause(),
              Catch::Matchers::Contains("line 2: security.protocol: ") && !Catch::Matchers::Contains("hunter2") &&
                  Catch::Matchers::Contains("KAFKA_NO_SUCH_VARIABLE is not set"));
-  ::unsetenv(variable);
 }
 
 TEST_CASE("settings for one client type override common settings, regardless of their position") {
@@ -147,9 +146,10 @@ TEST_CASE("the Quarkus profile prod applies unless the application selects anoth
   CHECK(servers(text) == "prod:1");
   CHECK(servers(text + "quarkus.profile=staging\n") == "staging:1");
   CHECK(servers(text + "quarkus.profile=qa\n") == "any:1");
-  ::setenv("QUARKUS_PROFILE", "dev", 1);
-  CHECK(servers(text) == "dev:1");
-  ::unsetenv("QUARKUS_PROFILE");
+  {
+    const test::scoped_variable profile("QUARKUS_PROFILE", "dev");
+    CHECK(servers(text) == "dev:1");
+  }
   // A profile has what its parents have, unless it says something else.
   const std::string family =
       text + "%qa.quarkus.config.profile.parent=staging\n%staging.smallrye.config.profile.parent=qa\n";
@@ -174,10 +174,9 @@ TEST_CASE("only Spring Boot documents for active profiles apply") {
   for (const auto& [profiles, expected] :
        {std::pair{"prod", "prod:1"}, std::pair{"prod,qa", "any:1"}, std::pair{"qa,test", "dev:1"},
         std::pair{"blue", "any:1"}, std::pair{"eu,qa", "any:1"}, std::pair{"eu,qa,blue", "eu:1"}}) {
-    ::setenv("SPRING_PROFILES_ACTIVE", profiles, 1);
+    const test::scoped_variable active("SPRING_PROFILES_ACTIVE", profiles);
     CHECK(servers() == expected);
   }
-  ::unsetenv("SPRING_PROFILES_ACTIVE");
 }
 
 TEST_CASE("Quarkus channels apply to consumers or producers, and must agree on per-client settings") {

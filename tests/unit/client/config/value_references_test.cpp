@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // Values of properties files that stand in variables and in other files.
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <map>
-
-#include <unistd.h>
 
 #include <kafka/properties.hpp>
 
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
+#include "support/system.hpp"
 
 using namespace kafka;
 using namespace std::chrono_literals;
@@ -20,32 +18,14 @@ namespace {
 constexpr const char* variable = "KAFKA_VALUE_REFERENCES_TEST";
 
 /// A folder with files, and a variable. Both are gone when the test is over.
-class surroundings {
+class surroundings : public scratch_folder {
  public:
-  surroundings()
-      : folder_(std::filesystem::temp_directory_path() / ("kafka_references." + std::to_string(::getpid()))) {
-    std::filesystem::create_directories(folder_);
-    ::setenv(variable, "hunter2", 1);
-  }
-  surroundings(const surroundings&) = delete;
-  surroundings& operator=(const surroundings&) = delete;
-  ~surroundings() {
-    std::error_code ignored;
-    std::filesystem::remove_all(folder_, ignored);
-    ::unsetenv(variable);
-  }
-
-  [[nodiscard]] std::string folder() const { return folder_.string(); }
-  [[nodiscard]] std::string write(const char* name, std::string_view text) const {
-    std::ofstream(folder_ / name, std::ios::binary) << text;
-    return (folder_ / name).string();
-  }
   [[nodiscard]] error load(std::string_view text, admin_config& config) const {
     return load_properties(write("client.properties", text), config);
   }
 
  private:
-  std::filesystem::path folder_;
+  test::scoped_variable variable_{variable, "hunter2"};
 };
 
 const std::string of_variable = std::string("${env:") + variable + "}";
@@ -61,7 +41,7 @@ TEST_CASE("a value may come from a variable, a file, or another properties file"
            {of_variable + " ", "hunter2"},
            {"${file:" + alone + "}", "from a file "},
            {"${file:" + among + ":kafka.password}", "of others"},
-           {"${directory:" + around.folder() + ":password}", "from a file "}}) {
+           {"${directory:" + around.path() + ":password}", "from a file "}}) {
     CAPTURE(value);
     admin_config config;
     REQUIRE_FALSE(around.load("sasl.password=" + value + "\n", config));
@@ -131,7 +111,8 @@ TEST_CASE("an unresolved reference is reported with its line, for the client tha
            {"${file:/no/such/file}", "/no/such/file cannot be read"},
            {"${file:/dev/zero}", "/dev/zero is larger than 1 MiB"},
            {"${file:" + others + ":b}", others + " has no property b"},
-           {"${directory:" + around.folder() + ":absent}", around.folder() + "/absent cannot be read"}}) {
+           {"${directory:" + around.path() + ":absent}", around.path() + "/absent cannot be read"}}) {
+    if (test::on_windows && value == "${file:/dev/zero}") continue;  // it has no endless file
     admin_config config;
     CHECK_THAT(around.load("client.id=x\nsasl.password=" + value + "\n", config).cause(),
                Contains(": line 2: sasl.password: " + cause) && !Contains("hunter2"));

@@ -19,6 +19,7 @@
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
 #include "support/catch.hpp"
+#include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
 
 using namespace kafka;
@@ -371,6 +372,8 @@ TEST_CASE("PEM is read as people paste it: indented, quoted, with escaped line f
 TEST_CASE("a file that cannot be read is named with its property") {
   net::key_text out;
   CHECK_THAT(net::read_file("ssl.x", "/no/such/file", out).cause(), Contains("ssl.x: /no/such/file: No such file"));
-  CHECK_THAT(net::read_file("ssl.x", "/", out).cause(), Contains("ssl.x: /: Is a directory"));
-  CHECK_THAT(net::read_file("ssl.x", "/dev/zero", out).cause(), Contains("larger than 16 MiB"));
+  // Windows rejects a directory as "Permission denied", and has no endless file.
+  CHECK_THAT(net::read_file("ssl.x", "/", out).cause(),
+             Contains(test::on_windows ? "ssl.x: /: " : "ssl.x: /: Is a directory"));
+  if (!test::on_windows) CHECK_THAT(net::read_file("ssl.x", "/dev/zero", out).cause(), Contains("larger than 16 MiB"));
 }

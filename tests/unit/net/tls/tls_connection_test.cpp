@@ -5,6 +5,7 @@
 
 #include "net/connection_pool.hpp"
 #include "support/catch.hpp"
+#include "support/system.hpp"
 #include "unit/net/loopback.hpp"
 #include "unit/net/tls_support.hpp"
 
@@ -30,12 +31,12 @@ TEST_CASE("with TLS, a refused connection is reported as such") {
   with.call([&] { with.pool->open(1, "127.0.0.1", port); });
   with.run_until_reported(1);
   CHECK(with.ends[1] == client_errc::connect_failed);
-  CHECK(with.ends[1].cause().find("Connection refused") != std::string::npos);
+  CHECK(with.ends[1].cause().find(system_text(asio::error::connection_refused)) != std::string::npos);
 }
 
 TEST_CASE("with TLS, the handshake starts at the next address when the first refuses the connection") {
   net::connection_options options = protected_options();
-  options.resolve = [](const std::string&) { return net::resolution{{"127.0.0.2", "127.0.0.1"}, {}}; };
+  options.resolve = [](const std::string&) { return net::resolution{{test::other_loopback_address, "127.0.0.1"}, {}}; };
   loopback with(options);
   std::string greeting;
   with.on_accept = [&](peer& one) {

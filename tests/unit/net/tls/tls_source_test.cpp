@@ -2,13 +2,13 @@
 #include <openssl/ssl.h>
 
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <string>
 
 #include "net/tls/tls_context.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
+#include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
 
 using namespace kafka;
@@ -20,28 +20,17 @@ namespace fs = std::filesystem;
 
 namespace {
 
-class folder {
+class folder : public scratch_folder {
  public:
-  folder() {
-    std::string name = (fs::temp_directory_path() / "tls_source_XXXXXX").string();
-    REQUIRE(::mkdtemp(name.data()));
-    path_ = name;
-  }
-  folder(const folder&) = delete;
-  folder& operator=(const folder&) = delete;
-  ~folder() { fs::remove_all(path_); }
-
-  [[nodiscard]] std::string at(const std::string& name) const { return (path_ / name).string(); }
-  /// As Kubernetes does it: another file, then a link renamed over the old one.
+  /// As Kubernetes does it: another file, then a link renamed over the old one. Creating a link on Windows needs a
+  /// privilege, so there the file itself is renamed.
   void renew(const std::string& name, std::string_view text) {
-    const std::string target = at(name + std::to_string(++files_));
-    std::ofstream(target) << text;
-    fs::create_symlink(target, at("new"));
-    fs::rename(at("new"), at(name));
+    const std::string target = write(name + std::to_string(++files_), text);
+    if (!test::on_windows) fs::create_symlink(target, at("new"));
+    fs::rename(test::on_windows ? target : at("new"), at(name));
   }
 
  private:
-  fs::path path_;
   int files_ = 0;
 };
 

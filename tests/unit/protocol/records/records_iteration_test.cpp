@@ -28,7 +28,8 @@ client::record_chunk random_chunk(random_source& random, buffer_pool& pool, std:
   record_batch_writer writer(pool, {.bytes_max = std::size_t{64} << 20U});
   const std::size_t count = random.below(200);
   for (std::size_t index = 0; index <= count; ++index) {
-    const auto timestamp = static_cast<timestamp_ms>(random.below(random.below(2) == 0 ? 100 : std::size_t{1} << 40U));
+    const auto timestamp =
+        static_cast<timestamp_ms>(random.below(random.below(2) == 0 ? 100 : std::uint64_t{1} << 40U));
     const bool has_headers = random.below(8) == 0;
     REQUIRE(writer.append(timestamp, any_bytes(4), any_bytes(random.below(50) == 0 ? 6 : 5),
                           has_headers ? std::span<const header>(headers) : std::span<const header>()));
