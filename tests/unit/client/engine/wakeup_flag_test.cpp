@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/engine/wakeup_flag.hpp"
 
-#ifndef _WIN32
 #include <pthread.h>
-#endif
 
 #include <atomic>
 #include <cerrno>
@@ -22,6 +20,12 @@ steady_time in(std::chrono::milliseconds time) {
   return std::chrono::steady_clock::now() + time;
 }
 
+std::atomic<wakeup_flag*> rung_by_signal{nullptr};
+
+void on_signal(int) {
+  if (wakeup_flag* one = rung_by_signal.load()) one->wake();
+}
+
 TEST_CASE("a ring ends the wait, or the next one, and many are one") {
   wakeup_flag one;
   for (int count = 0; count < 100'000; ++count) one.wake();
@@ -37,14 +41,6 @@ TEST_CASE("a wait ends by its time, and not before") {
   const steady_time until = in(30ms);
   REQUIRE_FALSE(one.wait_until(until));
   REQUIRE(std::chrono::steady_clock::now() >= until);
-}
-
-// On Windows, no signal interrupts a thread.
-#ifndef _WIN32
-std::atomic<wakeup_flag*> rung_by_signal{nullptr};
-
-void on_signal(int) {
-  if (wakeup_flag* one = rung_by_signal.load()) one->wake();
 }
 
 TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that is not for it") {
@@ -79,7 +75,6 @@ TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that 
   rung_by_signal = nullptr;
   ::sigaction(SIGUSR2, &before, nullptr);
 }
-#endif
 
 }  // namespace
 }  // namespace kafka::client
