@@ -8,7 +8,6 @@
 
 #include <kafka/error.hpp>
 
-#include "base/signals.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
@@ -68,8 +67,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   }
   role->start();
   if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();
-  const kafka::signals_blocked during_the_start;
-  timer_ = std::thread([this] { keep_time(); });
+  timer_ = kafka::system::thread([this] { keep_time(); });
   log(severity::debug, "INIT",
       "asio-kafka as librdkafka v" + std::string(rd_kafka_version_str()) + ": " + name +
           " initialized (builtin.features " + conf->texts.get("builtin.features") + ", debug " +
@@ -84,7 +82,7 @@ client_instance::~client_instance() {
   end_admin_calls();
   has_last_results_ = true;
   background->interrupt();
-  if (std::thread serving = (static_cast<void>(std::lock_guard(starting_)), std::move(background_thread_));
+  if (kafka::system::thread serving = (static_cast<void>(std::lock_guard(starting_)), std::move(background_thread_));
       serving.joinable())
     serving.join();
   end_admin_calls();
@@ -110,8 +108,7 @@ bool client_instance::wait_for_all(kafka::steady_time end) {
 void client_instance::start_background() {
   const std::lock_guard lock(starting_);
   if (is_over_ || background_thread_.joinable()) return;
-  const kafka::signals_blocked during_the_start;
-  background_thread_ = std::thread([this] { serve_background(); });
+  background_thread_ = kafka::system::thread([this] { serve_background(); });
 }
 
 void client_instance::serve_background() {

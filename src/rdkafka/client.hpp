@@ -5,11 +5,11 @@
 #include <atomic>
 #include <memory>
 #include <mutex>
-#include <thread>
 
 #include <librdkafka/rdkafka_mock.h>
 
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::rdkafka {
 
@@ -45,8 +45,8 @@ class client_instance final : public cluster_client {
   std::atomic<bool> is_over_{false};
   std::atomic<bool> has_last_results_{false};  // the background thread ends when it has served them
   std::mutex starting_;                        // guards the start of background_thread_
-  std::thread background_thread_;
-  std::thread timer_;
+  system::thread background_thread_;
+  system::thread timer_;
 };
 
 }  // namespace kafka::rdkafka

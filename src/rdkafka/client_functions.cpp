@@ -4,13 +4,13 @@
 #include <cstdlib>
 #include <memory>
 #include <string>
-#include <thread>
 #include <utility>
 
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "system/thread.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -48,7 +48,8 @@ void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
     client->log(severity::error, "DESTROY",
                 "rd_kafka_destroy() was called on one of this client's threads: the client is destroyed after the "
                 "callback returns");
-    return std::thread(rd_kafka_destroy_flags, client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE).detach();
+    const auto destroy = [=] { rd_kafka_destroy_flags(client, flags | RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE); };
+    return kafka::system::thread(destroy).detach();
   }
   if (calling_back::of == client)
     return client->log(severity::error, "DESTROY", "rd_kafka_destroy() inside a callback of this client has no effect");

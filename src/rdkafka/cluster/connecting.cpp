@@ -10,6 +10,7 @@
 #include "rdkafka/config/certificates.hpp"
 #include "rdkafka/system/addresses.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "system/addresses.hpp"
 
 namespace kafka::rdkafka {
 
@@ -76,7 +77,7 @@ std::vector<node> connector::bootstrap_names(const node& server) {
   const rd_kafka_conf_t& conf = *client_.conf;
   if (conf.texts.get("client.dns.lookup") == "use_all_dns_ips") return {server};
   const std::string word = conf.texts.get("broker.address.family");
-  const int family = word == "v4" ? AF_INET : word == "v6" ? AF_INET6 : AF_UNSPEC;
+  const int family = word == "v4" ? system::ipv4_family : word == "v6" ? system::ipv6_family : system::any_family;
   const net::resolution found = conf.resolve ? ask_application(server.host + ":" + std::to_string(server.port), family)
                                              : net::resolve_family(server.host, family);
   if (found.addresses.empty()) return {server};  // its connections report that

@@ -13,6 +13,7 @@
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/produce/partitioners.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::rdkafka {
 
@@ -202,8 +203,7 @@ bool producer::suspend(rd_kafka_topic_partition_list_t& partitions, bool is_susp
 
 // --- sending
 
-[[gnu::always_inline]] inline rd_kafka_resp_err_t producer::submit(const outgoing& what,
-                                                                   const sent_message& as) noexcept {
+KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const outgoing& what, const sent_message& as) noexcept {
   if (what.topic->name.empty()) return RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
   try {
     client::declared_topic* const known = what.topic->sender.load(std::memory_order_acquire);

@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <utility>
 
+#include "system/compiler.hpp"
+
 namespace kafka::rdkafka {
 
 void sent_message::destroy() const noexcept {
@@ -100,7 +102,7 @@ void delivery_op::call_interceptors() {
   }
 }
 
-[[gnu::flatten]] void delivery_op::serve() {
+KAFKA_FLATTEN void delivery_op::serve() {
   rd_kafka_t& client = *topic_.client;
   const rd_kafka_conf_t& conf = *client.conf;
   const bool& must_return = yields;
@@ -109,7 +111,7 @@ void delivery_op::call_interceptors() {
   while (has_rest() && !must_return) {
     show(next_, records_.cursor, box);
     // The records were written long ago, and have left the cache.
-    __builtin_prefetch(std::bit_cast<const void*>(std::bit_cast<std::uintptr_t>(one.payload) + 8 * one.len));
+    system::prefetch_for_reading(std::bit_cast<const void*>(std::bit_cast<std::uintptr_t>(one.payload) + 8 * one.len));
     if (conf.on_delivered_message) {
       conf.on_delivered_message(&client, &one, conf.opaque);
     } else if (conf.on_delivery) {
