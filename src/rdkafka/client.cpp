@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/client.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -10,13 +8,13 @@
 
 #include <kafka/error.hpp>
 
-#include "base/signals.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/mock/mock.hpp"
 #include "rdkafka/produce/producer.hpp"
 #include "rdkafka/statistics.hpp"
+#include "rdkafka/system/system_log.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -51,14 +49,14 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
     char problem[512] = "";
     const rd_kafka_resp_err_t why = one.call(this, conf.get(), one.opaque, problem, sizeof problem);
     if (why != RD_KAFKA_RESP_ERR_NO_ERROR)
-      log(LOG_ERR, "ICFAIL", one.name + ": " + rd_kafka_err2str(why) + " " + problem);
+      log(severity::error, "ICFAIL", one.name + ": " + rd_kafka_err2str(why) + " " + problem);
   }
   if (const auto nodes = static_cast<int>(conf->texts.number("test.mock.num.brokers")); nodes > 0) {
     mock_ = std::make_unique<rd_kafka_mock_cluster_s>(this, nodes);
     (void)rd_kafka_mock_broker_set_rtt(mock_.get(), -1, static_cast<int>(conf->texts.number("test.mock.broker.rtt")));
   }
   if (brokers().add(mock_ ? mock_->bootstrap_servers : conf->texts.get("metadata.broker.list")) == 0) {
-    log(LOG_NOTICE, "CONFWARN",
+    log(severity::notice, "CONFWARN",
         "No `bootstrap.servers` configured: this client cannot connect to a cluster until brokers are added");
   }
   (void)login().tick(made_at);
@@ -69,9 +67,8 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
   }
   role->start();
   if (conf->on_background_event || wants(RD_KAFKA_EVENT_BACKGROUND)) start_background();
-  const kafka::signals_blocked during_the_start;
-  timer_ = std::thread([this] { keep_time(); });
-  log(LOG_DEBUG, "INIT",
+  timer_ = kafka::system::thread([this] { keep_time(); });
+  log(severity::debug, "INIT",
       "asio-kafka as librdkafka v" + std::string(rd_kafka_version_str()) + ": " + name +
           " initialized (builtin.features " + conf->texts.get("builtin.features") + ", debug " +
           conf->texts.get("debug") + ")");
@@ -85,7 +82,7 @@ client_instance::~client_instance() {
   end_admin_calls();
   has_last_results_ = true;
   background->interrupt();
-  if (std::thread serving = (static_cast<void>(std::lock_guard(starting_)), std::move(background_thread_));
+  if (kafka::system::thread serving = (static_cast<void>(std::lock_guard(starting_)), std::move(background_thread_));
       serving.joinable())
     serving.join();
   end_admin_calls();
@@ -111,8 +108,7 @@ bool client_instance::wait_for_all(kafka::steady_time end) {
 void client_instance::start_background() {
   const std::lock_guard lock(starting_);
   if (is_over_ || background_thread_.joinable()) return;
-  const kafka::signals_blocked during_the_start;
-  background_thread_ = std::thread([this] { serve_background(); });
+  background_thread_ = kafka::system::thread([this] { serve_background(); });
 }
 
 void client_instance::serve_background() {

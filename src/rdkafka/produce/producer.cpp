@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/produce/producer.hpp"
 
-#include <syslog.h>
-
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -14,6 +12,8 @@
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/produce/partitioners.hpp"
+#include "rdkafka/system/system_log.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::rdkafka {
 
@@ -112,7 +112,7 @@ void producer::start() {
 void producer::end() {
   if (!engine_) return;
   if (const std::size_t left = waiting()) {
-    client_.log(LOG_WARNING, "TERMINATE",
+    client_.log(severity::warning, "TERMINATE",
                 "Producer terminating with " + std::to_string(left) +
                     " messages still awaiting a delivery report: call flush() first");
   }
@@ -203,8 +203,7 @@ bool producer::suspend(rd_kafka_topic_partition_list_t& partitions, bool is_susp
 
 // --- sending
 
-[[gnu::always_inline]] inline rd_kafka_resp_err_t producer::submit(const outgoing& what,
-                                                                   const sent_message& as) noexcept {
+KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const outgoing& what, const sent_message& as) noexcept {
   if (what.topic->name.empty()) return RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
   try {
     client::declared_topic* const known = what.topic->sender.load(std::memory_order_acquire);
