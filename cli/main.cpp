@@ -2,16 +2,14 @@
 // Exit codes: 0 success (also when standard output was closed early, as by `| head`), 1 failure, 2 usage error, 130
 // after Ctrl-C, 143 after SIGTERM, 129 after SIGHUP. The verifiable commands return 1 instead of 2, like Kafka's own
 // tools. Data goes to standard output, everything else to standard error.
-#include <cerrno>
 #include <cstdio>
 #include <exception>
-
-#include <fcntl.h>
-#include <unistd.h>
 
 #include <kafka/error.hpp>
 
 #include "cli/options.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
@@ -54,23 +52,13 @@ int guarded(const std::string& name, const std::function<void()>& step, const in
 
 int run(const request& wanted) {
   interrupts interrupted;
-  output out(STDOUT_FILENO);
+  output out(output_descriptor);
   context work{out, interrupted, wanted.name};
   const int code = guarded(wanted.name, [&] { wanted.run(work); }, interrupted);
   // What was read before a failure is still valid output.
   const int written = guarded(wanted.name, [&] { out.flush(); }, interrupted);
   if (interrupted) return 128 + interrupted.signal();
   return code != 0 ? code : written;
-}
-
-/// If the parent process closed a standard stream, one of this program's own pipes or sockets could get its number.
-/// This opens /dev/null in its place. Reading standard input, and writing standard output, still fail.
-void keep_standard_places() {
-  for (const int place : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) {
-    if (::fcntl(place, F_GETFD) >= 0 || errno != EBADF) continue;
-    // open uses the lowest free number, which is this one.
-    [[maybe_unused]] const int opened = ::open("/dev/null", place == STDOUT_FILENO ? O_RDONLY : O_WRONLY);
-  }
 }
 
 int main_of(const std::vector<std::string>& args) {
@@ -86,9 +74,8 @@ int main_of(const std::vector<std::string>& args) {
 }  // namespace kafka::cli
 
 int main(int argc, char** argv) {
-  kafka::cli::keep_standard_places();
   try {
-    return kafka::cli::main_of(std::vector<std::string>(argv + (argc > 0 ? 1 : 0), argv + argc));
+    return kafka::cli::main_of(kafka::cli::start_process(argc, argv));
   } catch (const std::exception& failure) {
     return kafka::cli::complain(failure.what(), kafka::cli::failed);
   }

@@ -2,7 +2,6 @@
 #include "cli/options.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cmath>
 #include <cstdlib>
 #include <utility>
@@ -14,6 +13,7 @@
 #include "cli/legacy_words.hpp"
 #include "cli/other_tools.hpp"
 #include "cli/session/profiles.hpp"
+#include "cli/system/decimal.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -58,11 +58,9 @@ constexpr const char* timeout_doc =
 
 /// Seconds, such as 0.5, or a number with its unit, such as 500ms.
 std::chrono::milliseconds timeout_of(const std::string& text) {
-  double seconds = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  const bool is_number = failure == std::errc{} && end == text.data() + text.size();
-  const auto duration = is_number ? std::chrono::milliseconds(std::llround(std::clamp(seconds, 0.0, 1e9) * 1000))
-                                  : parse_duration(text).value_or(std::chrono::milliseconds(0));
+  const std::optional<double> seconds = parse_decimal(text);
+  const auto duration = seconds ? std::chrono::milliseconds(std::llround(std::clamp(*seconds, 0.0, 1e9) * 1000))
+                                : parse_duration(text).value_or(std::chrono::milliseconds(0));
   if (duration > std::chrono::milliseconds(0) && duration <= std::chrono::seconds(1'000'000)) return duration;
   throw usage_error("--timeout: \"" + text +
                     "\" is not a number of seconds, such as 0.5, or a duration, such as 500ms or 2m");
@@ -158,8 +156,8 @@ std::string command_line::remedy(const std::vector<std::string>& unknown) const 
   }
   const std::vector<std::string> known =
       commands_.complete(typed_commands(unknown.front().starts_with('-') ? "-" : "")).words;
-  const std::string near = nearest_word(unknown.front(), known);
-  return near.empty() ? "" : "\"" + unknown.front() + "\" is not recognized; did you mean " + near + "?";
+  const std::string nearest = nearest_word(unknown.front(), known);
+  return nearest.empty() ? "" : "\"" + unknown.front() + "\" is not recognized; did you mean " + nearest + "?";
 }
 
 std::string command_line::complaint(const CLI::ParseError& wrong, const std::string& last_word) const {

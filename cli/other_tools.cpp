@@ -81,9 +81,9 @@ std::string nearest_word(std::string_view word, const std::vector<std::string>& 
   std::size_t least = word.size() < 5 ? 2 : 3;
   std::string found;
   for (const std::string& each : candidates) {
-    const std::size_t far = word.size() > 3 && each.starts_with(word) ? 1 : distance(word, each);
-    if (far >= least || far * 2 >= word.size()) continue;
-    least = far;
+    const std::size_t edits = word.size() > 3 && each.starts_with(word) ? 1 : distance(word, each);
+    if (edits >= least || edits * 2 >= word.size()) continue;
+    least = edits;
     found = each;
   }
   return found;

@@ -17,6 +17,19 @@ namespace {
 
 constexpr int parcel_count = 20;
 
+#ifdef _WIN32
+/// Returns a stop token that Ctrl-C and SIGTERM trigger. Windows runs the handler of Ctrl-C on a new thread, so it may
+/// use a stop source.
+std::stop_token stopped_by_signals() {
+  static std::stop_source stop;
+  for (const int number : {SIGTERM, SIGINT}) std::signal(number, [](int) { stop.request_stop(); });
+  return stop.get_token();
+}
+
+bool send_sigterm() {
+  return std::raise(SIGTERM) == 0;
+}
+#else
 /// Returns a stop token that SIGTERM and SIGINT trigger. Call this before starting other threads, so that they inherit
 /// the signal mask.
 std::stop_token stopped_by_signals() {
@@ -32,6 +45,11 @@ std::stop_token stopped_by_signals() {
   }).detach();
   return stop.get_token();
 }
+
+bool send_sigterm() {
+  return std::system("kill $PPID") == 0;
+}
+#endif
 
 void log_problems(kafka::log_level level, std::string_view line) {
   if (level >= kafka::log_level::warning) kafka::log_to_stderr(level, line);
@@ -100,7 +118,7 @@ int main(int argc, char** argv) try {
   int packed = 0;
   const auto pack = [&](const kafka::record_view& parcel) {
     std::cout << "pack " << parcel.value().view() << '\n';
-    if (++packed == parcel_count && std::system("kill $PPID") != 0) std::cerr << "could not send SIGTERM\n";
+    if (++packed == parcel_count && !send_sigterm()) std::cerr << "could not send SIGTERM\n";
   };
   kafka::consumer packer({.bootstrap_servers = brokers,
                           .group_id = "packing",

@@ -14,12 +14,13 @@
 
 namespace {
 
-const std::string path = std::filesystem::temp_directory_path() / ("outbox-" + std::to_string(std::random_device()()));
+const std::filesystem::path path =
+    std::filesystem::temp_directory_path() / ("outbox-" + std::to_string(std::random_device()()));
 
 /// Returns up to 500 complete lines, starting at this position.
 std::vector<std::string> lines_from(std::int64_t position) {
   std::vector<std::string> found;
-  std::ifstream file(path);
+  std::ifstream file(path, std::ios::binary);
   file.seekg(position);
   for (std::string line; found.size() < 500 && std::getline(file, line) && !file.eof();) found.push_back(line);
   return found;
@@ -59,7 +60,7 @@ void relay(const std::string& brokers, std::int64_t end) {
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  std::ofstream(path) << "one\ntwo\n";
+  std::ofstream(path, std::ios::binary) << "one\ntwo\n";
   relay(brokers, 8);
   {
     kafka::producer dies({.bootstrap_servers = brokers, .transactional_id = "outbox"});
@@ -67,7 +68,7 @@ int main(int argc, char** argv) try {
     dies.begin();
     dies.send("events", nullptr, "three");
   }
-  std::ofstream(path, std::ios::app) << "three\nfour\n";
+  std::ofstream(path, std::ios::binary | std::ios::app) << "three\nfour\n";
   relay(brokers, 19);
   std::filesystem::remove(path);
 

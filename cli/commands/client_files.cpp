@@ -1,16 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/client_files.hpp"
 
-#include <fcntl.h>
-#include <unistd.h>
-
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <cstdio>
 #include <filesystem>
-#include <system_error>
 
+#include "cli/system/user_files.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
@@ -50,18 +46,7 @@ std::string in_quotes(std::string_view text) {
 void write_file(const std::string& path, std::string_view text) {
   // The new file must not inherit the permissions of an old one.
   std::filesystem::remove(path);
-  const int descriptor = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  int failure = descriptor < 0 ? errno : 0;
-  while (failure == 0 && !text.empty()) {
-    const auto count = ::write(descriptor, text.data(), text.size());
-    if (count >= 0) {
-      text.remove_prefix(static_cast<std::size_t>(count));
-    } else if (errno != EINTR) {
-      failure = errno;
-    }
-  }
-  if (descriptor >= 0 && ::close(descriptor) != 0 && failure == 0) failure = errno;
-  if (failure != 0) throw std::system_error(failure, std::generic_category(), path);
+  create_private_file(path, text);
 }
 
 }  // namespace
@@ -109,7 +94,7 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
   std::string text = property_line("bootstrap.servers", cluster.bootstrap_servers()) +
                      property_line("security.protocol", name_of(security.protocol));
   const auto add_file = [&](const char* name, const std::string& property, std::string_view content) {
-    const std::string path = place / name;
+    const std::string path = (place / name).string();
     write_file(path, content);
     text += property_line(property + ".location", path) + property_line(property + ".type", "PEM");
   };
@@ -126,7 +111,7 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
       text += property_line("sasl.jaas.config", jaas_config(mechanism, user, password));
     }
   }
-  const std::string path = place / "client.properties";
+  const std::string path = (place / "client.properties").string();
   write_file(path, text);
   return path;
 }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/consume_options.hpp"
 
-#include <unistd.h>
-
 #include "cli/commands/commands.hpp"
 #include "cli/session/share_groups.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
 #include "cli/text/usage_error.hpp"
@@ -130,7 +130,7 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
 
 bool shows_progress(const consume_options& options, bool is_bounded) {
   const bool searches = !options.filter.empty();
-  if (::isatty(STDOUT_FILENO) != 0) return searches && (!options.format || options.format->ends_with("\\n"));
+  if (is_terminal(output_descriptor)) return searches && (!options.format || options.format->ends_with("\\n"));
   return searches || options.count || is_bounded;
 }
 

@@ -1,18 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
-#include <csignal>
 #include <random>
 #include <sstream>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
-#include <unistd.h>
-
 #include <kafka/fake_cluster.hpp>
 
 #include "cli/commands/client_files.hpp"
 #include "cli/commands/commands.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -93,11 +92,6 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
   }
 }
 
-/// A terminal where this is a job of its own, and not a child of a program that may read there itself.
-bool has_own_terminal() {
-  return ::isatty(STDIN_FILENO) != 0 && ::getpgrp() == ::getpid();
-}
-
 void obey(fake_cluster& cluster, const std::string& line) {
   std::istringstream words(line);
   std::string what;
@@ -115,8 +109,8 @@ void obey(fake_cluster& cluster, const std::string& line) {
 
 /// Returns at the end of the input, or after a signal.
 void obey_input(fake_cluster& cluster, const interrupts& interrupted) {
-  ::signal(SIGTTIN, SIG_IGN);  // it would suspend a job in the background; reading fails instead
-  descriptor_source input(STDIN_FILENO, interrupted.descriptor(), "standard input");
+  fail_background_reads();
+  descriptor_source input(input_descriptor, interrupted.stop(), "standard input");
   line_reader lines(input);
   while (!interrupted) {
     try {

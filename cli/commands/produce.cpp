@@ -5,8 +5,6 @@
 #include <memory>
 #include <stdexcept>
 
-#include <unistd.h>
-
 #include <kafka/producer.hpp>
 
 #include "cli/commands/produce_options.hpp"
@@ -17,6 +15,8 @@
 #include "cli/session/progress.hpp"
 #include "cli/session/rate_limit.hpp"
 #include "cli/session/topic_trouble.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/notice.hpp"
@@ -96,7 +96,7 @@ std::int32_t check_partition(const produce_options& options, std::int32_t wanted
 bool are_typed(const produce_options& options) {
   const std::vector<std::string>& files = options.files;
   const bool reads_input = files.empty() || std::find(files.begin(), files.end(), standard_input) != files.end();
-  return reads_input && ::isatty(STDIN_FILENO) != 0;
+  return reads_input && is_terminal(input_descriptor);
 }
 
 /// About the size of the lines from which these records came.
@@ -127,7 +127,7 @@ producer_config config_of(const produce_options& options, delivery_count& count,
 std::unique_ptr<value_program> encoder_of(const produce_options& options, const context& work) {
   if (!options.encoder) return nullptr;
   return std::make_unique<value_program>(*options.encoder, "--encode-with", options.cluster.timeout,
-                                         work.interrupted.descriptor());
+                                         work.interrupted.stop());
 }
 
 /// One run of the command. Sends everything; with a transactional id, in one transaction.

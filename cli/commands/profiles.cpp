@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The commands `profile list`, `profile check` and `profile show`.
-#include <sys/stat.h>
 
 #include <algorithm>
 #include <fstream>
@@ -13,6 +12,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/session/profiles.hpp"
+#include "cli/system/user_files.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"
@@ -172,8 +172,7 @@ std::vector<std::string> problems_of(const std::string& path, std::vector<std::s
 
 /// Whether other users can read the passwords in a file.
 bool is_exposed(const std::string& path) {
-  struct ::stat found{};
-  if (::stat(path.c_str(), &found) != 0 || (found.st_mode & (S_IRGRP | S_IROTH)) == 0) return false;
+  if (!others_can_read(path)) return false;
   const std::vector<property> properties = read_profile(path);
   return std::any_of(properties.begin(), properties.end(), [&](const property& each) {
     constexpr std::string_view words[] = {"password", "secret", "auth", "token", "credential", "jaas"};
@@ -194,9 +193,9 @@ bool check_profile(const std::string& name, std::string& out) {
   if (problems.empty()) out += visible(name) + ": ok\n";
   for (const std::string& each : skipped) out += visible(name + ": warning: skipped " + each) + '\n';
   if (problems.empty() && is_exposed(path)) {
-    out +=
-        visible(name + ": warning: this file contains a password and other users can read it; run chmod go= " + path) +
-        '\n';
+    out += visible(name + ": warning: this file contains a password and other users can read it; " +
+                   how_to_make_private(path)) +
+           '\n';
   }
   return problems.empty();
 }

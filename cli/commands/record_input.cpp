@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/record_input.hpp"
 
-#include <cerrno>
 #include <cstdio>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
-#include <sys/stat.h>
-#include <unistd.h>
-
+#include "cli/system/user_files.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/line_reader.hpp"
@@ -19,17 +16,8 @@
 namespace kafka::cli {
 namespace {
 
-[[noreturn]] void refuse(const std::string& name) {
-  throw std::system_error(errno, std::generic_category(), shown_name(name));
-}
-
 std::optional<std::uint64_t> size_of(const std::string& name) {
-  struct ::stat status{};
-  const bool is_input = name == standard_input;
-  if ((is_input ? ::fstat(STDIN_FILENO, &status) : ::stat(name.c_str(), &status)) != 0) refuse(name);
-  if (!is_input && ::access(name.c_str(), R_OK) != 0) refuse(name);
-  if (!S_ISREG(status.st_mode)) return std::nullopt;
-  return static_cast<std::uint64_t>(status.st_size);
+  return name == standard_input ? standard_input_size() : readable_size(name);
 }
 
 /// Whether a file with this first line is a tar archive, which begins with a name, zeros and, further on, its mark.
@@ -92,7 +80,7 @@ const message& line_records::take(const json_record& read) {
 /// An open file.
 class record_input::file {
  public:
-  file(const std::string& name, int stop, bool csv) : bytes_(name, stop), lines_(bytes_) {
+  file(const std::string& name, const stop_event* stop, bool csv) : bytes_(name, stop), lines_(bytes_) {
     if (csv) rows_.emplace(lines_);
   }
 
@@ -134,7 +122,7 @@ const message* record_input::next() {
       if (opened_.size() == names_.size()) return nullptr;
       const std::string& name = names_[opened_.size()];
       opened_.push_back({shown_name(name), next_number_});
-      current_ = std::make_unique<file>(name, interrupted_.descriptor(), csv_);
+      current_ = std::make_unique<file>(name, interrupted_.stop(), csv_);
       line_number_ = 0;
       warned_ = warned_of_blank_ = warned_of_bytes_ = false;
     }

@@ -17,8 +17,7 @@ record_writer::record_writer(const consume_options& options, context& work)
       out_(work.out) {
   if (options.format) format_ = record_format(*options.format);
   const auto start = [&](const std::optional<std::string>& command, const char* option) {
-    return command ? std::make_unique<value_program>(*command, option, options.cluster.timeout,
-                                                     work.interrupted.descriptor())
+    return command ? std::make_unique<value_program>(*command, option, options.cluster.timeout, work.interrupted.stop())
                    : nullptr;
   };
   decoder_ = start(options.decoder, "--decode-with");

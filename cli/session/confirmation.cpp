@@ -3,8 +3,8 @@
 
 #include <cstdio>
 
-#include <unistd.h>
-
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -12,10 +12,10 @@ namespace kafka::cli {
 
 void confirm(const std::string& question, const std::string& consequence, const interrupts& interrupted,
              const std::string& remedy) {
-  if (::isatty(STDIN_FILENO) == 0 || ::isatty(STDERR_FILENO) == 0) throw usage_error(consequence + ": " + remedy);
+  if (!is_terminal(input_descriptor) || !is_terminal(error_descriptor)) throw usage_error(consequence + ": " + remedy);
   std::fprintf(stderr, "%s [y/N] ", question.c_str());
   std::fflush(stderr);
-  descriptor_source input(STDIN_FILENO, interrupted.descriptor(), "standard input");
+  descriptor_source input(input_descriptor, interrupted.stop(), "standard input");
   line_reader answers(input);
   const std::optional<std::string_view> answer = answers.next();
   if (answer && (*answer == "y" || *answer == "Y" || *answer == "yes")) return;

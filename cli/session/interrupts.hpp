@@ -3,13 +3,15 @@
 
 #include <atomic>
 #include <chrono>
+#include <condition_variable>
 #include <functional>
 #include <mutex>
 #include <stop_token>
 #include <string>
 #include <thread>
 
-#include <pthread.h>
+#include "cli/system/descriptors.hpp"
+#include "cli/system/signal_listener.hpp"
 
 namespace kafka::cli {
 
@@ -45,8 +47,8 @@ class interrupts {
   /// The signal that arrived, or 0.
   [[nodiscard]] int signal() const noexcept { return signal_.load(std::memory_order_acquire); }
   explicit operator bool() const noexcept { return signal() != 0; }
-  /// Becomes readable after a signal or end_waiting(), and stays readable.
-  [[nodiscard]] int descriptor() const noexcept { return pipe_[0]; }
+  /// Is set after a signal or end_waiting().
+  [[nodiscard]] const stop_event* stop() const noexcept { return &stop_; }
   /// Returns after a signal.
   void wait() const;
   /// The same, but returns at `until` at the latest, and also after end_waiting().
@@ -85,7 +87,7 @@ class interrupts {
  private:
   void run();
   void wake();
-  /// Makes every write to standard output fail, including one that waits.
+  /// Makes every write to standard output fail, including one that waits, unless the reader has made room.
   void close_output();
   [[noreturn]] void leave();
 
@@ -94,8 +96,11 @@ class interrupts {
   std::atomic<bool> ended_{false};
   std::atomic<bool> waiting_ended_{false};
   std::atomic<bool> output_closed_{false};
-  int pipe_[2];
-  const ::pthread_t writer_;
+  stop_event stop_;
+  signal_listener listener_;
+  /// For wait() and wait_until().
+  mutable std::mutex waiting_mutex_;
+  mutable std::condition_variable waiting_changed_;
   std::stop_source late_;
   std::mutex mutex_;
   std::function<void()> wake_;

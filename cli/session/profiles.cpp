@@ -7,6 +7,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "cli/system/user_files.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -25,8 +26,8 @@ std::string listed(const std::vector<std::string>& names) {
 std::string profile_folder() {
   // The specification of this variable says that a relative path is to be ignored.
   const char* const configured = std::getenv("XDG_CONFIG_HOME");
-  if (configured && *configured == '/') return std::string(configured) + "/kafka-cli";
-  const char* const home = std::getenv("HOME");
+  if (configured && std::filesystem::path(configured).is_absolute()) return std::string(configured) + "/kafka-cli";
+  const char* const home = std::getenv(home_variable);
   return home && *home != '\0' ? std::string(home) + "/.config/kafka-cli" : std::string();
 }
 
@@ -47,9 +48,9 @@ std::vector<std::string> profile_names() {
 std::string existing_profile(const std::string& name) {
   const std::string folder = profile_folder();
   if (folder.empty())
-    throw usage_error("profile " + name +
-                      ": cannot locate the profile directory because neither HOME nor XDG_CONFIG_HOME is set");
-  if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
+    throw usage_error("profile " + name + ": cannot locate the profile directory because neither " + home_variable +
+                      " nor XDG_CONFIG_HOME is set");
+  if (name.empty() || name.starts_with('.') || name.find_first_of(path_characters) != std::string::npos) {
     throw usage_error("profile \"" + name + "\": a profile name must not be a path or start with a dot; " +
                       "use --command-config to read a file by its path");
   }

@@ -5,8 +5,8 @@
 #include <cmath>
 #include <cstdio>
 
-#include <unistd.h>
-
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/terminal.hpp"
 
@@ -76,7 +76,7 @@ std::string_view fitted_progress(std::string_view text, std::size_t width) {
 }
 
 progress_meter::progress_meter(bool wanted)
-    : shown_(wanted && !notices_are_silent() && ::isatty(STDERR_FILENO) != 0),
+    : shown_(wanted && !notices_are_silent() && is_terminal(error_descriptor)),
       started_(std::chrono::steady_clock::now()),
       next_(started_) {}
 
@@ -103,7 +103,7 @@ void progress_meter::update(const work_done& work) {
 void progress_meter::draw(const work_done& work) {
   const std::string text = progress_text(work, elapsed());
   // A full line would move the cursor to the next one, and then the old line could not be drawn over.
-  const std::string_view shown = fitted_progress(text, terminal_width(STDERR_FILENO).value_or(usual_width) - 1);
+  const std::string_view shown = fitted_progress(text, terminal_width(error_descriptor).value_or(usual_width) - 1);
   // Returns to the beginning of the line and erases what remains of a longer one.
   std::fprintf(stderr, "\r%.*s\x1b[K", static_cast<int>(shown.size()), shown.data());
   std::fflush(stderr);

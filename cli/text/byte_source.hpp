@@ -5,6 +5,8 @@
 #include <cstdint>
 #include <string>
 
+#include "cli/system/descriptors.hpp"
+
 namespace kafka::cli {
 
 /// A stream of bytes from any source. Not thread-safe.
@@ -25,9 +27,8 @@ class byte_source {
 /// Reads from a file descriptor of any kind.
 class descriptor_source final : public byte_source {
  public:
-  /// Reading ends when the descriptor `stop` (-1: none) becomes readable. `name` is for errors. Neither descriptor is
-  /// closed.
-  descriptor_source(int descriptor, int stop, std::string name)
+  /// Reading ends when `stop` (null: none) is set. `name` is for errors. The descriptor is not closed.
+  descriptor_source(int descriptor, const stop_event* stop, std::string name)
       : descriptor_(descriptor), stop_(stop), name_(std::move(name)) {}
 
   /// Throws std::system_error.
@@ -38,7 +39,7 @@ class descriptor_source final : public byte_source {
 
  private:
   int descriptor_;
-  int stop_;
+  const stop_event* stop_;
   std::string name_;
   std::uint64_t taken_ = 0;
   bool stopped_ = false;

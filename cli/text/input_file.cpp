@@ -1,11 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/input_file.hpp"
 
-#include <cerrno>
-#include <system_error>
-
-#include <fcntl.h>
-#include <unistd.h>
+#include "cli/system/user_files.hpp"
 
 namespace kafka::cli {
 
@@ -13,17 +9,15 @@ std::string shown_name(const std::string& file) {
   return file == standard_input ? "standard input" : file;
 }
 
-input_file::input_file(const std::string& name, int stop)
+input_file::input_file(const std::string& name, const stop_event* stop)
     : name_(shown_name(name)),
-      descriptor_(name == standard_input ? STDIN_FILENO : ::open(name.c_str(), O_RDONLY | O_CLOEXEC)),
+      descriptor_(name == standard_input ? input_descriptor : open_for_reading(name)),
       raw_(descriptor_, stop, name_),
       unpacked_(raw_, name_),
-      text_(unpacked_, name_) {
-  if (descriptor_ < 0) throw std::system_error(errno, std::generic_category(), name_);
-}
+      text_(unpacked_, name_) {}
 
 input_file::~input_file() {
-  if (descriptor_ != STDIN_FILENO) ::close(descriptor_);
+  if (descriptor_ != input_descriptor) close_descriptor(descriptor_);
 }
 
 }  // namespace kafka::cli

@@ -17,8 +17,8 @@ inline constexpr std::string_view standard_input = "-";
 /// A text file from the command line, or standard input. Decompresses it if needed and removes a byte-order mark.
 class input_file final : public byte_source {
  public:
-  /// Reading ends when `stop` (-1: none) becomes readable. Throws std::system_error naming the file.
-  input_file(const std::string& name, int stop);
+  /// Reading ends when `stop` (null: none) is set. Throws std::system_error naming the file.
+  input_file(const std::string& name, const stop_event* stop);
   ~input_file() override;
 
   std::size_t read(char* to, std::size_t size) override { return text_.read(to, size); }

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"
 
 namespace kafka::cli {
@@ -37,12 +38,12 @@ class output {
 
  private:
   void align_tables();
-  /// Writes `count` bytes of the text from `begin` on, or fewer. Returns how many were written, possibly 0.
-  std::size_t write(std::size_t begin, std::size_t count);
-  [[nodiscard]] std::size_t unread() const;
+  /// Drops the text and throws if a write has failed.
+  void check(const std::error_code& failure);
 
   static constexpr std::size_t write_at = 256U << 10U;
   int descriptor_;
+  descriptor_writer writer_;
   /// Nothing if the output does not go to a terminal.
   std::optional<aligned_table> table_;
 };

@@ -4,6 +4,8 @@
 #include <cstdlib>
 #include <ctime>
 
+#include "cli/system/calendar.hpp"
+
 namespace kafka::cli {
 namespace {
 
@@ -33,23 +35,22 @@ void append_date_and_clock(std::string& out, const std::tm& parts, timestamp_ms 
 }  // namespace
 
 bool append_utc_time(std::string& out, timestamp_ms time) {
-  const std::time_t seconds = time / 1000;
-  std::tm parts{};
-  if (time < 0 || time > shown_last || ::gmtime_r(&seconds, &parts) == nullptr) return false;
-  append_date_and_clock(out, parts, time);
+  if (time < 0 || time > shown_last) return false;
+  const std::optional<calendar_time> utc = utc_calendar_time(time / 1000);
+  if (!utc) return false;
+  append_date_and_clock(out, utc->parts, time);
   out += 'Z';
   return true;
 }
 
 bool append_local_time(std::string& out, timestamp_ms time) {
-  const std::time_t seconds = time / 1000;
-  std::tm parts{};
+  if (time < 0 || time > shown_last) return false;
+  const std::optional<calendar_time> local = local_calendar_time(time / 1000);
   // In some zones the last day is one of the year 10000, and the first one of 1969.
-  if (time < 0 || time > shown_last || ::localtime_r(&seconds, &parts) == nullptr || parts.tm_year >= 8100)
-    return false;
-  append_date_and_clock(out, parts, time);
-  const int minutes = static_cast<int>(std::labs(parts.tm_gmtoff) / 60);
-  out += parts.tm_gmtoff < 0 ? '-' : '+';
+  if (!local || local->parts.tm_year >= 8100) return false;
+  append_date_and_clock(out, local->parts, time);
+  const int minutes = static_cast<int>(std::labs(local->utc_offset) / 60);
+  out += local->utc_offset < 0 ? '-' : '+';
   append_digits(out, minutes / 60, 10);
   out += ':';
   append_digits(out, minutes % 60, 10);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/table.hpp"
 
-#include <unistd.h>
-
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/json_text.hpp"
@@ -20,7 +20,7 @@ void append_row(std::string& out, std::initializer_list<std::string_view> cells)
 }
 
 void append_heading(std::string& out, std::initializer_list<std::string_view> cells) {
-  if (::isatty(STDOUT_FILENO) == 0) return;
+  if (!is_terminal(output_descriptor)) return;
   out += heading_mark;
   append_row(out, cells);
 }

@@ -6,9 +6,7 @@
 #include <charconv>
 #include <cstdlib>
 
-#include <sys/ioctl.h>
-#include <unistd.h>
-
+#include "cli/system/console.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
@@ -63,18 +61,12 @@ std::optional<std::size_t> terminal_width(int descriptor) {
     const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), width);
     if (failure == std::errc{} && end == text.data() + text.size() && width > 0) return width;
   }
-  struct ::winsize size{};
-  if (::ioctl(descriptor, TIOCGWINSZ, &size) != 0 || size.ws_col == 0) return std::nullopt;
-  return size.ws_col;
+  return terminal_columns(descriptor);
 }
 
 bool shows_styles(int descriptor) {
-  const auto value = [](const char* name) {
-    const char* text = std::getenv(name);
-    return std::string_view(text ? text : "");
-  };
-  const std::string_view terminal = value("TERM");
-  return value("NO_COLOR").empty() && !terminal.empty() && terminal != "dumb" && ::isatty(descriptor) != 0;
+  const char* const no_color = std::getenv("NO_COLOR");
+  return (!no_color || *no_color == '\0') && is_capable_terminal(descriptor);
 }
 
 std::size_t shown_width(std::string_view text) {

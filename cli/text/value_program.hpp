@@ -3,13 +3,11 @@
 
 #include <chrono>
 #include <cstddef>
-#include <future>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
-#include <sys/types.h>
+#include "cli/system/child_program.hpp"
 
 namespace kafka::cli {
 
@@ -20,49 +18,26 @@ namespace kafka::cli {
 class value_program {
  public:
   /// `command` is as in program_words, and `option` is what it was given to, for messages. An answer may take
-  /// `patience`. Waiting ends when `stop` (-1: none) becomes readable. SIGPIPE must be ignored. Throws usage_error, and
+  /// `patience`. Waiting ends when `stop` (null: none) is set. SIGPIPE must be ignored. Throws usage_error, and
   /// std::system_error if the program cannot be started.
-  value_program(const std::string& command, const std::string& option, std::chrono::milliseconds patience, int stop);
+  value_program(const std::string& command, const std::string& option, std::chrono::milliseconds patience,
+                const stop_event* stop);
   value_program(const value_program&) = delete;
   value_program& operator=(const value_program&) = delete;
-  /// Closes the program's input and gives it some time to end.
-  ~value_program();
 
   /// The answer to this value, valid until the next call; nothing once waiting was stopped. Throws std::runtime_error
   /// if the program ends, does not answer in time, or writes anything but one answer.
   [[nodiscard]] std::optional<std::string_view> answer_to(std::string_view value);
 
  private:
-  /// A descriptor that is closed at the end.
-  class end {
-   public:
-    end() = default;
-    end(const end&) = delete;
-    end& operator=(const end&) = delete;
-    ~end() { close(); }
-    void close() noexcept;
-    int at = -1;
-  };
-
-  void start(std::vector<std::string> words);
-  /// Writes what is left of `request` as far as the program takes it.
-  void write_some(std::string_view& request);
-  /// Reads what there is. Returns false if the program has closed its output.
-  bool read_some();
   /// Whether `read_` holds a whole answer. Throws if it begins with something else, or holds more.
   [[nodiscard]] bool has_answer() const;
   [[noreturn]] void fail(const std::string& what) const;
-  /// How the program ended.
-  [[nodiscard]] std::string ending();
 
   const std::string name_;
   const std::chrono::milliseconds patience_;
-  const int stop_;
-  end to_;
-  end from_;
-  ::pid_t process_ = -1;
-  /// The program's status, once it has ended.
-  std::future<int> status_;
+  const stop_event* const stop_;
+  child_program program_;
   std::string request_;
   std::string read_;
 };

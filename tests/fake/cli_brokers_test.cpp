@@ -1,48 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commands of kafka-cli, run inside the test, while a broker of the embedded cluster is stopped or refuses something.
 #include <chrono>
-#include <csignal>
 #include <cstdio>
 #include <memory>
 #include <utility>
-
-#include <unistd.h>
 
 #include <kafka/diagnosis.hpp>
 #include <kafka/fake_cluster.hpp>
 
 #include "cli/options.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
+#include "unit/cli/pipes_and_signals.hpp"
 
 namespace kafka::cli {
 namespace {
 
-/// Commands handle signals on a thread of their own. So no other thread, such as the cluster's, may take them.
-struct blocked_signals {
-  blocked_signals() {
-    ::sigset_t all;
-    ::sigfillset(&all);
-    ::pthread_sigmask(SIG_BLOCK, &all, &before);
-  }
-  blocked_signals(const blocked_signals&) = delete;
-  blocked_signals& operator=(const blocked_signals&) = delete;
-  ~blocked_signals() { ::pthread_sigmask(SIG_SETMASK, &before, nullptr); }
-  ::sigset_t before{};
-};
-
 struct temporary_file {
-  [[nodiscard]] int descriptor() const { return ::fileno(file.get()); }
-  [[nodiscard]] std::string text() const {
-    std::string out(1U << 16U, '\0');
-    const ::ssize_t size = ::pread(descriptor(), out.data(), out.size(), 0);
-    out.resize(size > 0 ? static_cast<std::size_t>(size) : 0);
-    return out;
-  }
-  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::tmpfile(), std::fclose};
+  [[nodiscard]] int descriptor() const { return fileno(file.get()); }
+  [[nodiscard]] std::string text() const { return folder.read("written"); }
+  scratch_folder folder;
+  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(folder.at("written").c_str(), "wb"), std::fclose};
 };
 
 /// Topic t has partition 0, with three records, on node 1 and partition 1 on node 2.
-struct two_brokers : blocked_signals {
+struct two_brokers : test::blocked_signals {
   explicit two_brokers(const fake_security& security = {}) : cluster{{.nodes = 2, .security = security}} {
     cluster.create_topic("t", 2);
     cluster.set_replicas("t", 0, {1});
@@ -75,14 +57,14 @@ struct two_brokers : blocked_signals {
 
 /// Standard error, while this exists.
 struct captured_errors {
-  captured_errors() { ::dup2(file.descriptor(), STDERR_FILENO); }
+  captured_errors() { ::dup2(file.descriptor(), error_descriptor); }
   captured_errors(const captured_errors&) = delete;
   captured_errors& operator=(const captured_errors&) = delete;
   ~captured_errors() {
-    ::dup2(before, STDERR_FILENO);
+    ::dup2(before, error_descriptor);
     ::close(before);
   }
-  const int before = ::dup(STDERR_FILENO);
+  const int before = ::dup(error_descriptor);
   const temporary_file file;
 };
 
@@ -331,7 +313,7 @@ TEST_CASE_METHOD(two_brokers, "topics rate --watch keeps refreshing while a brok
   cluster.control(api_key::list_offsets, [&](fake_request& one) {
     ++asked;
     if (asked == 6) cluster.stop_node(2);
-    if (asked == 16) ::kill(::getpid(), SIGTERM);
+    if (asked == 16) test::terminate_this_process();
     return one.pass();
   });
   const std::string shown = run({"topics", "rate", "--watch", "--interval", "100ms", "--timeout", "1"});
@@ -352,7 +334,7 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
     const bool has_reported = reported.file.text().find("continuing") != std::string::npos;
     if (asked < 60 && (has_reported || ++asked == 60)) {
       asked = 60;
-      ::kill(::getpid(), SIGTERM);
+      test::terminate_this_process();
     }
     return one.pass();
   });

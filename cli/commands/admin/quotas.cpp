@@ -7,6 +7,7 @@
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
+#include "cli/system/decimal.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
@@ -90,12 +91,10 @@ struct quotas_change_options {
 };
 
 double quota_value_of(const std::string& change, std::size_t equals) {
-  double value = 0;
-  const char* end = change.data() + change.size();
-  const auto [last, failure] = std::from_chars(change.data() + equals + 1, end, value);
-  if (failure != std::errc{} || last != end || value <= 0)
+  const std::optional<double> value = parse_decimal(std::string_view(change).substr(equals + 1));
+  if (!value || *value <= 0)
     throw usage_error("\"" + change + "\" is not KEY=VALUE with a positive number as the value");
-  return value;
+  return *value;
 }
 
 void apply_quotas(const quotas_change_options& options, const quota_alteration& alteration, context& work) {

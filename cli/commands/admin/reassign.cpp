@@ -76,7 +76,7 @@ struct reassign_start_options {
 
 std::string whole_text(const std::string& file, const interrupts& interrupted) {
   constexpr std::size_t most = 256U << 20U;
-  input_file input(file, interrupted.descriptor());
+  input_file input(file, interrupted.stop());
   std::string text;
   std::string piece(std::size_t{64} << 10U, '\0');
   while (const std::size_t got = input.read(piece.data(), piece.size())) {

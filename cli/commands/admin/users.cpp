@@ -3,14 +3,13 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include <termios.h>
-#include <unistd.h>
-
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/confirmation.hpp"
 #include "cli/session/failures.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/notice.hpp"
@@ -57,28 +56,8 @@ struct users_change_options {
   bool yes = false;
 };
 
-/// Stops the terminal from showing what is typed.
-class silent_terminal {
- public:
-  silent_terminal() {
-    if (::tcgetattr(STDIN_FILENO, &before_) != 0) return;
-    ::termios silent = before_;
-    silent.c_lflag &= ~static_cast<::tcflag_t>(ECHO);
-    is_changed_ = ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent) == 0;
-  }
-  silent_terminal(const silent_terminal&) = delete;
-  silent_terminal& operator=(const silent_terminal&) = delete;
-  ~silent_terminal() {
-    if (is_changed_) ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before_);
-  }
-
- private:
-  ::termios before_{};
-  bool is_changed_ = false;
-};
-
 secret first_line(const std::string& file, const interrupts& interrupted) {
-  input_file input(file, interrupted.descriptor());
+  input_file input(file, interrupted.stop());
   line_reader lines(input);
   const std::optional<std::string_view> line = lines.next();
   if (!line || line->empty()) throw usage_error("there is no password in the first line of " + shown_name(file));
@@ -102,7 +81,7 @@ secret typed_password(const interrupts& interrupted) {
 secret new_password(const users_change_options& options, const interrupts& interrupted) {
   if (options.password_file) return first_line(*options.password_file, interrupted);
   if (const char* given = std::getenv(password_variable); given && *given != '\0') return secret(given);
-  if (::isatty(STDIN_FILENO) != 0 && ::isatty(STDERR_FILENO) != 0) return typed_password(interrupted);
+  if (is_terminal(input_descriptor) && is_terminal(error_descriptor)) return typed_password(interrupted);
   throw usage_error(std::string("users set requires --password-file, ") + password_variable +
                     ", or a terminal to prompt for the password");
 }

@@ -54,7 +54,7 @@ group_type check_idle(admin_session& admin, const std::string& group) {
 }
 
 std::string read_all(const std::string& file, const interrupts& interrupted) {
-  input_file source(file, interrupted.descriptor());
+  input_file source(file, interrupted.stop());
   std::string text;
   char piece[4096];
   while (const std::size_t count = source.read(piece, sizeof piece)) text.append(piece, count);

@@ -13,9 +13,9 @@ void clamp(std::int64_t wanted, partition_reset& partition) {
 
 /// Adds the numbers. If the sum overflows, returns the nearest possible number.
 std::int64_t shifted(std::int64_t from, std::int64_t by) {
-  std::int64_t sum = 0;
-  if (!__builtin_add_overflow(from, by, &sum)) return sum;
-  return by < 0 ? INT64_MIN : INT64_MAX;
+  if (by > 0 && from > INT64_MAX - by) return INT64_MAX;
+  if (by < 0 && from < INT64_MIN - by) return INT64_MIN;
+  return from + by;
 }
 
 }  // namespace

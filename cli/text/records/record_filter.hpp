@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "cli/system/extended_regex.hpp"
 #include "cli/text/records/shown_record.hpp"
 
 namespace kafka::cli {
@@ -28,10 +28,9 @@ class record_filter {
   [[nodiscard]] bool empty() const noexcept { return conditions_.empty(); }
 
  private:
-  class pattern;
   struct condition {
     part of;
-    std::shared_ptr<const pattern> expression;
+    extended_regex expression;
   };
   [[nodiscard]] static bool matches(const condition& one, const shown_record& record);
 

@@ -37,6 +37,9 @@ if(TARGET kafka_cli_parts)
       session/reading_range_test.cpp
       session/topic_choice_test.cpp
       streams_test.cpp
+      system/decimal_test.cpp
+      system/portable_regex_test.cpp
+      system/user_files_test.cpp
       text/aligned_table_test.cpp
       text/help_text_test.cpp
       text/iso_time_test.cpp
@@ -66,6 +69,11 @@ if(TARGET kafka_cli_parts)
     LIBS kafka_cli_parts TOGETHER)
   set_source_files_properties(commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  if(WIN32)
+    add_executable(responding_program text/responding_program.cpp)
+    add_dependencies(unit_cli responding_program)
+    target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
+  endif()
 
   # The same source as it is built without the libraries.
   kafka_add_test(unit_cli_without_codecs

@@ -1,43 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reading lines, writing behind a buffer, and progress: what stands between kafka-cli and its terminal.
-#include <csignal>
 #include <thread>
-
-#include <unistd.h>
 
 #include "cli/session/progress.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/output.hpp"
 #include "support/catch.hpp"
+#include "support/system.hpp"
+#include "unit/cli/pipes_and_signals.hpp"
 
 using namespace kafka::cli;
 using namespace std::chrono_literals;
 
 namespace {
 
-struct pipe_ends {
-  pipe_ends() { REQUIRE(::pipe(ends) == 0); }
-  pipe_ends(const pipe_ends&) = delete;
-  pipe_ends& operator=(const pipe_ends&) = delete;
-  ~pipe_ends() {
-    close_end(0);
-    close_end(1);
-  }
-  void close_end(int which) {
-    if (ends[which] >= 0) ::close(ends[which]);
-    ends[which] = -1;
-  }
-  void write(std::string_view text) {
-    REQUIRE(::write(ends[1], text.data(), text.size()) == static_cast<::ssize_t>(text.size()));
-  }
-  int ends[2];
-};
+using kafka::test::pipe_ends;
 
 std::vector<std::string> lines_of(std::string_view text, std::size_t piece) {
   pipe_ends input;
   input.write(text);
   input.close_end(1);
-  descriptor_source from(input.ends[0], -1, "input");
+  descriptor_source from(input.ends[0], nullptr, "input");
   line_reader reader(from, piece);
   std::vector<std::string> lines;
   while (const auto line = reader.next()) lines.emplace_back(*line);
@@ -68,13 +51,13 @@ TEST_CASE("a line much longer than a piece is one line") {
 
 TEST_CASE("reading stops when it is told to, though the input goes on, and half a line is no line") {
   pipe_ends input;
-  pipe_ends stop;
+  stop_event stop;
   input.write("one\ntw");
-  descriptor_source from(input.ends[0], stop.ends[0], "input");
+  descriptor_source from(input.ends[0], &stop, "input");
   line_reader reader(from);
   CHECK(reader.next() == "one");
   CHECK_FALSE(from.stopped());
-  stop.write("!");
+  stop.set();
   CHECK_FALSE(reader.next());
   CHECK(from.stopped());
   CHECK(from.taken() == 6);
@@ -82,7 +65,7 @@ TEST_CASE("reading stops when it is told to, though the input goes on, and half 
 }
 
 TEST_CASE("a descriptor that cannot be read is an error that names it") {
-  descriptor_source from(-1, -1, "orders.txt");
+  descriptor_source from(-1, nullptr, "orders.txt");
   char byte = 0;
   CHECK_THROWS_WITH(from.read(&byte, 1), Catch::Matchers::Contains("orders.txt"));
 }
@@ -92,8 +75,7 @@ TEST_CASE("output reaches the descriptor whole, in order, though the reader is s
   std::string received;
   std::thread reading([&] {
     char piece[777];
-    for (::ssize_t taken; (taken = ::read(to.ends[0], piece, sizeof piece)) > 0;)
-      received.append(piece, static_cast<std::size_t>(taken));
+    while (const std::size_t taken = to.read(piece, sizeof piece)) received.append(piece, taken);
   });
   std::string expected;
   {
@@ -121,19 +103,21 @@ TEST_CASE("output tells while nobody takes it, and how much is left, down to the
   std::vector<char> page(4096);
   out.flush([&](std::size_t left) {
     lefts.push_back(left);
-    const auto got = ::read(to.ends[0], page.data(), lefts.size() < 4 ? 10 : page.size());
+    const auto got = to.read(page.data(), lefts.size() < 4 ? 10 : page.size());
     REQUIRE(got > 0);
-    received += static_cast<std::size_t>(got);
+    received += got;
   });
   CHECK(out.text.empty());
   REQUIRE(lefts.size() > 4);
-  CHECK(lefts[0] == 100'000);
-  CHECK(lefts[1] == 100'000 - 10);
-  CHECK(lefts[2] == 100'000 - 20);
-  to.close_end(1);
-  for (::ssize_t got = 1; got > 0; received += static_cast<std::size_t>(std::max<::ssize_t>(got, 0))) {
-    got = ::read(to.ends[0], page.data(), page.size());
+  CHECK(lefts.back() < lefts.front());
+  // Only Linux tells the writer how many bytes a pipe holds.
+  if (kafka::test::on_linux) {
+    CHECK(lefts[0] == 100'000);
+    CHECK(lefts[1] == 100'000 - 10);
+    CHECK(lefts[2] == 100'000 - 20);
   }
+  to.close_end(1);
+  while (const std::size_t got = to.read(page.data(), page.size())) received += got;
   CHECK(received == 100'000);
 }
 
@@ -144,10 +128,19 @@ TEST_CASE("what is thrown while output waits leaves the rest of it where it was"
   CHECK_THROWS_AS(out.flush([](std::size_t) { throw std::runtime_error("enough"); }), std::runtime_error);
   CHECK(out.text.size() < 100'000);
   CHECK_FALSE(out.text.empty());
+  std::size_t received = 0;
+  std::thread reading([&] {
+    char piece[4096];
+    while (const std::size_t taken = to.read(piece, sizeof piece)) received += taken;
+  });
+  out.flush();
+  to.close_end(1);
+  reading.join();
+  CHECK(received == 100'000);
 }
 
 TEST_CASE("a closed pipe is told apart from a failure") {
-  ::signal(SIGPIPE, SIG_IGN);
+  kafka::test::ignore_broken_pipes();
   pipe_ends to;
   to.close_end(0);
   output out(to.ends[1]);

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/record_input.hpp"
 
-#include <cstdlib>
 #include <fstream>
 
-#include <unistd.h>
-
 #include "support/catch.hpp"
+#include "support/scratch_file.hpp"
 
 using namespace kafka;
 using namespace kafka::cli;
@@ -25,24 +23,6 @@ pair read_line(const produce_options& options, std::string_view line) {
   const message& read = records.read(line);
   return {copy_of(read.key), copy_of(read.value)};
 }
-
-/// A file that is gone when the test is.
-class temporary_file {
- public:
-  explicit temporary_file(const std::string& text) {
-    const int descriptor = ::mkstemp(name_.data());
-    REQUIRE(descriptor >= 0);
-    REQUIRE(::write(descriptor, text.data(), text.size()) == static_cast<::ssize_t>(text.size()));
-    ::close(descriptor);
-  }
-  temporary_file(const temporary_file&) = delete;
-  temporary_file& operator=(const temporary_file&) = delete;
-  ~temporary_file() { ::unlink(name_.c_str()); }
-  [[nodiscard]] const std::string& name() const { return name_; }
-
- private:
-  std::string name_ = "record_input_test.XXXXXX";
-};
 
 }  // namespace
 
@@ -106,11 +86,11 @@ TEST_CASE("of a JSON line everything is taken but topic and offset, and the part
 }
 
 TEST_CASE("files are read one after the other, lines do not run from one into the next") {
-  const temporary_file first("a\nb");
-  const temporary_file second("c\n");
-  const temporary_file nothing("");
+  const scratch_file first("a\nb");
+  const scratch_file second("c\n");
+  const scratch_file nothing("");
   produce_options options;
-  options.files = {first.name(), nothing.name(), second.name()};
+  options.files = {first.path(), nothing.path(), second.path()};
   const interrupts none;
   record_input input(options, none);
   std::vector<std::string> values;
@@ -127,28 +107,28 @@ TEST_CASE("files are read one after the other, lines do not run from one into th
 }
 
 TEST_CASE("each record knows its file and line, whatever file came before") {
-  const temporary_file first("one\ntwo\n");
-  const temporary_file nothing("");
-  const temporary_file last("three\nfour");
+  const scratch_file first("one\ntwo\n");
+  const scratch_file nothing("");
+  const scratch_file last("three\nfour");
   produce_options options;
-  options.files = {first.name(), nothing.name(), last.name()};
+  options.files = {first.path(), nothing.path(), last.path()};
   const interrupts none;
   record_input input(options, none);
   for (std::uint64_t number = 0; const message* record = input.next(); ++number) CHECK(record->opaque == number);
-  CHECK(input.place_of(0) == first.name() + ": line 1");
-  CHECK(input.place_of(1) == first.name() + ": line 2");
-  CHECK(input.place_of(2) == last.name() + ": line 1");
-  CHECK(input.place_of(3) == last.name() + ": line 2");
+  CHECK(input.place_of(0) == first.path() + ": line 1");
+  CHECK(input.place_of(1) == first.path() + ": line 2");
+  CHECK(input.place_of(2) == last.path() + ": line 1");
+  CHECK(input.place_of(3) == last.path() + ": line 2");
 }
 
 TEST_CASE("a file from Windows holds the same records, and a carriage return within a line is the value's") {
-  const temporary_file windows(
+  const scratch_file windows(
       "\xEF\xBB\xBF"
       "a:1\r\nb:\r\nc:2\r3\r\n\r\nd:4\r");
   produce_options options;
   options.key_delimiter += ':';
   options.empty_is_null = true;
-  options.files = {windows.name()};
+  options.files = {windows.path()};
   const interrupts none;
   record_input input(options, none);
   std::vector<pair> read;
@@ -158,9 +138,9 @@ TEST_CASE("a file from Windows holds the same records, and a carriage return wit
 }
 
 TEST_CASE("a carriage return at the end of a line is the value's where the first line has none") {
-  const temporary_file binary("1\n2\r\n3\r");
+  const scratch_file binary("1\n2\r\n3\r");
   produce_options options;
-  options.files = {binary.name()};
+  options.files = {binary.path()};
   const interrupts none;
   record_input input(options, none);
   std::vector<std::optional<std::string>> read;
@@ -169,10 +149,10 @@ TEST_CASE("a carriage return at the end of a line is the value's where the first
 }
 
 TEST_CASE("blank lines between those of JSON are no records, and JSON keeps carriage returns") {
-  const temporary_file lines("\xEF\xBB\xBF\r\n{\"value\":\"1\\r\"}\r\n \t\r\n{\"value\":\"2\"}\r\n\r\n");
+  const scratch_file lines("\xEF\xBB\xBF\r\n{\"value\":\"1\\r\"}\r\n \t\r\n{\"value\":\"2\"}\r\n\r\n");
   produce_options options;
   options.json = true;
-  options.files = {lines.name()};
+  options.files = {lines.path()};
   const interrupts none;
   record_input input(options, none);
   CHECK(input.next()->value == "1\r");
@@ -182,22 +162,22 @@ TEST_CASE("blank lines between those of JSON are no records, and JSON keeps carr
 }
 
 TEST_CASE("a bad line is named by its file and its number in it") {
-  const temporary_file first("{\"value\":\"1\"}\n");
-  const temporary_file second("{\"value\":\"2\"}\n\noops\n");
+  const scratch_file first("{\"value\":\"1\"}\n");
+  const scratch_file second("{\"value\":\"2\"}\n\noops\n");
   produce_options options;
   options.json = true;
-  options.files = {first.name(), second.name()};
+  options.files = {first.path(), second.path()};
   const interrupts none;
   record_input input(options, none);
   CHECK(input.next()->value == "1");
   CHECK(input.next()->value == "2");
-  CHECK_THROWS_WITH(input.next(), Contains(second.name() + ": line 3: invalid JSON"));
+  CHECK_THROWS_WITH(input.next(), Contains(second.path() + ": line 3: invalid JSON"));
 }
 
 TEST_CASE("a file that is missing is told before anything is read") {
-  const temporary_file there("a\n");
+  const scratch_file there("a\n");
   produce_options options;
-  options.files = {there.name(), "no/such/file"};
+  options.files = {there.path(), "no/such/file"};
   const interrupts none;
   CHECK_THROWS_WITH(record_input(options, none), Contains("no/such/file"));
   options.files = {"."};

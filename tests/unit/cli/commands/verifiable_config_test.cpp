@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/verifiable/verifiable_config.hpp"
 
-#include <cstdlib>
-
-#include <unistd.h>
-
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
 
 using namespace kafka;
 using namespace kafka::cli;
@@ -25,21 +22,9 @@ template <class Config, class Options>
 result<Config> make_from(Options options, const std::optional<std::string>& file) {
   result<Config> made;
   options.bootstrap_servers = options.bootstrap_servers.empty() ? "a:1" : options.bootstrap_servers;
-  if (file) {
-    made.name = "verifiable_config_test.XXXXXX";
-    const int descriptor = ::mkstemp(made.name.data());
-    REQUIRE(descriptor >= 0);
-    REQUIRE(::write(descriptor, file->data(), file->size()) == static_cast<::ssize_t>(file->size()));
-    ::close(descriptor);
-    options.properties_file = made.name;
-  }
-  try {
-    made.config = make_verifiable_config(options, [&made](const std::string& what) { made.ignored.push_back(what); });
-  } catch (...) {
-    ::unlink(made.name.c_str());
-    throw;
-  }
-  ::unlink(made.name.c_str());
+  const scratch_folder folder;
+  if (file) options.properties_file = made.name = folder.write("client.properties", *file);
+  made.config = make_verifiable_config(options, [&made](const std::string& what) { made.ignored.push_back(what); });
   return made;
 }
 

@@ -3,16 +3,14 @@
 
 #include <csignal>
 
-#include <unistd.h>
-
 #include "support/catch.hpp"
+#include "unit/cli/pipes_and_signals.hpp"
 
 namespace kafka::cli {
 namespace {
 
 TEST_CASE("a listener that sees a signal itself and leaves at once is still called, and no other") {
-  ::sigset_t before;
-  ::pthread_sigmask(SIG_SETMASK, nullptr, &before);
+  [[maybe_unused]] const test::blocked_signals restored_afterwards;
   for (int attempt = 0; attempt < 50; ++attempt) {
     interrupts interrupted;
     int outer = 0;
@@ -21,7 +19,7 @@ TEST_CASE("a listener that sees a signal itself and leaves at once is still call
       const interrupts::guard first(interrupted, [&] { ++outer; });
       {
         const interrupts::guard second(interrupted, [&] { ++inner; });
-        REQUIRE(::kill(::getpid(), SIGTERM) == 0);
+        REQUIRE(test::terminate_this_process());
         interrupted.wait();
       }
       REQUIRE(inner == 1);
@@ -29,7 +27,18 @@ TEST_CASE("a listener that sees a signal itself and leaves at once is still call
     REQUIRE(outer == 0);
     REQUIRE(interrupted.signal() == SIGTERM);
   }
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
+}
+
+TEST_CASE("after end_waiting, a timed wait returns at once and wait still waits for the signal") {
+  [[maybe_unused]] const test::blocked_signals restored_afterwards;
+  interrupts interrupted;
+  interrupted.end_waiting();
+  interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::hours(1));
+  CHECK_FALSE(interrupted);
+  std::thread sending([] { test::terminate_this_process(); });
+  interrupted.wait();
+  sending.join();
+  CHECK(interrupted.signal() == SIGTERM);
 }
 
 TEST_CASE("a signal that comes again at once counts as the same one, a later one does not") {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/shown_time.hpp"
 
-#include <cstdlib>
 #include <ctime>
 
 #include "cli/text/iso_time.hpp"
 #include "support/catch.hpp"
+#include "support/system.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -16,13 +16,12 @@ std::string utc_of(timestamp_ms time) {
 }
 
 std::string local_of(const char* zone, timestamp_ms time) {
-  const char* set = std::getenv("TZ");
-  const std::string before = set == nullptr ? "" : set;
-  ::setenv("TZ", zone, 1);
-  ::tzset();
   std::string out;
-  if (!append_local_time(out, time)) out = "none" + out;
-  set == nullptr ? ::unsetenv("TZ") : ::setenv("TZ", before.c_str(), 1);
+  {
+    const test::scoped_variable chosen("TZ", zone);
+    ::tzset();
+    if (!append_local_time(out, time)) out = "none" + out;
+  }
   ::tzset();
   return out;
 }
