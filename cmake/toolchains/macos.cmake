@@ -3,7 +3,7 @@
 include("${CMAKE_CURRENT_LIST_DIR}/cross.cmake")
 set(kafka_prefix "${kafka_cache}/macos-${CMAKE_SYSTEM_PROCESSOR}")
 set(CMAKE_SYSTEM_NAME Darwin)
-set(CMAKE_SYSTEM_VERSION 23)
+set(CMAKE_SYSTEM_VERSION 23.0.0)
 set(CMAKE_OSX_SYSROOT "${kafka_cache}/macos-sdk" CACHE PATH "")
 set(CMAKE_OSX_DEPLOYMENT_TARGET 14.0 CACHE STRING "")
 set(CMAKE_C_COMPILER clang-19)
