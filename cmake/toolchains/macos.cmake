@@ -4,6 +4,8 @@ include("${CMAKE_CURRENT_LIST_DIR}/cross.cmake")
 set(kafka_prefix "${kafka_cache}/macos-${CMAKE_SYSTEM_PROCESSOR}")
 set(CMAKE_SYSTEM_NAME Darwin)
 set(CMAKE_SYSTEM_VERSION 23.0.0)
+# CMake enables @rpath only if the machine that it runs on is a Mac.
+set(CMAKE_SHARED_LIBRARY_RUNTIME_C_FLAG "-Wl,-rpath,")
 set(CMAKE_OSX_SYSROOT "${kafka_cache}/macos-sdk" CACHE PATH "")
 set(CMAKE_OSX_DEPLOYMENT_TARGET 14.0 CACHE STRING "")
 set(CMAKE_C_COMPILER clang-19)
