@@ -80,6 +80,13 @@ else()
   set(KAFKA_ORIGIN "$ORIGIN")
   set(KAFKA_DROP_UNUSED LINKER:--gc-sections)
   set(KAFKA_HIDE_ARCHIVES LINKER:--exclude-libs,ALL)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND NOT WIN32)  # zig c++ passes for clang, but rejects this option
+    include(CheckLinkerFlag)
+    check_linker_flag(CXX ${KAFKA_HIDE_ARCHIVES} KAFKA_LINKER_EXCLUDES_LIBS)
+    if(NOT KAFKA_LINKER_EXCLUDES_LIBS)
+      set(KAFKA_HIDE_ARCHIVES "")
+    endif()
+  endif()
 endif()
 
 set(KAFKA_LINUX OFF)
