@@ -10,6 +10,7 @@ from pathlib import Path
 BROKER = Path(__file__).resolve().parents[2] / "scripts/broker"
 EMULATOR, CLI, README_PROGRAM = (sys.argv.pop(1) for _ in range(3))
 TIMEOUT = 180
+PATIENT = ("--timeout", "120")  # a broker that has just started is slow on a busy machine
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")
 
 
@@ -37,7 +38,7 @@ class RealBroker(unittest.TestCase):
 
     def test_records_in_each_codec_sent_over_tls_with_scram_are_read_by_a_group_and_by_java(self):
         settings = "sasl_ssl-scram-sha-512.conf"
-        self.cli(settings, "topics", "create", "secured", "--partitions", "1")
+        self.cli(settings, "topics", "create", "secured", "--partitions", "1", *PATIENT)
         sent = b""
         for codec in CODECS:
             lines = "".join(f"{codec} {number} {'é' * number}\n" for number in range(200)).encode()
@@ -53,9 +54,10 @@ class RealBroker(unittest.TestCase):
         self.assertEqual(java.stdout, sent)
 
     def test_a_wrong_scram_password_is_rejected(self):
-        done = run(CLI, "-F", self.clients / "sasl_ssl-scram-sha-512.conf", "-X", "sasl.password=wrong", "topics", "list")
+        done = run(CLI, "-F", self.clients / "sasl_ssl-scram-sha-512.conf", "-X", "sasl.password=wrong", "topics", "list",
+                   *PATIENT)
         self.assertNotEqual(done.returncode, 0)
-        self.assertIn(b"SASL_AUTHENTICATION_FAILED", done.stderr)
+        self.assertRegex(done.stderr, rb"authentication as alice.*invalid credentials")
 
 
 if __name__ == "__main__":
