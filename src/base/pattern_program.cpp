@@ -65,7 +65,8 @@ class pattern_text {
     if (letter != 'x' && letter != 'u') return letter;
     const std::size_t digits = letter == 'x' ? 2 : 4;
     unsigned code = 0;
-    if (rest_.size() < digits || std::from_chars(rest_.data(), rest_.data() + digits, code, 16).ptr != rest_.data() + digits)
+    if (rest_.size() < digits ||
+        std::from_chars(rest_.data(), rest_.data() + digits, code, 16).ptr != rest_.data() + digits)
       reject_pattern("invalid escape sequence");
     rest_.remove_prefix(digits);
     return static_cast<char>(code);
@@ -184,9 +185,9 @@ class pattern_compiler {
   /// A parenthesis that is not closed yet, or the whole pattern.
   struct group {
     std::size_t first = 0;
-    std::size_t alternative = 0;         // where the current one begins
+    std::size_t alternative = 0;          // where the current one begins
     std::vector<std::size_t> jumps = {};  // from the ends of the earlier ones
-    std::size_t number = 0;              // 0 if it does not capture
+    std::size_t number = 0;               // 0 if it does not capture
     bool is_lookahead = false;
   };
 

@@ -108,7 +108,7 @@ std::optional<protocol::version_range> broker_versions::announced(api_key key) c
 }
 
 std::optional<broker_versions> versions_like(std::string_view name) {
-  const auto* found = std::find(names.begin(), names.end(), name);
+  const auto found = std::find(names.begin(), names.end(), name);
   if (found == names.end()) return std::nullopt;
   const auto column = static_cast<std::size_t>(found - names.begin());
   return broker_versions{.name = *found, .features = features_of(column), .column = column};

@@ -44,8 +44,8 @@ std::span<const api_spec> all_apis() noexcept {
 }
 
 const api_spec* find_api(api_key key) noexcept {
-  const auto* found = std::lower_bound(specs.begin(), specs.end(), api_spec{.key = key}, before);
-  return found != specs.end() && found->key == key ? found : nullptr;
+  const auto found = std::lower_bound(specs.begin(), specs.end(), api_spec{.key = key}, before);
+  return found != specs.end() && found->key == key ? &*found : nullptr;
 }
 
 std::optional<std::int16_t> negotiate(const api_spec& ours, version_range theirs) noexcept {

@@ -181,35 +181,35 @@ def include_law(tree):
 
 # --- what differs between systems -------------------------------------------------------------------------------------
 
-_SYSTEM_FOLDERS = r"src/(system|rdkafka/(system|launcher|librdkafka))/"
+_SYSTEM_FOLDERS = r"(src|src/rdkafka|cli)/system/|src/rdkafka/(launcher|librdkafka)/"
 # Public headers cannot include src/system, so these have the few conditions that they need.
 _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
-_PORTABLE_HEADER = r"\w+|(kafka|boost|openssl)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
+_PORTABLE_HEADER = r"\w+|(kafka|boost|openssl|CLI)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
 _UNPORTABLE_WORDS = (
     # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
     (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_[A-Z]\w*)", "belongs to a compiler or a system"),
     (r"\b(gnu|clang|msvc)::\w+|\basm\b|#[ \t]*pragma[ \t]+(?!once\b)\w+", "belongs to a compiler"),
     (r"(?m)^[ \t]*#[ \t]*(el)?if.*\b(WIN32|linux|unix|BOOST_(ASIO_)?(WINDOWS|MSVC|GCC|CLANG|OS_)\w*)\b", "is a condition on the system"),
-    (r"\bstd::(jthread|async|thread(?!::))\b", "has the system's stack size and receives signals"),
 )
+_THREADS = (r"\bstd::(jthread|async|thread(?!::))\b", "has the system's stack size and receives signals")
 
 
 def portable_code(tree):
-    """In the libraries, only the system folders have system headers, compiler extensions and conditions on the system.
+    """In the libraries and the command line, only the system folders have system headers, compiler extensions and conditions on the system.
     The headers of src/system include no system header either, because their macros would reach every includer."""
     for name in tree.files(*CODE):
-        if not name.startswith(("src/", "include/")):
+        if not name.startswith(("src/", "include/", "cli/")):
             continue
         is_system = re.match(_SYSTEM_FOLDERS, name)
         if not is_system or re.fullmatch(r"src/system/.*\.hpp", name):
             for line, match in _matches(r"(?m)^[ \t]*#[ \t]*include[ \t]*<([^>]+)>", without_comments(tree.text(name))):
                 if not re.fullmatch(_PORTABLE_HEADER, match[1]):
-                    yield name, line, f"<{match[1]}> is a system header: include it in a source of src/system"
+                    yield name, line, f"<{match[1]}> is a system header: include it in a source of system/"
         if not is_system and not re.fullmatch(_PUBLIC_CONDITIONS, name):
             code = code_only(tree.text(name))
-            for pattern, why in _UNPORTABLE_WORDS:
+            for pattern, why in _UNPORTABLE_WORDS + (() if name.startswith("cli/") else (_THREADS,)):
                 for line, match in _matches(pattern, code):
-                    yield name, line, f"'{match[0].strip()}' {why}: use src/system"
+                    yield name, line, f"'{match[0].strip()}' {why}: use system/"
 
 
 # --- words --------------------------------------------------------------------------------------------------------------

@@ -45,9 +45,9 @@ constexpr int section_rank = 4;
 
 /// Sorts a property under one of Kafka's own names, which may have such a prefix.
 void sort_plain(std::string_view client, property one, int rank, layout_sorter& sorter) {
-  const auto* const prefix = std::find_if(
-      client_prefixes.begin(), client_prefixes.end(),
-      [&](const client_prefix& each) { return one.key.starts_with(each.text) && known_name(one.key) != one.key; });
+  const auto prefix = std::find_if(client_prefixes.begin(), client_prefixes.end(), [&](const client_prefix& each) {
+    return one.key.starts_with(each.text) && known_name(one.key) != one.key;
+  });
   if (prefix == client_prefixes.end()) return sorter.take(std::move(one), rank);
   const std::string_view rest = std::string_view(one.key).substr(prefix->text.size());
   sorter.mark_optional(one, rest, prefix->client == client, rank + prefix->rank);

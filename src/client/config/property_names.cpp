@@ -236,23 +236,22 @@ std::span<const memberless_property> memberless_properties() noexcept {
 
 error with_both_names(const error& failure) {
   const std::string_view key = error_parts::subject_of(failure);
-  const auto* const other =
-      std::find_if(aliases.begin(), aliases.end(), [key](const auto& each) { return each.key == key; });
+  const auto other = std::find_if(aliases.begin(), aliases.end(), [key](const auto& each) { return each.key == key; });
   return other == aliases.end()
              ? failure
              : error_parts::rename_subject(failure, std::string(key) + " (" + std::string(other->name) + ")");
 }
 
 const property_alias* find_alias(std::string_view name) noexcept {
-  const auto* found =
+  const auto found =
       std::find_if(aliases.begin(), aliases.end(), [&](const property_alias& each) { return each.name == name; });
-  return found == aliases.end() ? nullptr : found;
+  return found == aliases.end() ? nullptr : &*found;
 }
 
 const memberless_property* find_memberless(std::string_view name) noexcept {
-  const auto* found = std::find_if(memberless.begin(), memberless.end(),
-                                   [&](const memberless_property& each) { return matches(each.name, name); });
-  return found == memberless.end() ? nullptr : found;
+  const auto found = std::find_if(memberless.begin(), memberless.end(),
+                                  [&](const memberless_property& each) { return matches(each.name, name); });
+  return found == memberless.end() ? nullptr : &*found;
 }
 
 bool is_harmless(const memberless_property& property, std::string_view value) noexcept {

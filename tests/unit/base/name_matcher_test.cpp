@@ -93,10 +93,10 @@ std::string_view any_of(random_source& random, const std::array<std::string_view
 /// Most of these are invalid.
 std::string any_tokens(random_source& random) {
   static constexpr auto tokens = std::to_array<std::string_view>(
-      {"a", "b", "B",  "c",  "d",   "x",   "0",   "1",  "2", "-",     "-",         "_",     ".",          ",",    ":",
-       "=", "!", "^",  "$",  "*",   "+",   "?",   "|",  "(", ")",     "(?",        "[",     "[",          "[^",   "]",
-       "]", "{", "}",  "\\", "\\",  "{1",  "\\w", "\\b", "\n", "\\x61", "[:alpha:]", "[.a.]", "[.hyphen.]", "[=a=]", "\\u0062",
-       "\xC3"});
+      {"a",   "b",   "B",  "c",     "d",         "x",     "0",          "1",     "2",       "-",   "-",  "_",
+       ".",   ",",   ":",  "=",     "!",         "^",     "$",          "*",     "+",       "?",   "|",  "(",
+       ")",   "(?",  "[",  "[",     "[^",        "]",     "]",          "{",     "}",       "\\",  "\\", "{1",
+       "\\w", "\\b", "\n", "\\x61", "[:alpha:]", "[.a.]", "[.hyphen.]", "[=a=]", "\\u0062", "\xC3"});
   std::string out;
   for (std::uint64_t left = random.below(7); left > 0; --left) out += any_of(random, tokens);
   return random.below(3) == 0 ? "[" + out + "]" : out;
