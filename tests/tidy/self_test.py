@@ -128,6 +128,7 @@ ALLOWED = {
         ("src/system/a.cpp", "#ifdef _WIN32\n#include <windows.h>\n#endif\n"),
         ("src/system/a.hpp", "#include <cstdint>\n#ifdef __GNUC__\n[[gnu::noinline]] void f();\n#endif\n"),
         ("src/rdkafka/system/a.cpp", "#include <syslog.h>\n"),
+        ("src/rdkafka/base/a.cpp", '#include <librdkafka/rdkafka.h>\nKAFKA_LOCAL(_BAD_MSG, "bad")\n'),
         ("cli/system/a.cpp", "#include <windows.h>\n"),
         ("cli/a.cpp", "#include <CLI/CLI.hpp>\nstd::jthread reader;\n"),
         ("src/net/a.cpp", "#include <openssl/ssl.h>\n#include <boost/asio/post.hpp>\n#if KAFKA_WITH_ZLIB\n#endif\n"),
