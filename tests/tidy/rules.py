@@ -187,10 +187,9 @@ _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
 _PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
 _UNPORTABLE_WORDS = (
     # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
-    # librdkafka has such names for its errors.
-    (r"(?<!KAFKA_LOCAL\()(?<!KAFKA_BROKER\()\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_[A-Z]\w*)", "belongs to a compiler or a system"),
+    (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_Pragma\b)", "belongs to a compiler or a system"),
     (r"\b(gnu|clang|msvc)::\w+|\basm\b|#[ \t]*pragma[ \t]+(?!once\b)\w+", "belongs to a compiler"),
-    (r"(?m)^[ \t]*#[ \t]*(el)?if.*\b(WIN32|linux|unix|BOOST_(ASIO_)?(WINDOWS|MSVC|GCC|CLANG|OS_)\w*)\b", "is a condition on the system"),
+    (r"(?m)^[ \t]*#[ \t]*(el)?if.*\b(_[A-Z]\w*|WIN32|linux|unix|BOOST_(ASIO_)?(WINDOWS|MSVC|GCC|CLANG|OS_)\w*)\b", "is a condition on the system"),
 )
 _THREADS = (r"\bstd::(jthread|async|thread(?!::))\b", "has the system's stack size and receives signals")
 
