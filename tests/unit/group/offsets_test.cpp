@@ -343,7 +343,8 @@ TEST_CASE_METHOD(fixture,
   const broker_errc code = GENERATE(broker_errc::offset_metadata_too_large, broker_errc::invalid_commit_offset_size);
   std::size_t size = 1400;
   const auto commit_next = [&] {
-    self.commit(size, {{zero, {10, 4, "asio-kafka:2:" + std::string(size--, 'A')}}}, never);
+    self.commit(size, {{zero, {10, 4, "asio-kafka:2:" + std::string(size, 'A')}}}, never);
+    --size;
   };
   commit_next();
   const auto first = sent();
