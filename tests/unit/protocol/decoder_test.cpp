@@ -69,6 +69,8 @@ struct list_of {
 struct roomy {
   std::optional<std::string> a, b, c, d, e, f, g, h;
   tagged_fields unknown_tagged_fields;
+  /// Not on the wire. It gives the struct about the same size where strings take less than 40 bytes.
+  std::array<char, 8 * (40 - std::min<std::size_t>(sizeof a, 40))> padding{};
 
   static constexpr void fields(auto& self, auto& visit) {
     visit("A", self.a);
