@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/decoder.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "golden/golden.hpp"
 #include "protocol/codec_definitions.hpp"
 #include "support/catch.hpp"
