@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/wakeup_flag.hpp"
+#include "system/wakeup_flag.hpp"
 
 #ifndef _WIN32
 #include <pthread.h>
@@ -11,9 +11,10 @@
 #include <csignal>
 #include <thread>
 
+#include "base/time.hpp"
 #include "support/catch.hpp"
 
-namespace kafka::client {
+namespace kafka::system {
 namespace {
 
 using namespace std::chrono_literals;
@@ -39,7 +40,6 @@ TEST_CASE("a wait ends by its time, and not before") {
   REQUIRE(std::chrono::steady_clock::now() >= until);
 }
 
-// On Windows, no signal interrupts a thread.
 #ifndef _WIN32
 std::atomic<wakeup_flag*> rung_by_signal{nullptr};
 
@@ -82,4 +82,4 @@ TEST_CASE("a signal's handler rings, and disturbs neither errno nor a wait that 
 #endif
 
 }  // namespace
-}  // namespace kafka::client
+}  // namespace kafka::system
