@@ -12,9 +12,11 @@ if(WIN32)
   if(MSVC)
     target_sources(kafka-cli PRIVATE system/kafka-cli.manifest)
   else()
-    target_sources(kafka-cli PRIVATE system/kafka-cli.rc)
-    set_source_files_properties(system/kafka-cli.rc PROPERTIES INCLUDE_DIRECTORIES "${CMAKE_CURRENT_LIST_DIR}"
-      OBJECT_DEPENDS "${CMAKE_CURRENT_LIST_DIR}/kafka-cli.manifest")
+    # A target of its own, because the resource compiler rejects the options of the C++ compiler.
+    add_library(kafka_cli_manifest OBJECT system/kafka-cli.rc)
+    set_target_properties(kafka_cli_manifest PROPERTIES COMPILE_OPTIONS "" INCLUDE_DIRECTORIES "${CMAKE_CURRENT_LIST_DIR}")
+    set_source_files_properties(system/kafka-cli.rc PROPERTIES OBJECT_DEPENDS "${CMAKE_CURRENT_LIST_DIR}/kafka-cli.manifest")
+    target_link_libraries(kafka-cli PRIVATE kafka_cli_manifest)
   endif()
 else()
   kafka_sources(kafka_cli_parts GROUP system
