@@ -161,11 +161,13 @@ steady_report consume_steadily(consumer_config config, const steady_load& load, 
   measured.first_record_ms = static_cast<double>(now - created) / 1e6;
   notify("first_record");
 
-  for (const std::int64_t end = now + ns_of(load.warm_up_seconds); now < end;) read_until(end);
+  const std::int64_t warm_up_end = now + ns_of(load.warm_up_seconds);
+  while (now < warm_up_end) read_until(warm_up_end);
   measured.memory_at_start = resident_memory::now();
   measured.start = sample_of(reader);
-  for (const std::int64_t end = now + ns_of(load.seconds); now < end;) {
-    const records read = read_until(end);
+  const std::int64_t measuring_end = now + ns_of(load.seconds);
+  while (now < measuring_end) {
+    const records read = read_until(measuring_end);
     measured.records += add_latencies(read, now, latencies);
   }
   measured.end = sample_of(reader);

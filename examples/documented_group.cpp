@@ -39,7 +39,7 @@ std::stop_token stopped_by_signals() {
   sigaddset(&signals, SIGINT);
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   std::stop_source stop;
-  std::thread([signals, stop] {
+  std::thread([signals, stop]() mutable {
     int number = 0;
     if (sigwait(&signals, &number) == 0) stop.request_stop();
   }).detach();

@@ -37,9 +37,6 @@ if(TARGET kafka_cli_parts)
       session/reading_range_test.cpp
       session/topic_choice_test.cpp
       streams_test.cpp
-      system/decimal_test.cpp
-      system/portable_regex_test.cpp
-      system/user_files_test.cpp
       text/aligned_table_test.cpp
       text/help_text_test.cpp
       text/iso_time_test.cpp
@@ -66,6 +63,9 @@ if(TARGET kafka_cli_parts)
       text/value_program_test.cpp
       commands/verifiable_config_test.cpp
       commands/verifiable_events_test.cpp
+      system/decimal_test.cpp
+      system/portable_regex_test.cpp
+      system/user_files_test.cpp
     LIBS kafka_cli_parts TOGETHER)
   set_source_files_properties(commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
