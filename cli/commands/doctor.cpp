@@ -9,6 +9,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/share_findings.hpp"
+#include "cli/system/stop_sources.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/table.hpp"
 
@@ -71,13 +72,7 @@ class list {
 };
 
 void run_diagnosis(const doctor_options& options, context& work) {
-#pragma GCC diagnostic push
-#ifndef __clang__
-// gcc warns of the constructor of std::stop_source, which passes itself on as a tag.
-#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
-#endif
-  std::stop_source stop;
-#pragma GCC diagnostic pop
+  std::stop_source stop = make_stop_source();
   const interrupts::guard guard(work.interrupted, [&stop] { stop.request_stop(); });
   const admin_config config = make_admin_config(options.cluster);
   list lines(work.out.text, config.bootstrap_servers);
