@@ -21,7 +21,7 @@ class AsioKafka(ConanFile):
     license = "Apache-2.0"
     topics = ("kafka", "asio")
     package_type = "library"
-    settings = "os", "arch", "compiler", "build_type"
+    settings: Any = "os", "arch", "compiler", "build_type"
     options: Any = {"shared": [True, False], "fPIC": [True, False], "system_libraries": [True, False]}
     default_options = {"shared": False, "fPIC": True}
     exports_sources = "CMakeLists.txt", "LICENSE", "cmake/*", "include/*", "src/*", "cli/text/boost_json.cpp"
