@@ -39,7 +39,7 @@ namespace {
 // bytes that follow them, which is a multiplication by a power of x, and added to the third.
 
 #if defined(KAFKA_CRC32C_X86)
-#define KAFKA_CRC32C_TARGET KAFKA_TARGET("sse4.2,pclmul")
+#define KAFKA_CRC32C_TARGET KAFKA_TARGET("sse4.2,crc32,pclmul")
 
 KAFKA_CRC32C_TARGET inline std::uint64_t step_8(std::uint64_t state, std::uint64_t word) noexcept {
   return _mm_crc32_u64(state, word);
@@ -120,7 +120,7 @@ KAFKA_CRC32C_TARGET std::uint32_t compute(std::span<const std::byte> bytes, std:
 // Where carry-less multiplication has 256 bits, it does as much as the CRC instruction, and at the same time: it folds
 // a fourth part of the block. Folding multiplies 16 bytes by the power of x that moves them over the following
 // `distance` bytes, where they are added to the next 16.
-#define KAFKA_CRC32C_WIDE_TARGET KAFKA_TARGET("avx2,vpclmulqdq,sse4.2,pclmul")
+#define KAFKA_CRC32C_WIDE_TARGET KAFKA_TARGET("avx2,vpclmulqdq,sse4.2,crc32,pclmul")
 
 constexpr std::size_t folded_step = 128;  // four registers
 constexpr std::size_t lane_step = 40;     // five words; with three lanes, they take as long
