@@ -182,7 +182,8 @@ class loopback : public net::connection_observer {
  private:
   void accept() {
     acceptor.async_accept([this](boost::system::error_code failure, tcp::socket socket) {
-      if (failure == asio::error::operation_aborted) return;
+      // On Windows, an accept may already have completed when the acceptor is closed.
+      if (failure == asio::error::operation_aborted || !acceptor.is_open()) return;
       if (!failure) {
         std::erase_if(peers, [](const auto& each) { return each->ended; });
         peers.push_back(std::make_shared<peer>(std::move(socket)));

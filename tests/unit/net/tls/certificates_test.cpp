@@ -45,34 +45,35 @@ TEST_CASE("the error for a rejected certificate includes the fix") {
       Contains("is for a.example, 10.0.0.1, not for b.example") && Contains("ssl.endpoint.identification.algorithm"));
   CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"a.example"}}, &authority()), config, "10.0.0.2").cause(),
              Contains("is for a.example, not for 10.0.0.2"));
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b"}, .valid_until = year(2020)}, &authority()), config, "b")
-                 .cause(),
-             Contains("\"CN=broker\" expired on 2020-06-01 00:00 UTC"));
   CHECK_THAT(
-      refusal_of(make({.name = "broker", .hosts = {"b"}, .valid_from = year(2090)}, &authority()), config, "b").cause(),
-      Contains("is not valid before 2090-06-01 00:00 UTC, and the system time is 20"));
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b"}}), config, "b").cause(),
-             Contains("the certificate of b is self-signed") && Contains("add it to ssl.truststore.location"));
+      refusal_of(make({.name = "broker", .hosts = {"b1"}, .valid_until = year(2020)}, &authority()), config, "b1")
+          .cause(),
+      Contains("\"CN=broker\" expired on 2020-06-01 00:00 UTC"));
+  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}, .valid_from = year(2090)}, &authority()), config, "b1")
+                 .cause(),
+             Contains("is not valid before 2090-06-01 00:00 UTC, and the system time is 20"));
+  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}}), config, "b1").cause(),
+             Contains("the certificate of b1 is self-signed") && Contains("add it to ssl.truststore.location"));
   const auto other = make({.name = "Other CA", .is_authority = true});
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b"}}, &other), config, "b").cause(),
+  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}}, &other), config, "b1").cause(),
              Contains("issued by \"CN=Other CA\", which is not trusted") && Contains("ssl.truststore.location"));
 }
 
 TEST_CASE("a root certificate is not trusted merely because the server sends it") {
   const auto root = make({.name = "Their CA", .is_authority = true});
-  auto own = make({.name = "broker", .hosts = {"b"}}, &root);
+  auto own = make({.name = "broker", .hosts = {"b1"}}, &root);
   own.chain_pem += root.chain_pem;
-  CHECK_THAT(refusal_of(own, trusting(authority()), "b").cause(),
+  CHECK_THAT(refusal_of(own, trusting(authority()), "b1").cause(),
              Contains("issued by \"CN=Their CA\", which is not trusted"));
 }
 
 TEST_CASE("any certificate of the chain may be the one that is trusted") {
   const auto issuer = make({.name = "Issuing CA", .is_authority = true}, &authority());
-  const auto own = make({.name = "broker", .hosts = {"b"}}, &issuer);
+  const auto own = make({.name = "broker", .hosts = {"b1"}}, &issuer);
   for (const net::made_certificate& trusted : {authority(), issuer, own}) {
     security_config config;
     config.ca_pem = trusted.chain_pem.substr(0, trusted.chain_pem.find("-----BEGIN", 1));
-    tls_channel client(client_with(config), "b");
+    tls_channel client(client_with(config), "b1");
     tls_channel server(server_with(own));
     talk(client, server);
     CHECK(client.is_ready());
@@ -94,15 +95,15 @@ TEST_CASE("a certificate is shown with its remaining days, or its start date if 
 TEST_CASE("text from a certificate is shortened and kept on one line in errors") {
   const auto rude = make({.name = "evil\n\x1B[2J", .hosts = {"a\nb"}});
   const auto certificate = first_of(rude);
-  const std::string text = net::explain({X509_V_ERR_HOSTNAME_MISMATCH, certificate.get(), "b", {}}).cause();
-  CHECK_THAT(text, Contains("is for a?b, not for b"));
+  const std::string text = net::explain({X509_V_ERR_HOSTNAME_MISMATCH, certificate.get(), "b1", {}}).cause();
+  CHECK_THAT(text, Contains("is for a?b, not for b1"));
   for (const std::string& one : {text, net::subject_of(*certificate)}) {
     CHECK(one.find_first_of("\n\x1B") == std::string::npos);
   }
   std::vector<std::string> hosts;
   for (int host = 0; host != 500; ++host) hosts.push_back("host-" + std::to_string(host));
   const auto popular = first_of(make({.name = "many", .hosts = hosts}));
-  const std::string listed = net::explain({X509_V_ERR_HOSTNAME_MISMATCH, popular.get(), "b", {}}).cause();
+  const std::string listed = net::explain({X509_V_ERR_HOSTNAME_MISMATCH, popular.get(), "b1", {}}).cause();
   CHECK_THAT(listed, Contains("host-0, host-1,") && Contains(" and 492 more"));
 }
 

@@ -155,7 +155,7 @@ TEST_CASE("a required client certificate that is missing or invalid is rejected 
   const std::string versions = GENERATE("TLSv1.2", "TLSv1.3");
   CAPTURE(versions);
   const auto server_context =
-      server_with(make({.name = "broker", .hosts = {"b"}}, &authority()), authority().chain_pem);
+      server_with(make({.name = "broker", .hosts = {"b1"}}, &authority()), authority().chain_pem);
   const auto outcome = [&](const net::made_certificate* own) {
     security_config config = trusting(authority());
     config.tls_versions = versions;
@@ -163,7 +163,7 @@ TEST_CASE("a required client certificate that is missing or invalid is rejected 
       config.certificate_pem = own->chain_pem;
       config.key_pem = own->key_pem;
     }
-    tls_channel client(client_with(config), "b");
+    tls_channel client(client_with(config), "b1");
     tls_channel server(server_context);
     talk(client, server);
     // With 1.3 the client is done before the server has seen its certificate.
@@ -189,11 +189,11 @@ TEST_CASE("a required client certificate that is missing or invalid is rejected 
 }
 
 TEST_CASE("without a common TLS version or cipher suite, the error names the setting") {
-  const auto server_context = server_for({"b"});
+  const auto server_context = server_for({"b1"});
   SSL_CTX_set_min_proto_version(server_context->native(), TLS1_3_VERSION);
   security_config config = trusting(authority());
   config.tls_versions = "TLSv1,TLSv1.1,TLSv1.2";
-  tls_channel old(client_with(config), "b");
+  tls_channel old(client_with(config), "b1");
   tls_channel server(server_context);
   talk(old, server);
   CHECK(old.failure() == client_errc::authentication_failed);
@@ -202,7 +202,7 @@ TEST_CASE("without a common TLS version or cipher suite, the error names the set
   SSL_CTX_set_min_proto_version(server_context->native(), TLS1_2_VERSION);
   SSL_CTX_set_cipher_list(server_context->native(), "ECDHE-ECDSA-AES256-GCM-SHA384");
   config.cipher_suites = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256";
-  tls_channel other(client_with(config), "b");
+  tls_channel other(client_with(config), "b1");
   tls_channel choosy(server_context);
   talk(other, choosy);
   CHECK(other.failure() == client_errc::authentication_failed);
@@ -210,8 +210,8 @@ TEST_CASE("without a common TLS version or cipher suite, the error names the set
 }
 
 TEST_CASE("a shutdown is sent to the peer once, and data sent before it is still read") {
-  tls_channel client(client_with(trusting(authority())), "b");
-  tls_channel server(server_for({"b"}));
+  tls_channel client(client_with(trusting(authority())), "b1");
+  tls_channel server(server_for({"b1"}));
   talk(client, server);
   say(client, "last words");
   client.close();
@@ -227,8 +227,8 @@ TEST_CASE("a shutdown is sent to the peer once, and data sent before it is still
 }
 
 TEST_CASE("a corrupted byte closes the connection with connection_lost") {
-  tls_channel client(client_with(trusting(authority())), "b");
-  tls_channel server(server_for({"b"}));
+  tls_channel client(client_with(trusting(authority())), "b1");
+  tls_channel server(server_for({"b1"}));
   talk(client, server);
   say(client, "something");
   const auto room = server.prepare();
@@ -254,8 +254,8 @@ TEST_CASE("SNI carries the host name without a trailing dot, and never an addres
 }
 
 TEST_CASE("key updates and session tickets do not close the connection or disturb application data") {
-  tls_channel client(client_with(trusting(authority())), "b");
-  plain_openssl_server server(server_for({"b"}));
+  tls_channel client(client_with(trusting(authority())), "b1");
+  plain_openssl_server server(server_for({"b1"}));
   server.talk(client);
   REQUIRE(SSL_new_session_ticket(server.native()) == 1);
   REQUIRE(SSL_do_handshake(server.native()) == 1);
@@ -275,7 +275,7 @@ TEST_CASE("key updates and session tickets do not close the connection or distur
 TEST_CASE("a server that uses another protocol is reported with its first bytes") {
   const auto context = client_with(trusting(authority()));
   const auto failure = [&](std::string_view bytes) {
-    tls_channel client(context, "b");
+    tls_channel client(context, "b1");
     client.start();
     give(client, bytes);
     CHECK(read(client).empty());
@@ -289,7 +289,7 @@ TEST_CASE("a server that uses another protocol is reported with its first bytes"
 }
 
 TEST_CASE("a client that does not use TLS gets the alert that Kafka sends") {
-  tls_channel server(server_for({"b"}));
+  tls_channel server(server_for({"b1"}));
   give(server, std::string_view("\0\0\0\x20\0\x12\0\x04", 8));
   CHECK(read(server).empty());
   CHECK(server.failure() == client_errc::not_kafka);
@@ -299,7 +299,7 @@ TEST_CASE("a client that does not use TLS gets the alert that Kafka sends") {
 }
 
 TEST_CASE("a connection closed before the first TLS response suggests a plaintext port") {
-  tls_channel client(client_with(trusting(authority())), "b");
+  tls_channel client(client_with(trusting(authority())), "b1");
   client.start();
   CHECK(client.ended_early() == client_errc::connection_lost);
   CHECK_THAT(client.ended_early().cause(), Contains("this is probably a plaintext port"));
@@ -308,8 +308,8 @@ TEST_CASE("a connection closed before the first TLS response suggests a plaintex
 }
 
 TEST_CASE("errors that the application left in OpenSSL's error queue have no effect") {
-  tls_channel client(client_with(trusting(authority())), "b");
-  tls_channel server(server_for({"b"}));
+  tls_channel client(client_with(trusting(authority())), "b1");
+  tls_channel server(server_for({"b1"}));
   const auto spoil = [] { ERR_put_error(ERR_LIB_SSL, 0, SSL_R_CERTIFICATE_VERIFY_FAILED, __FILE__, __LINE__); };
   spoil();
   talk(client, server);
@@ -323,8 +323,8 @@ TEST_CASE("errors that the application left in OpenSSL's error queue have no eff
 }
 
 TEST_CASE("reads become large under load, and small again") {
-  tls_channel client(client_with(trusting(authority())), "b");
-  tls_channel server(server_for({"b"}));
+  tls_channel client(client_with(trusting(authority())), "b1");
+  tls_channel server(server_for({"b1"}));
   talk(client, server);
   const std::size_t at_first = server.prepare().size();
   const std::string much(200000, 'x');
@@ -344,7 +344,7 @@ TEST_CASE("any certificate is accepted without verification, and any host withou
   const auto own = make({.name = "x", .hosts = {"x"}});
   security_config config = trusting(own);
   config.check_host_name = false;
-  for (const char* const host : {"b", "10.0.0.1"}) {
+  for (const char* const host : {"b1", "10.0.0.1"}) {
     tls_channel client(client_with(config), host);
     tls_channel server(server_with(own));
     talk(client, server);
@@ -352,7 +352,7 @@ TEST_CASE("any certificate is accepted without verification, and any host withou
   }
   security_config careless;
   careless.check_certificate = false;
-  tls_channel client(client_with(careless), "b");
+  tls_channel client(client_with(careless), "b1");
   tls_channel server(server_with(own));
   talk(client, server);
   CHECK(client.is_ready());

@@ -35,7 +35,7 @@ class folder : public scratch_folder {
 };
 
 bool is_taken(const std::shared_ptr<const net::tls_context>& context, const net::made_certificate& certificate) {
-  net::tls_channel client(context, "b");
+  net::tls_channel client(context, "b1");
   net::tls_channel server(server_with(certificate));
   talk(client, server);
   return client.is_ready();
@@ -53,8 +53,8 @@ std::string why_not(const security_config& config) {
 TEST_CASE("renewed files are used for new connections within a second") {
   folder files;
   const auto other = make({.name = "New CA", .is_authority = true});
-  const auto old_broker = make({.name = "broker", .hosts = {"b"}}, &authority());
-  const auto new_broker = make({.name = "broker", .hosts = {"b"}}, &other);
+  const auto old_broker = make({.name = "broker", .hosts = {"b1"}}, &authority());
+  const auto new_broker = make({.name = "broker", .hosts = {"b1"}}, &other);
   files.renew("ca.crt", authority().chain_pem);
   security_config config;
   config.ca_location = files.at("ca.crt");
@@ -113,8 +113,8 @@ TEST_CASE("a CA directory is read file by file, and other content is ignored") {
   files.renew("a.pem", authority().chain_pem);
   files.renew("b.pem", other.chain_pem);
   const auto context = client_with(config);
-  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b"}}, &authority())));
-  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b"}}, &other)));
+  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b1"}}, &authority())));
+  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b1"}}, &other)));
 }
 
 TEST_CASE("an unusable TLS configuration is rejected with the names of its properties") {
@@ -150,12 +150,12 @@ TEST_CASE("an unusable TLS configuration is rejected with the names of its prope
 }
 
 TEST_CASE("the key exchange uses the groups that are set, and fails if the broker has none of them") {
-  const auto server_context = server_for({"b"});
+  const auto server_context = server_for({"b1"});
   REQUIRE(SSL_CTX_set1_groups_list(server_context->native(), "P-256:X25519") == 1);
   const auto connects = [&](const std::string& names) {
     security_config config = trusting(authority());
     config.curves = names;
-    net::tls_channel client(client_with(config), "b");
+    net::tls_channel client(client_with(config), "b1");
     net::tls_channel server(server_context);
     talk(client, server);
     return client.is_ready();
@@ -166,11 +166,11 @@ TEST_CASE("the key exchange uses the groups that are set, and fails if the broke
 }
 
 TEST_CASE("cipher suites can be selected by Java's or OpenSSL's names") {
-  const auto server_context = server_for({"b"});
+  const auto server_context = server_for({"b1"});
   const auto chosen = [&](const std::string& names) {
     security_config config = trusting(authority());
     config.cipher_suites = names;
-    net::tls_channel client(client_with(config), "b");
+    net::tls_channel client(client_with(config), "b1");
     net::tls_channel server(server_context);
     talk(client, server);
     return client.description();
