@@ -137,7 +137,9 @@ TEST_CASE("a hundred megabytes in pieces of one are written whole and without a 
   };
   with.open_and_wait(1);
   with.send(1, std::move(large));
-  with.run_until([&] { return right + wrong >= head.size() + pieces * piece_bytes; });
+  // One wait for all would time out in an emulator on a busy machine.
+  for (std::size_t count = 1; count <= pieces; ++count)
+    with.run_until([&] { return right + wrong >= head.size() + count * piece_bytes; });
   CHECK(right == head.size() + pieces * piece_bytes);
   CHECK(wrong == 0);
 }
