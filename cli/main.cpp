@@ -21,7 +21,8 @@ constexpr int failed = 1;
 constexpr int usage = 2;
 
 int complain(const char* what, int code) {
-  std::fprintf(stderr, "kafka-cli: %s\n", visible(what).c_str());
+  // MinGW's fprintf writes byte by byte, and not every console joins the bytes of a character again.
+  std::fputs(("kafka-cli: " + visible(what) + '\n').c_str(), stderr);
   return code;
 }
 

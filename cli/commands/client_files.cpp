@@ -45,7 +45,7 @@ std::string in_quotes(std::string_view text) {
 
 void write_file(const std::string& path, std::string_view text) {
   // The new file must not inherit the permissions of an old one.
-  std::filesystem::remove(path);
+  std::filesystem::remove(path_of_text(path));
   create_private_file(path, text);
 }
 
@@ -85,7 +85,7 @@ std::string jaas_config(std::string_view mechanism, std::string_view user, const
 }
 
 std::string write_client_files(const fake_cluster& cluster, const fake_security& security, const std::string& folder) {
-  const std::filesystem::path place = std::filesystem::absolute(folder);
+  const std::filesystem::path place = std::filesystem::absolute(path_of_text(folder));
   std::filesystem::create_directories(place);
   const bool has_tls = security.protocol == security_protocol::ssl || security.protocol == security_protocol::sasl_ssl;
   const bool has_login =
@@ -94,7 +94,7 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
   std::string text = property_line("bootstrap.servers", cluster.bootstrap_servers()) +
                      property_line("security.protocol", name_of(security.protocol));
   const auto add_file = [&](const char* name, const std::string& property, std::string_view content) {
-    const std::string path = (place / name).string();
+    const std::string path = text_of_path(place / name);
     write_file(path, content);
     text += property_line(property + ".location", path) + property_line(property + ".type", "PEM");
   };
@@ -111,7 +111,7 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
       text += property_line("sasl.jaas.config", jaas_config(mechanism, user, password));
     }
   }
-  const std::string path = (place / "client.properties").string();
+  const std::string path = text_of_path(place / "client.properties");
   write_file(path, text);
   return path;
 }

@@ -26,7 +26,7 @@ std::string listed(const std::vector<std::string>& names) {
 std::string profile_folder() {
   // The specification of this variable says that a relative path is to be ignored.
   const char* const configured = std::getenv("XDG_CONFIG_HOME");
-  if (configured && std::filesystem::path(configured).is_absolute()) return std::string(configured) + "/kafka-cli";
+  if (configured && path_of_text(configured).is_absolute()) return std::string(configured) + "/kafka-cli";
   const char* const home = std::getenv(home_variable);
   return home && *home != '\0' ? std::string(home) + "/.config/kafka-cli" : std::string();
 }
@@ -34,9 +34,9 @@ std::string profile_folder() {
 std::vector<std::string> profile_names() {
   std::vector<std::string> names;
   std::error_code failure;
-  std::filesystem::directory_iterator at(profile_folder(), failure);
+  std::filesystem::directory_iterator at(path_of_text(profile_folder()), failure);
   for (; !failure && at != std::filesystem::directory_iterator(); at.increment(failure)) {
-    const std::string name = at->path().filename().string();
+    const std::string name = text_of_path(at->path().filename());
     std::error_code ignored;
     if (name.starts_with('.') || !name.ends_with(profile_ending) || at->is_directory(ignored)) continue;
     names.push_back(name.substr(0, name.size() - profile_ending.size()));
@@ -56,7 +56,7 @@ std::string existing_profile(const std::string& name) {
   }
   std::string path = folder + "/" + name + std::string(profile_ending);
   std::error_code failure;
-  if (std::filesystem::exists(path, failure) || failure) return path;
+  if (std::filesystem::exists(path_of_text(path), failure) || failure) return path;
   const std::vector<std::string> names = profile_names();
   throw usage_error("there is no profile " + name + ": " + path + " does not exist" +
                     (names.empty() ? "" : "; available profiles: " + listed(names)));

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +18,11 @@ inline constexpr std::string_view path_characters = "/\\:";
 inline constexpr const char* home_variable = "HOME";
 inline constexpr std::string_view path_characters = "/";
 #endif
+
+/// Use these instead of the conversions of std::filesystem::path, which in MinGW's gcc 12 corrupt characters beyond
+/// U+FFFF.
+[[nodiscard]] std::filesystem::path path_of_text(const std::string& text);
+[[nodiscard]] std::string text_of_path(const std::filesystem::path& path);
 
 /// Returns a descriptor that child programs do not inherit. Throws std::system_error with the path.
 [[nodiscard]] int open_for_reading(const std::string& path);

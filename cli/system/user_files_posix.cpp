@@ -18,6 +18,14 @@ std::optional<std::uint64_t> size_if_regular(const struct ::stat& status) {
 
 }  // namespace
 
+std::filesystem::path path_of_text(const std::string& text) {
+  return text;
+}
+
+std::string text_of_path(const std::filesystem::path& path) {
+  return path.native();
+}
+
 int open_for_reading(const std::string& path) {
   const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0) throw std::system_error(errno, std::generic_category(), path);

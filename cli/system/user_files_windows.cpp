@@ -24,6 +24,11 @@ std::optional<std::uint64_t> size_on_disk(HANDLE file) {
   return static_cast<std::uint64_t>(size.QuadPart);
 }
 
+bool is_directory(const std::string& path) {
+  const DWORD attributes = ::GetFileAttributesW(to_utf16(path).c_str());
+  return attributes != INVALID_FILE_ATTRIBUTES && (attributes & FILE_ATTRIBUTE_DIRECTORY) != 0;
+}
+
 /// A security descriptor that gives this user full access, and inherits nothing from the directory.
 local_memory<void> private_access(const std::string& path) {
   HANDLE token = nullptr;
@@ -56,11 +61,20 @@ bool is_other_users(PSID group) {
 
 }  // namespace
 
+std::filesystem::path path_of_text(const std::string& text) {
+  return to_utf16(text);
+}
+
+std::string text_of_path(const std::filesystem::path& path) {
+  return to_utf8(path.native());
+}
+
 int open_for_reading(const std::string& path) {
   int descriptor = -1;
   const int failure =
       ::_wsopen_s(&descriptor, to_utf16(path).c_str(), _O_RDONLY | _O_BINARY | _O_NOINHERIT, _SH_DENYNO, _S_IREAD);
-  if (failure != 0) throw std::system_error(failure, std::generic_category(), path);
+  // Windows reports a directory as a lack of permission.
+  if (failure != 0) throw std::system_error(is_directory(path) ? EISDIR : failure, std::generic_category(), path);
   return descriptor;
 }
 
@@ -70,7 +84,7 @@ void close_descriptor(int descriptor) noexcept {
 
 std::optional<std::uint64_t> readable_size(const std::string& path) {
   // Opening a named pipe would use up the connection that its server offers.
-  if (path.starts_with(R"(\\.\)") || path.starts_with("//./")) return std::nullopt;
+  if (path.starts_with(R"(\\.\)") || path.starts_with("//./") || is_directory(path)) return std::nullopt;
   const int descriptor = open_for_reading(path);
   const std::optional<std::uint64_t> size = size_on_disk(handle_of(descriptor));
   close_descriptor(descriptor);

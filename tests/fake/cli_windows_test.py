@@ -19,6 +19,7 @@ import sys
 import tempfile
 import termios
 import time
+import tty
 import unittest
 from pathlib import Path
 
@@ -86,6 +87,8 @@ class Windows(unittest.TestCase):
         terminal, console = pty.openpty()
         self.addCleanup(os.close, terminal)
         self.addCleanup(os.close, console)
+        # wine does this only when the program first reads, which may be after the test has typed.
+        tty.setraw(console)
         fcntl.ioctl(console, termios.TIOCSWINSZ, struct.pack("4H", 50, 200, 0, 0))
         return self.start(*arguments, stdin=console, stdout=console, stderr=console, start_new_session=True), terminal
 
@@ -119,7 +122,8 @@ class Windows(unittest.TestCase):
         profiles = self.folder / TEXT / "kafka-cli"
         profiles.mkdir(parents=True)
         (profiles / f"{TEXT}.properties").write_text("client.id=found\n")
-        # wine hides XDG_ variables from Windows programs, so cmd sets this one.
+
+        # cmd sets the variable, because wine may rename XDG_ variables that it inherits.
         def output_of(command):
             line = f"set XDG_CONFIG_HOME={windows_path(profiles.parent)}&& {windows_path(PROGRAM)} {command}"
             return self.run_cli("/c", line, program="cmd", variables={"KAFKA_PROFILE": TEXT})[0].decode()
