@@ -21,8 +21,7 @@ constexpr int failed = 1;
 constexpr int usage = 2;
 
 int complain(const char* what, int code) {
-  // MinGW's fprintf writes byte by byte, and not every console joins the bytes of a character again.
-  std::fputs(("kafka-cli: " + visible(what) + '\n').c_str(), stderr);
+  write_message("kafka-cli: " + visible(what) + '\n');
   return code;
 }
 

@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace kafka::cli {
@@ -13,6 +14,9 @@ namespace kafka::cli {
 /// Prepares the standard streams and returns the arguments after the program's name, on Windows as UTF-8. Call this
 /// first in main.
 [[nodiscard]] std::vector<std::string> start_process(int argc, char** argv);
+
+/// Writes UTF-8 text to standard error in one piece.
+void write_message(std::string_view text);
 
 [[nodiscard]] bool is_terminal(int descriptor);
 /// The width that the terminal reports, if it reports one.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <cerrno>
 #include <csignal>
+#include <cstdio>
 #include <cstdlib>
 #include <string_view>
 
@@ -42,6 +43,10 @@ std::vector<std::string> start_process(int argc, char** argv) {
   keep_standard_places();
   enlarge_thread_stacks();
   return {argv + (argc > 0 ? 1 : 0), argv + argc};
+}
+
+void write_message(std::string_view text) {
+  std::fwrite(text.data(), 1, text.size(), stderr);
 }
 
 bool is_terminal(int descriptor) {

@@ -28,7 +28,7 @@ void prepare_console() {
     // This stays on at exit: another command of the pipeline may still need it, and shells set their own mode.
     ::SetConsoleMode(handle, mode | ENABLE_PROCESSED_OUTPUT | ENABLE_VIRTUAL_TERMINAL_PROCESSING);
   }
-  // Messages and the library's log go through the C runtime, so the console decodes them by its code page.
+  // Help, prompts and the library's log go through the C runtime, so the console decodes them by its code page.
   const UINT code_page = ::GetConsoleOutputCP();
   if (!has_console || code_page == CP_UTF8 || ::SetConsoleOutputCP(CP_UTF8) == 0) return;
   original_code_page = code_page;
@@ -56,6 +56,13 @@ std::vector<std::string> start_process(int /*argc*/, char** /*argv*/) {
   std::vector<std::string> arguments;
   for (int index = 1; index < count; ++index) arguments.push_back(to_utf8(words.get()[index]));
   return arguments;
+}
+
+void write_message(std::string_view text) {
+  std::fflush(stderr);
+  // The C runtime may write byte by byte, and not every console joins the bytes of a character again.
+  descriptor_writer errors(error_descriptor);
+  for (std::error_code failure; !text.empty() && !failure;) text.remove_prefix(errors.write(text, failure));
 }
 
 bool is_terminal(int descriptor) {

@@ -19,8 +19,7 @@ inline constexpr const char* home_variable = "HOME";
 inline constexpr std::string_view path_characters = "/";
 #endif
 
-/// Use these instead of the conversions of std::filesystem::path, which in MinGW's gcc 12 corrupt characters beyond
-/// U+FFFF.
+/// Use these instead of the conversions of std::filesystem::path, which do not reliably use UTF-8 on Windows.
 [[nodiscard]] std::filesystem::path path_of_text(const std::string& text);
 [[nodiscard]] std::string text_of_path(const std::filesystem::path& path);
 

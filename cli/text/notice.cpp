@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <string>
 
+#include "cli/system/console.hpp"
 #include "cli/text/escapes.hpp"
 
 namespace kafka::cli {
@@ -19,8 +20,7 @@ std::atomic<bool>& silence() noexcept {
 void notice(std::string_view line) {
   if (notices_are_silent()) return;
   erase_progress();
-  const std::string text = visible(line) + '\n';
-  std::fwrite(text.data(), 1, text.size(), stderr);
+  write_message(visible(line) + '\n');
 }
 
 void silence_notices() noexcept {
