@@ -21,7 +21,7 @@ constexpr int failed = 1;
 constexpr int usage = 2;
 
 int complain(const char* what, int code) {
-  std::fprintf(stderr, "kafka-cli: %s\n", visible(what).c_str());
+  write_message("kafka-cli: " + visible(what) + '\n');
   return code;
 }
 
