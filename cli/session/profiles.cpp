@@ -7,6 +7,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "cli/system/user_files.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -25,17 +26,17 @@ std::string listed(const std::vector<std::string>& names) {
 std::string profile_folder() {
   // The specification of this variable says that a relative path is to be ignored.
   const char* const configured = std::getenv("XDG_CONFIG_HOME");
-  if (configured && *configured == '/') return std::string(configured) + "/kafka-cli";
-  const char* const home = std::getenv("HOME");
+  if (configured && path_of_text(configured).is_absolute()) return std::string(configured) + "/kafka-cli";
+  const char* const home = std::getenv(home_variable);
   return home && *home != '\0' ? std::string(home) + "/.config/kafka-cli" : std::string();
 }
 
 std::vector<std::string> profile_names() {
   std::vector<std::string> names;
   std::error_code failure;
-  std::filesystem::directory_iterator at(profile_folder(), failure);
+  std::filesystem::directory_iterator at(path_of_text(profile_folder()), failure);
   for (; !failure && at != std::filesystem::directory_iterator(); at.increment(failure)) {
-    const std::string name = at->path().filename().string();
+    const std::string name = text_of_path(at->path().filename());
     std::error_code ignored;
     if (name.starts_with('.') || !name.ends_with(profile_ending) || at->is_directory(ignored)) continue;
     names.push_back(name.substr(0, name.size() - profile_ending.size()));
@@ -47,15 +48,15 @@ std::vector<std::string> profile_names() {
 std::string existing_profile(const std::string& name) {
   const std::string folder = profile_folder();
   if (folder.empty())
-    throw usage_error("profile " + name +
-                      ": cannot locate the profile directory because neither HOME nor XDG_CONFIG_HOME is set");
-  if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
+    throw usage_error("profile " + name + ": cannot locate the profile directory because neither " + home_variable +
+                      " nor XDG_CONFIG_HOME is set");
+  if (name.empty() || name.starts_with('.') || name.find_first_of(path_characters) != std::string::npos) {
     throw usage_error("profile \"" + name + "\": a profile name must not be a path or start with a dot; " +
                       "use --command-config to read a file by its path");
   }
   std::string path = folder + "/" + name + std::string(profile_ending);
   std::error_code failure;
-  if (std::filesystem::exists(path, failure) || failure) return path;
+  if (std::filesystem::exists(path_of_text(path), failure) || failure) return path;
   const std::vector<std::string> names = profile_names();
   throw usage_error("there is no profile " + name + ": " + path + " does not exist" +
                     (names.empty() ? "" : "; available profiles: " + listed(names)));

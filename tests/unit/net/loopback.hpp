@@ -25,6 +25,11 @@ namespace kafka::net_test {
 namespace asio = boost::asio;
 using tcp = asio::ip::tcp;
 
+/// The system's text for a socket error.
+inline std::string system_text(asio::error::basic_errors code) {
+  return boost::system::error_code(code).message();
+}
+
 /// The broker's end of one connection.
 class peer : public std::enable_shared_from_this<peer> {
  public:
@@ -177,7 +182,8 @@ class loopback : public net::connection_observer {
  private:
   void accept() {
     acceptor.async_accept([this](boost::system::error_code failure, tcp::socket socket) {
-      if (failure == asio::error::operation_aborted) return;
+      // On Windows, an accept may already have completed when the acceptor is closed.
+      if (failure == asio::error::operation_aborted || !acceptor.is_open()) return;
       if (!failure) {
         std::erase_if(peers, [](const auto& each) { return each->ended; });
         peers.push_back(std::make_shared<peer>(std::move(socket)));

@@ -2,13 +2,13 @@
 #include <openssl/ssl.h>
 
 #include <chrono>
-#include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <string>
 
 #include "net/tls/tls_context.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
+#include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
 
 using namespace kafka;
@@ -20,33 +20,22 @@ namespace fs = std::filesystem;
 
 namespace {
 
-class folder {
+class folder : public scratch_folder {
  public:
-  folder() {
-    std::string name = (fs::temp_directory_path() / "tls_source_XXXXXX").string();
-    REQUIRE(::mkdtemp(name.data()));
-    path_ = name;
-  }
-  folder(const folder&) = delete;
-  folder& operator=(const folder&) = delete;
-  ~folder() { fs::remove_all(path_); }
-
-  [[nodiscard]] std::string at(const std::string& name) const { return (path_ / name).string(); }
-  /// As Kubernetes does it: another file, then a link renamed over the old one.
+  /// As Kubernetes does it: another file, then a link renamed over the old one. Creating a link on Windows needs a
+  /// privilege, so there the file itself is renamed.
   void renew(const std::string& name, std::string_view text) {
-    const std::string target = at(name + std::to_string(++files_));
-    std::ofstream(target) << text;
-    fs::create_symlink(target, at("new"));
-    fs::rename(at("new"), at(name));
+    const std::string target = write(name + std::to_string(++files_), text);
+    if (!test::on_windows) fs::create_symlink(target, at("new"));
+    fs::rename(test::on_windows ? target : at("new"), at(name));
   }
 
  private:
-  fs::path path_;
   int files_ = 0;
 };
 
 bool is_taken(const std::shared_ptr<const net::tls_context>& context, const net::made_certificate& certificate) {
-  net::tls_channel client(context, "b");
+  net::tls_channel client(context, "b1");
   net::tls_channel server(server_with(certificate));
   talk(client, server);
   return client.is_ready();
@@ -64,8 +53,8 @@ std::string why_not(const security_config& config) {
 TEST_CASE("renewed files are used for new connections within a second") {
   folder files;
   const auto other = make({.name = "New CA", .is_authority = true});
-  const auto old_broker = make({.name = "broker", .hosts = {"b"}}, &authority());
-  const auto new_broker = make({.name = "broker", .hosts = {"b"}}, &other);
+  const auto old_broker = make({.name = "broker", .hosts = {"b1"}}, &authority());
+  const auto new_broker = make({.name = "broker", .hosts = {"b1"}}, &other);
   files.renew("ca.crt", authority().chain_pem);
   security_config config;
   config.ca_location = files.at("ca.crt");
@@ -124,8 +113,8 @@ TEST_CASE("a CA directory is read file by file, and other content is ignored") {
   files.renew("a.pem", authority().chain_pem);
   files.renew("b.pem", other.chain_pem);
   const auto context = client_with(config);
-  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b"}}, &authority())));
-  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b"}}, &other)));
+  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b1"}}, &authority())));
+  CHECK(is_taken(context, make({.name = "broker", .hosts = {"b1"}}, &other)));
 }
 
 TEST_CASE("an unusable TLS configuration is rejected with the names of its properties") {
@@ -161,12 +150,12 @@ TEST_CASE("an unusable TLS configuration is rejected with the names of its prope
 }
 
 TEST_CASE("the key exchange uses the groups that are set, and fails if the broker has none of them") {
-  const auto server_context = server_for({"b"});
+  const auto server_context = server_for({"b1"});
   REQUIRE(SSL_CTX_set1_groups_list(server_context->native(), "P-256:X25519") == 1);
   const auto connects = [&](const std::string& names) {
     security_config config = trusting(authority());
     config.curves = names;
-    net::tls_channel client(client_with(config), "b");
+    net::tls_channel client(client_with(config), "b1");
     net::tls_channel server(server_context);
     talk(client, server);
     return client.is_ready();
@@ -177,11 +166,11 @@ TEST_CASE("the key exchange uses the groups that are set, and fails if the broke
 }
 
 TEST_CASE("cipher suites can be selected by Java's or OpenSSL's names") {
-  const auto server_context = server_for({"b"});
+  const auto server_context = server_for({"b1"});
   const auto chosen = [&](const std::string& names) {
     security_config config = trusting(authority());
     config.cipher_suites = names;
-    net::tls_channel client(client_with(config), "b");
+    net::tls_channel client(client_with(config), "b1");
     net::tls_channel server(server_context);
     talk(client, server);
     return client.description();
