@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
-foreach(rule IN ITEMS include_law banned_words unfinished_work machine_names searched_errors licence_line
-                      header_form listed_sources folder_size test_names clang_format)
+foreach(rule IN ITEMS include_law portable_code banned_words unfinished_work machine_names searched_errors
+                      licence_line header_form listed_sources folder_size test_names clang_format)
   add_test(NAME tidy/${rule} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/tidy.py" ${rule})
   set_tests_properties(tidy/${rule} PROPERTIES LABELS tidy)
 endforeach()

@@ -294,9 +294,9 @@ void read_spring(std::string_view client, const std::vector<std::size_t>& starts
     if (is_idle || !is_binding(each.key, client))
       sorter.mark_optional(each, place.name, !is_idle && (place.owner.empty() || place.owner == client), rank);
     const std::string letters = letters_of(place.name);
-    const auto* const own = place.is_map ? own_names.end()
-                                         : std::find_if(own_names.begin(), own_names.end(),
-                                                        [&](const spring_name& one) { return one.letters == letters; });
+    const auto own = place.is_map ? own_names.end()
+                                  : std::find_if(own_names.begin(), own_names.end(),
+                                                 [&](const spring_name& one) { return one.letters == letters; });
     std::string key = own == own_names.end() ? known_name(place.name) : std::string(own->key);
     if (key.empty() && is_for_application(letters)) {
       sorter.leave(std::move(each), {});

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <string_view>
 #include <system_error>
@@ -13,6 +12,7 @@
 #include "base/json_object.hpp"
 #include "base/redact.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
+#include "system/number.hpp"
 
 namespace kafka::net {
 
@@ -65,10 +65,8 @@ bool read_lifetime(const json_member& found, std::chrono::seconds& out) {
     out = usual_lifetime;
     return true;
   }
-  const std::string_view text = found.text.reveal();
-  double value = 0;
-  const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc() || stop != text.data() + text.size() || !(value >= 1)) return false;
+  const double value = system::parse_double(found.text.reveal()).value_or(0);
+  if (!(value >= 1)) return false;
   out = std::chrono::seconds(static_cast<std::int64_t>(std::min(value, lifetime_max)));
   return true;
 }

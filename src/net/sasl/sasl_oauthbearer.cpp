@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -13,6 +12,7 @@
 #include "base/base64.hpp"
 #include "base/json_object.hpp"
 #include "base/secret_text.hpp"
+#include "system/number.hpp"
 
 namespace kafka::net {
 
@@ -123,11 +123,10 @@ std::optional<std::chrono::sys_seconds> expiry_of(std::string_view token) {
   const auto text = decode_base64(claims);
   if (!text || !read_json_object(*text, found) || found[0].is != json_member::kind::number) return std::nullopt;
   // Some providers write parts of a second.
-  const std::string_view digits = found[0].text.reveal();
-  double value = 0;
-  if (std::from_chars(digits.data(), digits.data() + digits.size(), value).ec != std::errc()) return std::nullopt;
+  const std::optional<double> value = system::parse_double(found[0].text.reveal());
+  if (!value) return std::nullopt;
   constexpr double last = 7e9;  // the year 2191, which every clock can represent
-  return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(std::clamp(value, 0.0, last))));
+  return std::chrono::sys_seconds(std::chrono::seconds(static_cast<std::int64_t>(std::clamp(*value, 0.0, last))));
 }
 
 error make_oauthbearer_login(const credentials& who, std::unique_ptr<sasl_login>& out) {
