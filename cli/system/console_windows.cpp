@@ -48,6 +48,8 @@ std::vector<std::string> start_process(int /*argc*/, char** /*argv*/) {
   for (const int descriptor : {input_descriptor, output_descriptor, error_descriptor}) {
     if (handle_of(descriptor) != INVALID_HANDLE_VALUE) (void)::_setmode(descriptor, _O_BINARY);
   }
+  // The C runtime buffers standard error if it is redirected.
+  std::setvbuf(stderr, nullptr, _IONBF, 0);
   prepare_console();
   // Some C runtimes expand wildcards in argv, which would turn a pattern such as orders.* into file names.
   int count = 0;

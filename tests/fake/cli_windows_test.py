@@ -190,9 +190,14 @@ class Windows(unittest.TestCase):
         self.assertEqual(self.stored(), b"one\n")
 
     def test_ctrl_c_ends_a_consumer_whose_output_is_not_read(self):
-        self.fill_topic()
-        process = self.start("consume", self.topic)
-        read_until(process.stdout.fileno(), "x")
+        reader, writer = os.pipe()
+        self.addCleanup(os.close, reader)
+        self.addCleanup(os.close, writer)
+        # Less than the first record, so the consumer is blocked once it has written anything.
+        size = fcntl.fcntl(writer, fcntl.F_SETPIPE_SZ, 4096)
+        self.run_cli("produce", self.topic, data=b"x" * 4 * size)
+        process = self.start("consume", self.topic, stdout=writer)
+        self.assertTrue(select.select([reader], [], [], TIMEOUT)[0])
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(TIMEOUT), 130)
         self.assertIn(b"the output is incomplete", process.stderr.read())
