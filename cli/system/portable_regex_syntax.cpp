@@ -42,21 +42,18 @@ byte_set named_set(std::string_view name) {
   reject("unknown character class");
 }
 
+std::size_t checked_size(std::size_t steps) {
+  if (steps > steps_max) reject("it is too large");
+  return steps;
+}
+
 void append(fragment& to, const fragment& more) {
-  if (to.size() + more.size() > steps_max) reject("it is too large");
+  checked_size(to.size() + more.size());
   to.insert(to.end(), more.begin(), more.end());
 }
 
 std::int32_t length_of(const fragment& steps) {
   return static_cast<std::int32_t>(steps.size());
-}
-
-fragment either(const fragment& first, const fragment& second) {
-  fragment out{{operation::fork, length_of(first) + 2}};
-  append(out, first);
-  out.push_back({operation::jump, length_of(second) + 1});
-  append(out, second);
-  return out;
 }
 
 /// Without `most`, there is no upper limit.
@@ -87,7 +84,7 @@ class regex_parser {
     while (!rest_.empty()) {
       const char c = take();
       if (c == '(') {
-        open_.push_back({.number = group_count_++, .closed_before = closed_});
+        open_.push_back({.number = group_count_++, .steps_before = steps_so_far(), .closed_before = closed_});
       } else if (c == '|') {
         start_alternative();
       } else if (c == ')' && open_.size() > 1) {
@@ -112,17 +109,33 @@ class regex_parser {
 
   struct group {
     std::size_t number = 0;
+    /// Those of the earlier alternatives and the enclosing groups. They count towards the limit too.
+    std::size_t steps_before = 0;
     /// A back-reference cannot name a group of another alternative.
     group_set closed_before = {};
     group_set closed_in_alternatives = {};
-    std::optional<fragment> earlier_alternatives = {};
+    std::vector<fragment> earlier_alternatives = {};
     fragment current = {};
   };
 
   static byte_set single(char c) { return byte_set().set(static_cast<unsigned char>(c)); }
 
   static fragment alternatives_of(const group& of) {
-    return of.earlier_alternatives ? either(*of.earlier_alternatives, of.current) : of.current;
+    // Each earlier alternative has a fork to the next one before it, and a jump to the end after it.
+    std::int32_t end = length_of(of.current);
+    for (const fragment& each : of.earlier_alternatives) end += length_of(each) + 2;
+    fragment out;
+    for (const fragment& each : of.earlier_alternatives) {
+      out.push_back({operation::fork, length_of(each) + 2});
+      append(out, each);
+      out.push_back({operation::jump, end - length_of(out)});
+    }
+    append(out, of.current);
+    return out;
+  }
+
+  [[nodiscard]] std::size_t steps_so_far() const {
+    return checked_size(open_.back().steps_before + open_.back().current.size());
   }
 
   char take() {
@@ -139,8 +152,8 @@ class regex_parser {
 
   void start_alternative() {
     group& inner = open_.back();
-    inner.earlier_alternatives = alternatives_of(inner);
-    inner.current.clear();
+    inner.steps_before = steps_so_far() + 2;
+    inner.earlier_alternatives.push_back(std::exchange(inner.current, {}));
     inner.closed_in_alternatives |= std::exchange(closed_, inner.closed_before);
   }
 

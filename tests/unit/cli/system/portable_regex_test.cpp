@@ -79,8 +79,21 @@ TEST_CASE("a portable regular expression handles long values and deep nesting") 
   CHECK_THROWS_WITH(portable_regex("((a{1000}){1000}){1000}"), "it is too large");
 }
 
+TEST_CASE("the size limit of a portable regular expression includes groups that are still open") {
+  CHECK_THROWS_WITH(portable_regex("a{600}{1000}(a{600}{1000}("), "it is too large");
+}
+
+TEST_CASE("a portable regular expression with thousands of alternatives finds each of them") {
+  std::string expression = "^(none";
+  for (int id = 0; id < 5000; ++id) expression += "|order-" + std::to_string(id);
+  const portable_regex any_order(expression + ")$");
+  for (const char* value : {"none", "order-0", "order-2500", "order-4999"}) CHECK(any_order.finds(value));
+  CHECK_FALSE(any_order.finds("order-5000"));
+}
+
 #ifdef __GLIBC__
-// Elsewhere, both classes are the same code.
+// Elsewhere, both classes are the same code. There are no back-references to repeated groups here: glibc misses matches
+// of `(){2}a\1`, and does not return from `()\1++`.
 TEST_CASE("random regular expressions give the same results as with glibc") {
   constexpr const char* tokens[] = {"a", "b", "a",  "b",   " ",   ".",    "(",     ")",   "(",   ")",         "|",  "*",
                                     "+", "?", "[",  "]",   "-",   "[^a]", "[a-]",  "{",   "}",   "{2}",       ",",  "1",
