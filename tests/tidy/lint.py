@@ -22,6 +22,8 @@ from pathlib import Path
 
 SKIPPED = 77
 CPP = (".cpp", ".hpp")
+# Only Windows compiles these, so a build here has neither their commands nor the system headers that they include.
+WINDOWS_ONLY = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$")
 # How many sources are checked at a time, at most.
 TOGETHER = 20
 # Where scripts/setup puts them.
@@ -153,7 +155,7 @@ def understood(command: str) -> list[str]:
 
 
 def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
-    wanted = [name for name in names if name.endswith(CPP)]
+    wanted = [name for name in names if name.endswith(CPP) and not WINDOWS_ONLY.search(name)]
     if not wanted:
         return True
     tidy = program("clang-tidy")
@@ -196,7 +198,7 @@ def lint_python(root: Path, names: list[str], _build: Build) -> bool:
 
 def lint_shell(root: Path, names: list[str], _build: Build) -> bool:
     wanted = [name for name in names if name.endswith(".sh") or has_interpreter(root / name, "(ba|da)?sh")]
-    return not wanted or subprocess.run([program("shellcheck"), *wanted], cwd=root).returncode == 0
+    return not wanted or subprocess.run([program("shellcheck"), "-x", *wanted], cwd=root).returncode == 0
 
 
 def main() -> int:

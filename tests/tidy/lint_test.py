@@ -80,6 +80,18 @@ class Lint(unittest.TestCase):
         self.assertIn("modernize-use-nullptr", text)
         self.assertNotIn("new.hpp", text)
 
+    def test_sources_and_headers_for_windows_are_skipped(self):
+        self.write("src/windows_calls.hpp", "#pragma once\n#include <windows.h>\n")
+        self.write("src/socket_windows.cpp", '#include "windows_calls.hpp"\n')
+        self.commit()
+        self.compiled("src/old.cpp")
+        self.assertEqual(self.lint(), (0, ""))
+
+    def test_a_script_may_use_the_variables_of_a_file_that_it_sources(self):
+        self.write("scripts/shared.sh", "# shellcheck shell=bash\nexport folder=build\n")
+        self.write("scripts/new", '#!/usr/bin/env bash\nsource scripts/shared.sh\necho "$folder"\n')
+        self.assertEqual(self.lint(str(self.root / "scripts/new")), (0, ""))
+
     def test_python_has_annotations_outside_tests(self):
         self.write("tests/a.py", "def f(a):\n    return a\n")
         self.write("scripts/b", "#!/usr/bin/env python3\ndef f(a):\n    return a\n")

@@ -70,7 +70,7 @@ if(TARGET kafka_cli_parts)
   set_source_files_properties(commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
     PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
   if(WIN32)
-    add_executable(responding_program text/responding_program.cpp)
+    add_executable(responding_program text/responding_program_windows.cpp)
     add_dependencies(unit_cli responding_program)
     target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
   endif()
