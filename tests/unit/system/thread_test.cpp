@@ -48,6 +48,8 @@ TEST_CASE("a thread knows itself, and joining itself detaches it") {
   CHECK_FALSE(one.joinable());
 }
 
+// The thread sanitizer has 768 KiB of thread-local data, which glibc takes from the stack.
+#ifndef __SANITIZE_THREAD__
 TEST_CASE("a thread can use half a MiB of stack, even if the system's default is smaller") {
 #ifdef __GLIBC__
   pthread_attr_t usual;
@@ -71,6 +73,7 @@ TEST_CASE("a thread can use half a MiB of stack, even if the system's default is
   ::pthread_attr_destroy(&as_musl);
 #endif
 }
+#endif
 
 #ifndef _WIN32
 TEST_CASE("signals are blocked on a new thread, but not on the one that started it") {
