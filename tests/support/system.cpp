@@ -86,11 +86,12 @@ class errors_redirected {
 }  // namespace
 
 scoped_variable::scoped_variable(const char* name, const char* value) : name_(name) {
+  if (const char* const before = std::getenv(name)) before_ = before;
   require(set_variable(name, value), "setenv");
 }
 
 scoped_variable::~scoped_variable() {
-  set_variable(name_.c_str(), nullptr);
+  set_variable(name_.c_str(), before_ ? before_->c_str() : nullptr);
 }
 
 std::size_t open_descriptors() {

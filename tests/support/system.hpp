@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace kafka::test {
@@ -33,6 +34,7 @@ class scoped_variable {
 
  private:
   std::string name_;
+  std::optional<std::string> before_;
 };
 
 /// The number of open file descriptors, or of handles on Windows. Only the lowest 16,384 are counted. The system

@@ -46,6 +46,10 @@ TEST_CASE("the profile directory is under ~/.config unless XDG_CONFIG_HOME overr
     CHECK(profile_folder() == elsewhere + "/kafka-cli");
   }
   const variable relative("XDG_CONFIG_HOME", "not/absolute");
+  {
+    const variable other(home_variable, "/other");
+    CHECK(profile_folder() == "/other/.config/kafka-cli");
+  }
   CHECK(profile_folder() == "/h/.config/kafka-cli");
   const variable homeless(home_variable, "");
   CHECK(profile_folder().empty());
