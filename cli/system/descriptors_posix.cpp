@@ -20,20 +20,21 @@ bool is_transient(int code) {
 
 /// Waits until one of the descriptors is readable; `stop` may be -1. Returns false and sets errno if that fails.
 bool wait_for_input(int descriptor, int stop, bool& is_stopped) {
-  ::pollfd ready[2] = {{descriptor, POLLIN, 0}, {stop, POLLIN, 0}};
-  if (::poll(ready, 2, -1) < 0) return false;
-  is_stopped = (ready[1].revents & POLLIN) != 0;
 #ifdef __APPLE__
-  // On macOS, poll rejects devices such as /dev/tty.
-  if ((ready[0].revents & POLLNVAL) != 0 && stop >= 0 && std::max(descriptor, stop) < FD_SETSIZE) {
+  // On macOS, poll rejects devices such as /dev/tty, and does not report the end of a named pipe.
+  if (const int highest = std::max(descriptor, stop); highest < FD_SETSIZE) {
     ::fd_set readable;
     FD_ZERO(&readable);
     FD_SET(descriptor, &readable);
-    FD_SET(stop, &readable);
-    if (::select(std::max(descriptor, stop) + 1, &readable, nullptr, nullptr, nullptr) < 0) return false;
-    is_stopped = FD_ISSET(stop, &readable) != 0;
+    if (stop >= 0) FD_SET(stop, &readable);
+    if (::select(highest + 1, &readable, nullptr, nullptr, nullptr) < 0) return false;
+    is_stopped = stop >= 0 && FD_ISSET(stop, &readable) != 0;
+    return true;
   }
 #endif
+  ::pollfd ready[2] = {{descriptor, POLLIN, 0}, {stop, POLLIN, 0}};
+  if (::poll(ready, 2, -1) < 0) return false;
+  is_stopped = (ready[1].revents & POLLIN) != 0;
   return true;
 }
 

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/sizes.hpp"
 #include "fake/log/log_cleaner.hpp"
 #include "fake/log/records.hpp"
 #include "fake/login.hpp"
@@ -216,7 +217,7 @@ std::int64_t cluster_state::append(topic_state& topic, partition_state& partitio
 void cluster_state::after_append(const topic_state& topic, partition_state& partition, instant now) {
   if (!partition.replication_held) partition.log.set_high_watermark(partition.log.end_offset());
   if (topic.settings.retention_bytes >= 0 && topic.settings.deleted) {
-    partition.log.keep_bytes(static_cast<std::size_t>(topic.settings.retention_bytes));
+    partition.log.keep_bytes(size_limit(topic.settings.retention_bytes));
     partition.transactions.delete_before(partition.log.start_offset());
   }
   if (topic.settings.compacted) compact_if_due(topic, partition, now);

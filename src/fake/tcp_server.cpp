@@ -48,8 +48,9 @@ instant read_clocks() {
           std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now())};
 }
 
+/// Boost converts the code, because MinGW's std::system_category does not match Winsock's errors with std::errc.
 [[noreturn]] void refuse(const error_code& why, const tcp::endpoint& endpoint) {
-  throw std::system_error(why.value(), std::system_category(),
+  throw std::system_error(std::error_code(why),
                           "fake cluster: " + endpoint.address().to_string() + ":" + std::to_string(endpoint.port()));
 }
 
@@ -199,7 +200,7 @@ tcp_server::impl::impl(const fake_cluster_options& options, std::shared_ptr<cons
   }
   error_code failure;
   const auto address = asio::ip::make_address(options.host, failure);
-  if (failure) throw std::system_error(failure.value(), std::system_category(), "fake cluster: host " + options.host);
+  if (failure) throw std::system_error(std::error_code(failure), "fake cluster: host " + options.host);
   for (auto& node : cluster_.state().nodes()) {
     const int port = options.port == 0 ? 0 : options.port + node.id - 1;
     listeners_.emplace_back(context_, node.id, tcp::endpoint(address, static_cast<std::uint16_t>(port)));
@@ -273,7 +274,12 @@ void tcp_server::impl::read_when_ready(const session_pointer& client) {
   client->reading = true;
   client->socket.async_wait(server_socket::wait_read, [this, client](const error_code& stopped) {
     client->reading = false;
-    if (!stopped && !client->closing) read(client);
+    if (client->closing || stopped == asio::error::operation_aborted) return;
+    if (!stopped) return read(client);
+    // On Windows, a reset fails the wait instead of making the socket readable.
+    cluster_.disconnect(client->id);
+    forget(client);
+    run_actions();
   });
 }
 

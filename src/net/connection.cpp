@@ -247,6 +247,7 @@ void connection::wait_for_room() {
 void connection::on_write_failure(const boost::system::error_code& failure) {
   write_failure_ = failure;
   if (failure == asio::error::connection_reset || failure == asio::error::broken_pipe) return;
+  if (failure == asio::error::connection_aborted) return;  // how Windows reports a write to a peer that has closed
   session_.lost(failure, time());
 }
 

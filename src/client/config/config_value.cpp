@@ -9,6 +9,7 @@
 #include "base/error_parts.hpp"
 #include "base/iso_duration.hpp"
 #include "base/pem.hpp"
+#include "base/sizes.hpp"
 #include "client/config/config_table.hpp"
 #include "system/number.hpp"
 
@@ -69,6 +70,8 @@ Value from_number(std::int64_t number, std::int64_t unit) noexcept {
     return std::chrono::milliseconds(number * unit);
   } else if constexpr (std::is_same_v<Value, std::optional<std::int32_t>>) {
     return number == config_unset ? Value{} : Value{static_cast<std::int32_t>(number)};
+  } else if constexpr (std::is_same_v<Value, std::size_t>) {
+    return size_limit(number);
   } else {
     return static_cast<Value>(number);
   }

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -36,7 +37,8 @@ class fetch_budget {
   /// strand.
   [[nodiscard]] bool exhausted() noexcept {
     const bool widens = ran_out_.load(std::memory_order_relaxed) && ran_out_.exchange(false);
-    if (widens) window_.store(std::min(limit_, 2 * window_.load()));
+    if (widens)
+      window_.store(static_cast<std::size_t>(std::min<std::uint64_t>(limit_, std::uint64_t{2} * window_.load())));
     const std::size_t window = window_.load();
     const std::size_t now = used_.load();
     if (now >= window) {

@@ -27,8 +27,8 @@ class record_budget {
     if (used_.fetch_sub(bytes * one_byte + count) % one_byte == count || wants_room_) notify();
   }
   [[nodiscard]] bool wait_until_empty(steady_time end);
-  [[nodiscard]] std::size_t count() const noexcept { return used_ % one_byte; }
-  [[nodiscard]] std::size_t bytes() const noexcept { return used_ / one_byte; }
+  [[nodiscard]] std::size_t count() const noexcept { return static_cast<std::size_t>(used_ % one_byte); }
+  [[nodiscard]] std::size_t bytes() const noexcept { return static_cast<std::size_t>(used_ / one_byte); }
 
  private:
   [[nodiscard]] bool try_take(std::size_t bytes) noexcept {
@@ -41,8 +41,8 @@ class record_budget {
   [[nodiscard]] bool await(std::size_t bytes);
   void notify() noexcept;
 
-  const std::size_t count_max_;
-  const std::size_t bytes_max_;
+  const std::uint64_t count_max_;
+  const std::uint64_t bytes_max_;
   /// Records and bytes are one number, so that one atomic operation changes both: up to 2^27 records and 128 GiB.
   static constexpr std::uint64_t one_byte = std::uint64_t{1} << 27U;
   std::atomic<std::uint64_t> used_{0};

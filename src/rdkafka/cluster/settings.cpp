@@ -8,6 +8,7 @@
 
 #include <kafka/properties.hpp>
 
+#include "base/sizes.hpp"
 #include "client/config/config_table.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/system/system_log.hpp"
@@ -176,8 +177,7 @@ producer_config producer_settings(rd_kafka_t& client) {
       static_cast<std::size_t>(std::min(texts.number("batch.size"), texts.number("message.max.bytes")));
   // A record_budget is the limit; see produce_rules::has_notes.
   constexpr std::int64_t kept_kbytes_min = 1024;
-  config.buffer_memory =
-      static_cast<std::size_t>(std::max(texts.number("queue.buffering.max.kbytes"), kept_kbytes_min)) * 1024;
+  config.buffer_memory = size_limit(std::max(texts.number("queue.buffering.max.kbytes"), kept_kbytes_min) * 1024);
   config.compression = settings_of(*client.conf, client.topics->defaults()).compression;  // so that it is checked
   return config;
 }

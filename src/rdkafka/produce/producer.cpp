@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/sizes.hpp"
 #include "base/thread_kept.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/base/partitions.hpp"
@@ -87,8 +88,9 @@ producer::producer(rd_kafka_t& client)
       has_callback_(client.conf->on_delivered_message || client.conf->on_delivery),
       is_intercepted_(!client.interceptors.on_send.empty() || !client.interceptors.on_acknowledgement.empty()),
       is_gapless_(client.conf->texts.flag("enable.gapless.guarantee")),
-      budget_(std::make_shared<client::record_budget>(client.conf->texts.number("queue.buffering.max.messages"),
-                                                      client.conf->texts.number("queue.buffering.max.kbytes") * 1024)),
+      budget_(std::make_shared<client::record_budget>(
+          client.conf->texts.number("queue.buffering.max.messages"),
+          size_limit(client.conf->texts.number("queue.buffering.max.kbytes") * 1024))),
       transaction_(client),
       statistics_(client.conf->texts.number("statistics.interval.ms") > 0) {}
 

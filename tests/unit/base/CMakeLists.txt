@@ -10,4 +10,5 @@ kafka_add_test(unit_base SOURCES
   json_object_test.cpp
   name_matcher_test.cpp
   shared_bytes_test.cpp
+  sizes_test.cpp
   url_test.cpp)

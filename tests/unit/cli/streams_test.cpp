@@ -1,11 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 // Reading lines, writing behind a buffer, and progress: what stands between kafka-cli and its terminal.
+#include <fstream>
 #include <thread>
 
+#ifndef _WIN32
+#include <sys/stat.h>
+#endif
+
 #include "cli/session/progress.hpp"
+#include "cli/system/user_files.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/output.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
 #include "support/system.hpp"
 #include "unit/cli/pipes_and_signals.hpp"
 
@@ -63,6 +70,23 @@ TEST_CASE("reading stops when it is told to, though the input goes on, and half 
   CHECK(from.taken() == 6);
   CHECK_FALSE(reader.next());
 }
+
+#ifndef _WIN32
+TEST_CASE("the input from a named pipe ends when its writer closes it") {
+  const kafka::scratch_folder folder;
+  const std::string path = folder.at("pipe");
+  REQUIRE(::mkfifo(path.c_str(), 0600) == 0);
+  std::thread writing([&] { std::ofstream(path) << "one\n"; });
+  const int descriptor = open_for_reading(path);
+  writing.join();
+  const stop_event stop;
+  descriptor_source from(descriptor, &stop, path);
+  line_reader reader(from);
+  CHECK(reader.next() == "one");
+  CHECK_FALSE(reader.next());
+  close_descriptor(descriptor);
+}
+#endif
 
 TEST_CASE("a descriptor that cannot be read is an error that names it") {
   descriptor_source from(-1, nullptr, "orders.txt");

@@ -19,6 +19,7 @@ kafka_add_test(unit_fake SOURCES
   log/producer_state_test.cpp
   sasl_server_test.cpp
   groups/server_assignor_test.cpp
+  tcp_server_test.cpp
   topic_settings_test.cpp
   transaction_coordinator_test.cpp
   handlers/admin_test.cpp
@@ -35,5 +36,6 @@ kafka_add_test(unit_fake SOURCES
   handlers/transaction_tools_test.cpp
   handlers/transactions_test.cpp
   TOGETHER)
-set_source_files_properties(groups/group_offsets_test.cpp sasl_server_test.cpp groups/server_assignor_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(groups/group_offsets_test.cpp sasl_server_test.cpp groups/server_assignor_test.cpp tcp_server_test.cpp
+  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 kafka_trust_strings(unit_fake)

@@ -229,7 +229,17 @@ TEST_CASE("validation finds a member out of range whichever way it was set") {
   CHECK_THAT(client::validate(config).cause(), Catch::Matchers::StartsWith("request.timeout.ms"));
   config = good_producer();
   config.buffer_memory = std::numeric_limits<std::size_t>::max();
-  CHECK_THAT(client::validate(config).cause(), Catch::Matchers::StartsWith("buffer.memory"));
+  if constexpr (sizeof(std::size_t) > 4) {
+    CHECK_THAT(client::validate(config).cause(), Catch::Matchers::StartsWith("buffer.memory"));
+  } else {
+    CHECK_FALSE(client::validate(config));  // the range includes every size
+  }
+}
+
+TEST_CASE("a memory limit above 4 GiB does not wrap around with 32 bits") {
+  producer_config config;
+  REQUIRE_FALSE(set_property(config, "buffer.memory", "4294967297"));
+  CHECK(config.buffer_memory == (sizeof(std::size_t) > 4 ? 4'294'967'297U : 2'147'483'647U));
 }
 
 TEST_CASE("a wait of any length is taken, and bounded by what clocks and the protocol can say") {
