@@ -5,8 +5,12 @@
 #include <share.h>
 #include <windows.h>
 #else
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 #endif
+
+#include <cerrno>
 
 namespace kafka::system {
 
@@ -70,7 +74,20 @@ std::string to_text(const std::filesystem::path& path) {
 }
 
 owned_file open_for_reading(const std::string& path) {
+#ifdef __APPLE__
+  // Here, fopen ignores the mode "e".
+  const int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) return nullptr;
+  owned_file file(::fdopen(descriptor, "rb"));
+  if (!file) {
+    const int failure = errno;
+    ::close(descriptor);
+    errno = failure;
+  }
+  return file;
+#else
   return owned_file(std::fopen(path.c_str(), "rbe"));
+#endif
 }
 
 file_version version_of_file(const std::string& path) {

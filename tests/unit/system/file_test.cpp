@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/file.hpp"
 
+#ifndef _WIN32
+#include <fcntl.h>
+#endif
+
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -31,6 +35,15 @@ struct scratch_directory {
 
   fs::path path = fs::temp_directory_path() / ("kafka-file-test-" + std::to_string(std::random_device()()));
 };
+
+#ifndef _WIN32
+TEST_CASE("a file that is opened for reading is not inherited") {
+  const scratch_directory directory;
+  const owned_file file = open_for_reading(directory.write("key", "secret"));
+  REQUIRE(file);
+  CHECK(::fcntl(fileno(file.get()), F_GETFD) == FD_CLOEXEC);
+}
+#endif
 
 TEST_CASE("a file is read as bytes, and a missing file sets errno") {
   const scratch_directory directory;
