@@ -220,6 +220,24 @@ TEST_CASE("an assigned partition is reported as unknown when its topic stays del
   CHECK(notice->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
 }
 
+TEST_CASE("store, seek and pause accept an unassigned partition of an assigned topic before metadata arrives") {
+  const cluster brokers;
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), -1) == 0);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.offset.store", "false"}});
+  const auto other = list_of({{1, 5}});
+  const auto results = [&] {
+    std::vector<rd_kafka_resp_err_t> out{rd_kafka_offsets_store(client.get(), other.get())};
+    REQUIRE(rd_kafka_seek_partitions(client.get(), other.get(), 30'000) == nullptr);
+    out.push_back(other->elems->err);
+    REQUIRE(rd_kafka_pause_partitions(client.get(), other.get()) == 0);
+    out.push_back(other->elems->err);
+    return out;
+  };
+  CHECK(results() == std::vector(3, RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  CHECK(results() == std::vector{RD_KAFKA_RESP_ERR__STATE, RD_KAFKA_RESP_ERR__STATE, RD_KAFKA_RESP_ERR_NO_ERROR});
+}
+
 TEST_CASE("a failed fetch is retried after the configured backoff") {
   const cluster brokers;
   brokers.fill(1);

@@ -62,6 +62,10 @@ bool assignment::is_known(const topic_partition& where) const {
          (count != partition_counts_.end() && static_cast<std::size_t>(where.partition) < count->second);
 }
 
+bool assignment::accepts(const topic_partition& where) const {
+  return is_known(where) || context_.client.topics->find(where.topic);
+}
+
 assignment::partitions assignment::read(std::optional<consumed_partition::use> only) {
   partitions out;
   for (auto& [where, one] : partitions_) {

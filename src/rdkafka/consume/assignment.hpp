@@ -100,6 +100,9 @@ class assignment {
   [[nodiscard]] consumed_partition* find_read(const topic_partition& where);
   /// Whether the application has named it, or metadata have.
   [[nodiscard]] bool is_known(const topic_partition& where) const;
+  /// Whether a call may name it. As in librdkafka, that holds for any partition of a topic in use, existing or not, so
+  /// the result does not depend on when metadata arrives.
+  [[nodiscard]] bool accepts(const topic_partition& where) const;
   [[nodiscard]] const std::map<topic_partition, consumed_partition>& all() const noexcept { return partitions_; }
   /// Those that are read, or only those of one use.
   [[nodiscard]] partitions read(std::optional<consumed_partition::use> only = {});

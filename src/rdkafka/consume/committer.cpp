@@ -64,7 +64,7 @@ committer::committer(consumer_context& context, assignment& partitions)
 rd_kafka_resp_err_t committer::store(const group_offset& offset) {
   consumed_partition* const of = partitions_.find_read(offset.partition);
   if (!of)
-    return partitions_.is_known(offset.partition) ? RD_KAFKA_RESP_ERR__STATE : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    return partitions_.accepts(offset.partition) ? RD_KAFKA_RESP_ERR__STATE : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
   of->buffer->store({offset.offset, offset.leader_epoch});
   of->commits.stored_metadata = offset.metadata;
   return RD_KAFKA_RESP_ERR_NO_ERROR;

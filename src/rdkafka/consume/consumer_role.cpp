@@ -113,7 +113,7 @@ void consumer_role::seek(rd_kafka_topic_partition_list_t& which) {
     const consumed_partition* const of = partitions_.find_read(where);
     // librdkafka refuses until it has the committed offset. Here, only while no broker can be asked for it.
     const bool has_begun = of && (of->begin != RD_KAFKA_OFFSET_STORED || of->fetched.broker >= 0 || has_connection);
-    one.err = !partitions_.is_known(where)           ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
+    one.err = !partitions_.accepts(where)            ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
               : !has_begun                           ? RD_KAFKA_RESP_ERR__STATE
               : one.offset == RD_KAFKA_OFFSET_STORED ? RD_KAFKA_RESP_ERR__INVALID_ARG
                                                      : RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -127,7 +127,7 @@ void consumer_role::set_paused(rd_kafka_topic_partition_list_t& which, bool paus
   assignment::partitions changed;
   for (rd_kafka_topic_partition_t& one : entries_of(&which)) {
     const topic_partition where = partition_of(one);
-    one.err = partitions_.is_known(where) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+    one.err = partitions_.accepts(where) ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
     if (one.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
     if (consumed_partition& of = partitions_.named(where); of.is_paused != paused) changed.push_back(&of);
   }
