@@ -94,19 +94,21 @@ class class_reader {
   [[nodiscard]] byte_set brackets() {
     const bool is_negated = text_.skip("^");
     byte_set members;
-    std::optional<element> last;  // none at the start and after a range
+    element last;
+    bool can_begin_range = false;  // not at the start, nor after a range
     while (!text_.skip("]")) {
       const element next = take_element();
-      if (next.is_dash && last && !text_.next_is_any_of("]")) {
+      if (next.is_dash && can_begin_range && !text_.next_is_any_of("]")) {
         const element end = take_element();
-        if (!last->single || !end.single || end.is_named || *end.single < *last->single)
+        if (!last.single || !end.single || end.is_named || *end.single < *last.single)
           reject_pattern("invalid character class range");
-        members |= all_where([&](char one) { return one >= *last->single && one <= *end.single; });
-        last.reset();
+        members |= all_where([&](char one) { return one >= *last.single && one <= *end.single; });
+        can_begin_range = false;
       } else {
         members |= next.members;
         if (next.single) members.set(static_cast<unsigned char>(*next.single));
         last = next;
+        can_begin_range = true;
       }
     }
     return is_negated ? ~members : members;
