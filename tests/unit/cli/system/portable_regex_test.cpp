@@ -75,7 +75,7 @@ TEST_CASE("a portable regular expression handles long values and deep nesting") 
   const std::string value(200'000, 'a');
   CHECK_FALSE(portable_regex("(a|aa)*(a*)*b").finds(value));
   CHECK(portable_regex("^(a|b)*$").finds(value));
-  CHECK(portable_regex(std::string(20'000, '(') + "a" + std::string(20'000, ')')).finds("a"));
+  CHECK(portable_regex(std::string(20'000, '(').append("a").append(20'000, ')')).finds("a"));
   CHECK_THROWS_WITH(portable_regex("((a{1000}){1000}){1000}"), "it is too large");
 }
 
