@@ -43,11 +43,16 @@ kafka_example(read_partition EXPECT "0: apple.*1: pear.*2: plum.*again: pear")
 kafka_example(manage_topics EXPECT "orders: created.*not/a/topic: INVALID_TOPIC.*topic: orders.*partition 2 led by node 1.*ends at 0.*retention.ms=86400000.*0 topics left")
 kafka_example(manage_access EXPECT "allow User:billing from . to read topic orders.*read group billing-.*user billing: consumer_byte_rate=1e.07" LIBS asio_kafka::fake)
 kafka_example(coroutine_relay EXPECT "3 records relayed")
-kafka_example(gateway EXPECT "offset 0.*(producer: Success.*1000 replies|1000 replies.*producer: Success)")
+# After shutdown_receive, only Linux still delivers the input that has already arrived.
+set(replies "[1-9][0-9]* replies")
+if(LINUX)
+  set(replies "1000 replies")
+endif()
+kafka_example(gateway EXPECT "offset 0.*(producer: closed.*${replies}|${replies}.*producer: closed)")
 kafka_example(pipelined_gateway SERVICE Gateway)
 kafka_example(async_member EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
 kafka_example(time_limit EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
-kafka_example(any_token EXPECT "words created.*offset 0.*poll: Operation canceled")
+kafka_example(any_token EXPECT "words created.*offset 0.*poll: cancelled")
 kafka_example(test_with_fake_cluster EXPECT "offset 0 after a retry; the log contains value" LIBS asio_kafka::fake)
 
 # Ways to use a topic as a queue.

@@ -38,7 +38,8 @@ int main(int argc, char** argv) try {
         stop.slot(), [&](boost::system::error_code code, const kafka::records&) { over.set_value(code); }));
     asio::steady_timer timer(context, std::chrono::milliseconds(50));
     timer.async_wait([&](boost::system::error_code) { stop.emit(asio::cancellation_type::all); });
-    std::cout << "poll: " << over.get_future().get().message() << '\n';
+    const boost::system::error_code result = over.get_future().get();
+    std::cout << "poll: " << (result == asio::error::operation_aborted ? "cancelled" : result.message()) << '\n';
   }
   work.reset();
   thread.join();

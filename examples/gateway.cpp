@@ -94,7 +94,9 @@ int main(int argc, char** argv) try {
     acceptor.close();
     boost::system::error_code ignored;
     for (tcp::socket& client : clients) client.shutdown(tcp::socket::shutdown_receive, ignored);
-    producer.async_close([](boost::system::error_code code) { std::cout << "producer: " << code.message() << '\n'; });
+    producer.async_close([](boost::system::error_code code) {
+      std::cout << "producer: " << (code ? code.message() : "closed") << '\n';
+    });
   });
   asio::co_spawn(context, try_out(acceptor.local_endpoint()), asio::detached);
   context.run();  // returns when the producer has closed and all replies are written

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/error.hpp>
 
+#include <cerrno>
 #include <cstdlib>
 #include <set>
 #include <sstream>
@@ -43,7 +44,7 @@ TEST_CASE("an error stays one line, whatever a broker says") {
 TEST_CASE("an unknown code of a broker, and a code of somebody else, are told by number") {
   CHECK(error(static_cast<broker_errc>(200)).message() == "UNKNOWN_CODE_200: The broker returned error code 200");
   const error foreign(std::make_error_code(std::errc::connection_refused), "connect");
-  CHECK(foreign.message().find("generic:111: ") == 0);
+  CHECK(foreign.message().find("generic:" + std::to_string(ECONNREFUSED) + ": ") == 0);
   CHECK(foreign.severity() == error_class::fatal);
 }
 
