@@ -98,7 +98,9 @@ TEST_CASE("the timeout of a topic applies to it alone, with and without metadata
   const auto topic = producer.open("u", {{"message.timeout.ms", "100"}});
   REQUIRE(producer.send("patient", 0, "t") == 0);
   REQUIRE(producer.send("hasty", 0, "u") == 0);
-  const auto timed_out = [&] { return std::ranges::find(producer.reports, "hasty", &delivery_report::value); };
+  const auto timed_out = [&] {
+    return std::ranges::find(producer.reports, std::string("hasty"), &delivery_report::value);
+  };
   REQUIRE(producer.polls_until([&] { return timed_out() != producer.reports.end(); }));
   CHECK(timed_out()->code == RD_KAFKA_RESP_ERR__MSG_TIMED_OUT);
   CHECK(timed_out()->latency_us >= 100'000);

@@ -183,7 +183,7 @@ void finish_sharing(verifiable_share_options& options) {
   if (options.pattern.empty()) return;
   if (options.acknowledgement_mode == "auto")
     throw usage_error("--ack-pattern requires --acknowledgement-mode sync or async");
-  if (std::ranges::count(options.pattern, "renew") == std::ssize(options.pattern))
+  if (std::ranges::count(options.pattern, std::string_view("renew")) == std::ssize(options.pattern))
     throw usage_error("--ack-pattern must contain a type other than renew");
 }
 

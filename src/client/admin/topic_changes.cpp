@@ -278,9 +278,7 @@ class partitions_creation : public topic_change {
       auto& topic = request.topics.emplace_back();
       topic.name = wanted.topic;
       topic.count = wanted.count;
-      topic.assignments.reset();
-      if (wanted.replicas.empty()) continue;
-      topic.assignments.emplace();
+      if (wanted.replicas.empty()) topic.assignments.reset();
       for (const auto& replicas : wanted.replicas) topic.assignments->push_back({replicas, {}});
     }
     return {remote(std::move(request))};

@@ -19,7 +19,7 @@ auto* entry_in(Map& all, const Key& key) noexcept {
 
 std::int16_t share_coordinator::version() const noexcept {
   const auto& features = state_.versions().features;
-  const auto found = std::ranges::find(features, "share.version", &broker_feature::name);
+  const auto found = std::ranges::find(features, std::string_view("share.version"), &broker_feature::name);
   return found == features.end() ? std::int16_t{0} : found->finalized;
 }
 

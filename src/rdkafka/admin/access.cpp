@@ -283,7 +283,7 @@ void rd_kafka_DescribeUserScramCredentials(rd_kafka_t* client, const char** user
                                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DESCRIBEUSERSCRAMCREDENTIALS_RESULT, options, queue);
   const std::vector<std::string> names(users, users + count);
-  if (has_duplicates(names) || std::ranges::count(names, "") > 0)
+  if (has_duplicates(names) || std::ranges::count(names, std::string()) > 0)
     return order.refuse("user names must be unique and not empty");
   order.start(admin_calls::describe_scram_users(names), [](const std::vector<kafka::scram_user>& from) {
     std::vector<rd_kafka_UserScramCredentialsDescription_t> out;

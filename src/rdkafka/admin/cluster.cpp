@@ -200,7 +200,7 @@ void rd_kafka_TopicCollection_destroy(rd_kafka_TopicCollection_t* topics) {
 void rd_kafka_DescribeTopics(rd_kafka_t* client, const rd_kafka_TopicCollection_t* topics,
                              const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DESCRIBETOPICS_RESULT, options, queue);
-  if (has_duplicates(topics->names) || std::ranges::count(topics->names, "") > 0)
+  if (has_duplicates(topics->names) || std::ranges::count(topics->names, std::string()) > 0)
     return order.refuse("topic names must be unique and not empty");
   if (topics->names.empty()) return order.finish(std::vector<rd_kafka_TopicDescription_t>());
   kafka::protocol::metadata_request request = kafka::client::metadata_of(topics->names);
