@@ -435,7 +435,9 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
     const std::lock_guard lock(of.mutex_);
     if (!of.open_) return never;
     note_records(*of.open_, now);
-    const steady_time due = of.open_->opened_at + of.settings_->linger + open_time(*of.settings_);
+    // A blocking send promises to return after the delivery timeout, however long the linger time is.
+    const auto linger = of.open_->urgent ? std::chrono::milliseconds(0) : of.settings_->linger;
+    const steady_time due = of.open_->opened_at + linger + open_time(*of.settings_);
     if (now < due) return due;
     old = close_early(of, now);
   }

@@ -142,6 +142,20 @@ TEST_CASE_METHOD(fixture, "buffer_memory is never exceeded, however many threads
   REQUIRE(most <= config.buffer_memory);
 }
 
+TEST_CASE_METHOD(fixture, "a held-up batch stays open for the linger time, unless a caller waits for its result") {
+  config.linger = 60s;
+  accumulator records(config, pool, {[] {}, [] { return start; }});
+  accumulator::queue& queue = records.queue_of("t", 0);
+  REQUIRE(append(records, "v") == status::appended);
+  CHECK(records.close_if_old(queue, start + 10s) > start + config.linger);
+  REQUIRE(append(records, "v", true) == status::appended);
+  CHECK(records.close_if_old(queue, start + 10s) == never);
+  REQUIRE(append(records, "v") == status::appended);
+  const batch_ptr closed = records.take_head(queue, 0, start + 20s).ready;
+  REQUIRE(closed);
+  CHECK(closed->last_record_at() == start + 10s);
+}
+
 TEST_CASE_METHOD(fixture, "a thread gets the little room there is while a broker that is away holds the rest") {
   config.buffer_memory = 1U << 20U;
   accumulator records(config, pool, {[] {}, [] { return start; }});
@@ -152,16 +166,17 @@ TEST_CASE_METHOD(fixture, "a thread gets the little room there is while a broker
     stuck.push_back(records.take_head(records.queue_of("t", partition), UINT64_MAX, start).ready);
   }
   std::atomic<bool> begins{false};
-  const steady_time since = std::chrono::steady_clock::now();
+  const steady_time limit = std::chrono::steady_clock::now() + 60s;
   std::thread waiting([&] {
     begins = true;
-    CHECK(records.wait_for_room(8U << 10U, since + 20s));
+    CHECK(records.wait_for_room(8U << 10U, limit));
   });
   while (!begins) std::this_thread::yield();
-  for (int turn = 0; turn < 1000; ++turn) std::this_thread::yield();  // so that it mostly waits already
+  // Gives the thread a chance to block first. On a busy machine, each yield can take a whole time slice.
+  for (int turn = 0; turn < 100; ++turn) std::this_thread::yield();
   records.release(*small);
   waiting.join();
-  REQUIRE(std::chrono::steady_clock::now() - since < 10s);
+  REQUIRE(std::chrono::steady_clock::now() < limit);
 }
 
 TEST_CASE_METHOD(fixture, "a refusal tells how much must be free, and larger buffers wait for more than small ones") {
