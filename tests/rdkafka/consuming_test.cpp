@@ -89,6 +89,12 @@ TEST_CASE("a pattern subscription includes a new topic as soon as the applicatio
   REQUIRE(comes_to_read(1));
   brokers.fill(1);
   REQUIRE(next_message(client.get())->offset == 0);
+  if (GENERATE(false, true)) {  // naming a partition does not make it an existing one
+    const owned<rd_kafka_topic_t> in_use(rd_kafka_topic_new(client.get(), "two", nullptr));
+    const auto early = list_of({{1, 0}}, "two");
+    REQUIRE(rd_kafka_resume_partitions(client.get(), early.get()) == 0);
+    REQUIRE(early->elems->err == 0);
+  }
   REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "two", 2, 1) == 0);
   const struct rd_kafka_metadata* found = nullptr;
   REQUIRE(rd_kafka_metadata(client.get(), 1, nullptr, &found, 30'000) == 0);

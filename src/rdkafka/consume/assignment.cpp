@@ -58,7 +58,8 @@ consumed_partition* assignment::find_read(const topic_partition& where) {
 
 bool assignment::is_known(const topic_partition& where) const {
   const auto count = partition_counts_.find(where.topic);
-  return partitions_.contains(where) ||
+  const auto named = partitions_.find(where);
+  return (named != partitions_.end() && named->second.is_read()) ||
          (count != partition_counts_.end() && static_cast<std::size_t>(where.partition) < count->second);
 }
 

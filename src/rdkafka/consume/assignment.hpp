@@ -98,7 +98,7 @@ class assignment {
   [[nodiscard]] consumed_partition* find(const topic_partition& where);
   /// Null unless it is read.
   [[nodiscard]] consumed_partition* find_read(const topic_partition& where);
-  /// Whether the application has named it, or metadata have.
+  /// Whether it is being read, or metadata have listed it.
   [[nodiscard]] bool is_known(const topic_partition& where) const;
   /// Whether a call may name it. As in librdkafka, that holds for any partition of a topic in use, existing or not, so
   /// the result does not depend on when metadata arrives.
