@@ -13,8 +13,8 @@
 namespace kafka::cli {
 
 /// Receives SIGINT, SIGTERM and SIGHUP (unless `nohup` ignores it), and ignores SIGPIPE. On Windows, Ctrl-C counts as
-/// SIGINT, Ctrl-Break and a shutdown as SIGTERM, and closing the console as SIGHUP. Construct it before any other
-/// thread starts, and on the thread that writes the output. Only one may exist at a time.
+/// SIGINT, Ctrl-Break as SIGTERM, and closing the console as SIGHUP. Construct it before any other thread
+/// starts, and on the thread that writes the output. Only one may exist at a time.
 class signal_listener {
  public:
   static constexpr int timed_out = 0;
