@@ -37,8 +37,6 @@ struct field_facts {
   bool never_flexible = false;
   bool initialiser_is_the_default = true;  // whether a fresh message holds the declared default
   bool tag_is_announced = true;            // whether the struct of a tagged field declares has_tagged_fields
-
-  friend bool operator==(const field_facts&, const field_facts&) = default;
 };
 
 /// The visitor that lists the fields of a message, those of nested structs after the field that holds them.
