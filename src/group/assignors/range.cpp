@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <utility>
 #include <vector>
@@ -105,8 +106,14 @@ class range_assignment {
 
   /// Topics with the same members and the same number of partitions.
   [[nodiscard]] std::vector<std::vector<topic_shares*>> co_partitioned() {
-    std::map<std::pair<std::size_t, std::vector<member_number>>, std::vector<topic_shares*>> sets;
-    for (topic_shares& topic : topics_) sets[{topic.partitions(), topic.members()}].push_back(&topic);
+    // Not the vectors' own order: on big-endian systems, libstdc++ before 12.4 compares only part of their bytes.
+    const auto is_before = [](const topic_shares* a, const topic_shares* b) {
+      if (a->partitions() != b->partitions()) return a->partitions() < b->partitions();
+      return std::lexicographical_compare(a->members().begin(), a->members().end(), b->members().begin(),
+                                          b->members().end(), std::less<>());
+    };
+    std::map<const topic_shares*, std::vector<topic_shares*>, decltype(is_before)> sets(is_before);
+    for (topic_shares& topic : topics_) sets[&topic].push_back(&topic);
     std::vector<std::vector<topic_shares*>> out;
     out.reserve(sets.size());
     for (auto& [key, topics] : sets) out.push_back(std::move(topics));
