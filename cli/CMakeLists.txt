@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 find_package(CLI11 REQUIRED)
 
-# Everything but main, so that the tests can link it. It sees public headers only.
+# Everything but main, so that the tests can link it. It sees public headers only, except for name_filter.
 add_library(kafka_cli_parts STATIC)
 # The sources that handle single records, and those that include Boost.JSON, so that its headers are read once.
 kafka_sources(kafka_cli_parts GROUP records
@@ -29,7 +29,6 @@ kafka_sources(kafka_cli_parts GROUP records
   text/lag_filter.cpp
   text/line_reader.cpp
   text/moment.cpp
-  text/name_filter.cpp
   text/notice.cpp
   text/offsets_file.cpp
   text/offsets_json.cpp
@@ -106,7 +105,13 @@ kafka_sources(kafka_cli_parts GROUP commands
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)
+# It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
+kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
+if(BUILD_SHARED_LIBS)
+  kafka_sources(kafka_cli_parts GROUP names ../src/base/name_matcher.cpp ../src/base/pattern_program.cpp)
+endif()
 kafka_compile_together(kafka_cli_parts)
+target_include_directories(kafka_cli_parts PRIVATE "${PROJECT_SOURCE_DIR}/src")
 target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_cli_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)

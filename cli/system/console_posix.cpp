@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include <fcntl.h>
-#include <pthread.h>
 #include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
@@ -26,22 +25,10 @@ void keep_standard_places() {
   }
 }
 
-/// musl gives a thread 128 KiB of stack, which is too little for std::regex and a long topic name.
-void enlarge_thread_stacks() {
-#if defined(__linux__) && !defined(__GLIBC__)
-  ::pthread_attr_t attributes;
-  ::pthread_attr_init(&attributes);
-  ::pthread_attr_setstacksize(&attributes, 2U << 20U);
-  ::pthread_setattr_default_np(&attributes);
-  ::pthread_attr_destroy(&attributes);
-#endif
-}
-
 }  // namespace
 
 std::vector<std::string> start_process(int argc, char** argv) {
   keep_standard_places();
-  enlarge_thread_stacks();
   return {argv + (argc > 0 ? 1 : 0), argv + argc};
 }
 

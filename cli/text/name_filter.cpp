@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/name_filter.hpp"
 
-#include <regex>
+#include <stdexcept>
 
+#include "base/name_matcher.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -10,9 +11,8 @@ namespace kafka::cli {
 name_filter::name_filter(const char* option, const std::optional<std::string>& pattern) {
   if (!pattern) return;
   try {
-    matches_ = [compiled = std::regex(*pattern, std::regex::ECMAScript | std::regex::optimize)](
-                   const std::string& name) { return std::regex_match(name, compiled); };
-  } catch (const std::regex_error&) {
+    matches_ = name_matcher(*pattern);
+  } catch (const std::runtime_error&) {
     throw usage_error(std::string(option) + ": \"" + *pattern + "\" is not a valid regular expression");
   }
 }

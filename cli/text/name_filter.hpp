@@ -4,10 +4,11 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace kafka::cli {
 
-/// A regular expression for whole names, from --filter or --pattern.
+/// A regular expression for whole names, from --filter or --pattern. It matches as the consumer's patterns do.
 class name_filter {
  public:
   /// Without a pattern every name passes. Throws usage_error.
@@ -16,7 +17,7 @@ class name_filter {
   [[nodiscard]] bool passes(const std::string& name) const { return !matches_ || matches_(name); }
 
  private:
-  std::function<bool(const std::string&)> matches_;
+  std::function<bool(std::string_view)> matches_;
 };
 
 }  // namespace kafka::cli

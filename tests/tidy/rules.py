@@ -84,6 +84,7 @@ _LAW = (
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
+    (r"cli/text/name_filter", dict(ours=("base",), boost=(), system=())),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
     (r"examples/", dict(ours=(), boost=None, system=())),

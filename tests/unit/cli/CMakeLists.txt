@@ -44,6 +44,7 @@ if(TARGET kafka_cli_parts)
       text/json_text_test.cpp
       text/lag_filter_test.cpp
       text/moment_test.cpp
+      text/name_filter_test.cpp
       text/offsets_file_test.cpp
       options_test.cpp
       session/outage_test.cpp
