@@ -9,6 +9,7 @@ namespace kafka::bench {
 
 /// Parses the command line. If it returns an exit code, the benchmark must end with it: help or an error was printed.
 inline std::optional<int> parse(CLI::App& app, int argc, char** argv) {
+  app.allow_windows_style_options(false);
   try {
     app.parse(argc, argv);
     return std::nullopt;

@@ -105,6 +105,7 @@ class command_line {
 
 command_line::command_line() {
   app_.formatter(std::make_shared<help_format>());  // the commands inherit it
+  app_.allow_windows_style_options(false);          // names and values may begin with a slash
   app_.require_subcommand(1);
   app_.fallthrough();
   app_.footer(program_examples);

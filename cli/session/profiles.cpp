@@ -21,14 +21,18 @@ std::string listed(const std::vector<std::string>& names) {
   return text;
 }
 
+std::string joined(const std::string& folder, const std::string& name) {
+  return text_of_path(path_of_text(folder) / path_of_text(name));
+}
+
 }  // namespace
 
 std::string profile_folder() {
   // The specification of this variable says that a relative path is to be ignored.
   const char* const configured = std::getenv("XDG_CONFIG_HOME");
-  if (configured && path_of_text(configured).is_absolute()) return std::string(configured) + "/kafka-cli";
+  if (configured && path_of_text(configured).is_absolute()) return joined(configured, "kafka-cli");
   const char* const home = std::getenv(home_variable);
-  return home && *home != '\0' ? std::string(home) + "/.config/kafka-cli" : std::string();
+  return home && *home != '\0' ? joined(joined(home, ".config"), "kafka-cli") : std::string();
 }
 
 std::vector<std::string> profile_names() {
@@ -54,7 +58,7 @@ std::string existing_profile(const std::string& name) {
     throw usage_error("profile \"" + name + "\": a profile name must not be a path or start with a dot; " +
                       "use --command-config to read a file by its path");
   }
-  std::string path = folder + "/" + name + std::string(profile_ending);
+  std::string path = joined(folder, name + std::string(profile_ending));
   std::error_code failure;
   if (std::filesystem::exists(path_of_text(path), failure) || failure) return path;
   const std::vector<std::string> names = profile_names();

@@ -17,6 +17,7 @@ namespace kafka::system {
 #ifdef _WIN32
 
 bool starts_with_drive(std::string_view path) noexcept {
+  if (path.starts_with(R"(\\?\)")) path.remove_prefix(4);
   if (path.size() < 3 || path[1] != ':' || (path[2] != '/' && path[2] != '\\')) return false;
   return (path[0] >= 'A' && path[0] <= 'Z') || (path[0] >= 'a' && path[0] <= 'z');
 }

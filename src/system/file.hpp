@@ -18,7 +18,7 @@ inline constexpr const char* home_variable = "USERPROFILE";
 inline constexpr const char* home_variable = "HOME";
 #endif
 
-/// Whether the path begins with a drive, as `C:/secrets` does. Only on Windows.
+/// Whether the path begins with a drive, as `C:/secrets` and `\\?\C:\secrets` do. Only on Windows.
 [[nodiscard]] bool starts_with_drive(std::string_view path) noexcept;
 
 [[nodiscard]] std::filesystem::path to_path(const std::string& text);

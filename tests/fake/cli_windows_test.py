@@ -132,6 +132,26 @@ class Windows(unittest.TestCase):
         self.assertIn(TEXT, output_of("profile list"))
         self.assertIn("must not be a path", self.run_cli("profile", "show", "a\\b", code=2)[1])
 
+    def test_a_path_in_the_profile_folder_has_only_backslashes(self):
+        self.assertIn("\\.config\\kafka-cli\\missing.properties", self.run_cli("profile", "show", "missing", code=2)[1])
+
+    def test_an_argument_that_begins_with_a_slash_is_not_an_option(self):
+        self.run_cli("produce", self.topic, "-v", "one")
+        self.assertNotEqual(self.start("topics", "delete", self.topic, "/yes", stdin=subprocess.DEVNULL).wait(TIMEOUT), 0)
+        self.assertEqual(self.run_cli("consume", self.topic, "-e", "-g", "/team/billing")[0], b"one\n")
+        self.assertEqual(self.run_cli("groups", "lag", "/team/billing", "-s")[0], b"/team/billing\t0\n")
+
+    def test_a_pattern_with_nested_groups_matches_the_longest_topic_name(self):
+        name = "a" * 249
+        self.run_cli("produce", name, "-v", "one")
+        self.assertEqual(self.run_cli("consume", "--pattern", "(" * 40 + "a" + ")" * 40 + "*", "-e")[0], b"one\n")
+
+    def test_a_file_reference_may_have_the_prefix_for_long_paths(self):
+        (self.folder / "values").write_text(f"brokers={self.brokers}\n")
+        location = ("\\\\?\\" + windows_path(self.folder / "values")).replace("\\", "\\\\")
+        (self.folder / "client.properties").write_text(f"bootstrap.servers=${{file:{location}:brokers}}\n")
+        self.run_cli("topics", "create", self.topic, "-F", "client.properties")
+
     def test_standard_streams_are_binary(self):
         data = b"a\x1ab\rc\x00\xff\n\x1a\nlast\n"
         self.run_cli("produce", self.topic, data=data)

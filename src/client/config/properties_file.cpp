@@ -191,7 +191,8 @@ error parse_properties(std::string_view from, std::vector<property>& properties)
     }
     property parsed{.key = {}, .value = {}, .line = first};
     if (!parse_line(line, parsed))
-      return error(client_errc::invalid_config, "line " + std::to_string(first) + ": invalid \\u escape");
+      return error(client_errc::invalid_config,
+                   "line " + std::to_string(first) + ": invalid \\u escape; write \\\\ for a backslash");
     properties.push_back(std::move(parsed));
   }
   return {};

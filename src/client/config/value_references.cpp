@@ -152,7 +152,8 @@ error value_references::read(provider from, std::string_view location, std::stri
     text += value;
     return {};
   }
-  const std::size_t colon = std::min(location.find(':', system::starts_with_drive(location) ? 2 : 0), location.size());
+  const std::size_t after_drive = system::starts_with_drive(location) ? location.find(':') + 1 : 0;
+  const std::size_t colon = std::min(location.find(':', after_drive), location.size());
   std::string path(location.substr(0, colon));
   const std::string_view below = location.substr(std::min(colon + 1, location.size()));
   if (from == provider::file && colon < location.size()) return append_property(path, below, texts_, text);

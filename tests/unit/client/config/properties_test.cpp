@@ -62,7 +62,7 @@ TEST_CASE("a broken unicode escape is an error that names its line") {
     CAPTURE(bad);
     const error failure = parse_properties(std::string("x=1\n\ny=") + bad, properties);
     CHECK(failure == client_errc::invalid_config);
-    CHECK(failure.cause() == "line 3: invalid \\u escape");
+    CHECK(failure.cause() == R"(line 3: invalid \u escape; write \\ for a backslash)");
     CHECK(properties == std::vector<property>{{"x", "1", 1}});
   }
 }
