@@ -38,13 +38,13 @@ void make_topic(const std::string& brokers, context& work) {
       "created topic " + std::string(topic) + " with " + std::to_string(partitions) + " partitions, 3 replicas each");
 }
 
-void produce_all(const std::string& brokers, std::uint64_t count, demo_records& records, context& work) {
+void produce_all(const std::string& brokers, std::size_t count, demo_records& records, context& work) {
   producer to(producer_config{.bootstrap_servers = brokers});
   const interrupts::guard closing(work.interrupted, [&to] { to.close(0ms); });
   delivery_count delivered;
   work_done done{.records_total = count};
   progress_meter meter(true);
-  for (std::uint64_t number = 0; number < count; ++number) {
+  for (std::size_t number = 0; number < count; ++number) {
     const std::string key = demo_records::key_of(number);
     const std::string value = demo_records::value_of(number);
     to.send({.topic = topic, .key = bytes_view(key), .value = bytes_view(value)},
@@ -88,8 +88,9 @@ void run_demo(const demo_options& options, context& work) {
   const std::string brokers = cluster.bootstrap_servers();
   say(work, "started a fake cluster of 3 nodes in this process: " + brokers);
   make_topic(brokers, work);
-  demo_records records(options.records, partitions);
-  produce_all(brokers, options.records, records, work);
+  const auto count = static_cast<std::size_t>(options.records);
+  demo_records records(count, partitions);
+  produce_all(brokers, count, records, work);
   if (work.interrupted) return;
   consume_all(brokers, options.records, records, work);
   if (work.interrupted) return;

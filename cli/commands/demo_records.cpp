@@ -12,10 +12,10 @@ constexpr std::uint64_t customers = 1000;
 constexpr std::string_view value_begin = "order ";
 
 /// The inverse of value_of; `none` for any other text.
-std::uint64_t number_of(std::string_view value, std::uint64_t none) {
+std::size_t number_of(std::string_view value, std::size_t none) {
   if (!value.starts_with(value_begin)) return none;
   value.remove_prefix(value_begin.size());
-  std::uint64_t number = none;
+  std::size_t number = none;
   const auto [end, failure] = std::from_chars(value.data(), value.data() + value.size(), number);
   return failure == std::errc{} ? number : none;
 }
@@ -27,25 +27,25 @@ std::string place_of(const shown_record& record) {
 
 }  // namespace
 
-demo_records::demo_records(std::uint64_t count, std::int32_t partitions)
+demo_records::demo_records(std::size_t count, std::int32_t partitions)
     : partitions_(partitions),
       sent_(count),
       came_back_(count),
       last_number_(static_cast<std::size_t>(partitions), -1) {}
 
-std::string demo_records::key_of(std::uint64_t number) {
+std::string demo_records::key_of(std::size_t number) {
   // Spreads the keys, so that the records of one customer are not adjacent.
-  return "customer-" + std::to_string(number * 7919 % customers);
+  return "customer-" + std::to_string(std::uint64_t{number} * 7919 % customers);
 }
 
-std::string demo_records::value_of(std::uint64_t number) {
+std::string demo_records::value_of(std::size_t number) {
   return std::string(value_begin) + std::to_string(number) + ": three apples, a pear and a note that nobody will read";
 }
 
 void demo_records::check(const shown_record& record) {
   ++seen_;
   if (!problem_.empty()) return;
-  const std::uint64_t number = number_of(record.value.view(), sent_.size());
+  const std::size_t number = number_of(record.value.view(), sent_.size());
   if (number >= sent_.size()) {
     problem_ = place_of(record) + " is a record that was never sent";
     return;
@@ -55,7 +55,7 @@ void demo_records::check(const shown_record& record) {
   if (problem_.empty()) last_number_[static_cast<std::size_t>(record.partition)] = static_cast<std::int64_t>(number);
 }
 
-std::string demo_records::problem_of(std::uint64_t number, const shown_record& record) const {
+std::string demo_records::problem_of(std::size_t number, const shown_record& record) const {
   const std::string what = "record " + std::to_string(number) + " (" + place_of(record) + ") ";
   if (came_back_[number]) return what + "came back twice";
   if (record.value != bytes_view(value_of(number))) return what + "has a different value from the one sent";
@@ -70,7 +70,7 @@ std::string demo_records::problem_of(std::uint64_t number, const shown_record& r
 }
 
 void demo_records::check_complete() {
-  for (std::uint64_t number = 0; number < sent_.size() && problem_.empty(); ++number) {
+  for (std::size_t number = 0; number < sent_.size() && problem_.empty(); ++number) {
     if (!came_back_[number]) problem_ = "record " + std::to_string(number) + " did not come back";
   }
 }

@@ -16,13 +16,13 @@ namespace kafka::cli {
 /// partition.
 class demo_records {
  public:
-  demo_records(std::uint64_t count, std::int32_t partitions);
+  demo_records(std::size_t count, std::int32_t partitions);
 
-  [[nodiscard]] static std::string key_of(std::uint64_t number);
-  [[nodiscard]] static std::string value_of(std::uint64_t number);
+  [[nodiscard]] static std::string key_of(std::size_t number);
+  [[nodiscard]] static std::string value_of(std::size_t number);
 
   /// Stores what the producer reported for record `number`. Calls for different numbers may run in parallel.
-  void set_delivery(std::uint64_t number, const delivery& sent) { sent_[number] = sent; }
+  void set_delivery(std::size_t number, const delivery& sent) { sent_[number] = sent; }
   /// Checks a consumed record.
   void check(const shown_record& record);
 
@@ -33,7 +33,7 @@ class demo_records {
   void check_complete();
 
  private:
-  [[nodiscard]] std::string problem_of(std::uint64_t number, const shown_record& record) const;
+  [[nodiscard]] std::string problem_of(std::size_t number, const shown_record& record) const;
 
   std::int32_t partitions_;
   std::vector<delivery> sent_;

@@ -96,7 +96,7 @@ void consume_for_share_group(const consume_options& options, context& work) {
   const interrupts::guard ending(work.interrupted, [&] { from.wakeup(); });
   from.subscribe(options.topics);
   for (std::uint64_t left = options.count.value_or(UINT64_MAX); left > 0 && !work.interrupted;) {
-    from.set_poll_records_max(std::min<std::uint64_t>(left, config.poll_records_max));
+    from.set_poll_records_max(static_cast<std::size_t>(std::min<std::uint64_t>(left, config.poll_records_max)));
     error problem;
     const acquired_records found = from.poll(share_poll_patience, problem);
     if (problem) get_over_problem(problem, options, admin);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 
 #include "system/compiler.hpp"
@@ -21,6 +22,8 @@ class random_source {
   }
   /// Uniform in [0, bound); 0 for bound 0.
   constexpr std::uint64_t below(std::uint64_t bound) noexcept { return system::multiply_high(next(), bound); }
+  /// The same for an index or a size.
+  constexpr std::size_t size_below(std::size_t bound) noexcept { return static_cast<std::size_t>(below(bound)); }
   /// Uniform in [0, 1).
   constexpr double unit() noexcept { return static_cast<double>(next() >> 11U) * 0x1.0p-53; }
 

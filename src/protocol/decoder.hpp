@@ -89,7 +89,7 @@ class decoder {
       value = std::move(made);
     } else {
       const std::int64_t length = length_of<T>(flexible);
-      if (length >= 0) return contents(value.emplace(), static_cast<std::uint64_t>(length), flexible);
+      if (length >= 0) return contents(value.emplace(), static_cast<std::size_t>(length), flexible);
       if (!nullable) input_.fail("null where null is not allowed");
       value.reset();
     }
@@ -111,11 +111,12 @@ class decoder {
     } else {
       const std::int64_t length = length_of<T>(flexible);
       if (length < 0) return input_.fail("null where null is not allowed");
-      contents(value, static_cast<std::uint64_t>(length), flexible);
+      contents(value, static_cast<std::size_t>(length), flexible);
     }
   }
 
   /// A length or count, still unchecked, or a negative number for null. In 64 bits, so that nothing wraps.
+  /// A length always fits in std::size_t.
   template <class T>
   std::int64_t length_of(bool flexible) {
     if (flexible) return std::int64_t{input_.unsigned_varint()} - 1;
@@ -123,21 +124,20 @@ class decoder {
                                           : std::int64_t{input_.integer<std::int32_t>()};
   }
 
-  void contents(std::string& value, std::uint64_t length, bool) {
+  void contents(std::string& value, std::size_t length, bool) {
     if (length > INT16_MAX) return input_.fail("string is too long", client_errc::limit_exceeded);
     const auto bytes = input_.take(length);
     value.assign(reinterpret_cast<const char*>(bytes.data()), bytes.size());
   }
 
-  void contents(shared_bytes& value, std::uint64_t length, bool) { value = input_.take_shared(length); }
+  void contents(shared_bytes& value, std::size_t length, bool) { value = input_.take_shared(length); }
 
   template <wire_array Array>
-  void contents(Array& values, std::uint64_t count, bool flexible) {
+  void contents(Array& values, std::size_t count, bool flexible) {
     using T = typename Array::value_type;
     if (count == 0 || !admits_array(count, sizeof(T), smallest_size<T>, flexible)) return;
-    values.reserve(std::min<std::uint64_t>(count, 1024));
-    for (std::uint64_t index = 0; index < count && input_.ok(); ++index)
-      required_value(values.emplace_back(), flexible);
+    values.reserve(std::min<std::size_t>(count, 1024));
+    for (std::size_t index = 0; index < count && input_.ok(); ++index) required_value(values.emplace_back(), flexible);
   }
 
   using size_finder = std::size_t (*)(std::int16_t version, bool flexible);

@@ -77,7 +77,7 @@ TEST_CASE("records sent as a span are told batch by batch, with offsets, numbers
   std::vector<std::string> values;
   std::vector<message> records;
   for (std::uint64_t index = 0; index < 5000; ++index) values.push_back(std::to_string(index));
-  for (std::uint64_t index = 0; index < 5000; ++index) {
+  for (std::size_t index = 0; index < 5000; ++index) {
     message& one = records.emplace_back();
     one.topic = "t";
     one.key = values[index];

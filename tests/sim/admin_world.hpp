@@ -291,7 +291,7 @@ class admin_world : public cluster_fixture {
         &admin_world::ask_configs,        &admin_world::change_configs,
         &admin_world::ask_producers,      &admin_world::fence,
         &admin_world::ask_disks};
-    (this->*calls[below(calls.size())])();
+    (this->*calls[static_cast<std::size_t>(below(calls.size()))])();
   }
 
   void ask_offsets() {

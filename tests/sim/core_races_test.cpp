@@ -54,7 +54,7 @@ class world : public consumer_fixture {
         cluster.drop_connections(1 + static_cast<std::int32_t>(random_.below(3)));
         return client.nudge();
       case 9:
-        cluster.state().nodes()[random_.below(3)].sessions.clear();
+        cluster.state().nodes()[random_.size_below(3)].sessions.clear();
         return;
       case 10:
         return disturb();
@@ -105,7 +105,7 @@ class world : public consumer_fixture {
     static constexpr broker_errc codes[] = {broker_errc::not_leader_or_follower, broker_errc::fenced_leader_epoch,
                                             broker_errc::unknown_topic_id, broker_errc::request_timed_out};
     const api_key key = keys[random_.below(3)];
-    const auto times = 1 + random_.below(3);
+    const auto times = 1 + random_.size_below(3);
     const fake_verdict late{fake_verdict::kind::apply_then_delay, {}, std::chrono::milliseconds(random_.below(2000))};
     const fake_verdict failed{fake_verdict::kind::fail, codes[random_.below(4)], {}};
     const fake_verdict chosen = random_.below(2) == 0 ? late : failed;

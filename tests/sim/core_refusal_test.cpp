@@ -208,7 +208,7 @@ TEST_CASE("records that a broker refuses fail alone, and the others of their bat
     REQUIRE(self.records.append(self.records.queue_of("t", 0), {&record, 1}, 1000, nullptr, false).count == 1);
   };
   const lines names = numbered(10);
-  for (std::uint64_t index = 0; index < 10; ++index) append(names[index], index % 3 != 1, index);
+  for (std::size_t index = 0; index < 10; ++index) append(names[index], index % 3 != 1, index);
   self.client.post(event::tick{});
   REQUIRE(self.run_until_completed(2));
   const auto& refused = self.done[0].failure ? self.done[0] : self.done[1];

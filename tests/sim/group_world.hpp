@@ -407,7 +407,7 @@ class group_world : public cluster_fixture {
   }
   /// Its user, in the middle of what he polled.
   void commit_some(simulated_member& one) {
-    if (!stopped_until.contains(one.name())) one.commit_some(1 + below(3));
+    if (!stopped_until.contains(one.name())) one.commit_some(1 + static_cast<std::size_t>(below(3)));
   }
   void move_coordinator() {
     const auto to = static_cast<std::int32_t>(1 + below(node_count));

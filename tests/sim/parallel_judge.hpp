@@ -77,7 +77,7 @@ class parallel_judge {
     return out;
   }
   [[nodiscard]] std::size_t repeated() const noexcept { return repeated_; }
-  [[nodiscard]] std::size_t all() const noexcept { return last_number_; }
+  [[nodiscard]] std::size_t all() const noexcept { return static_cast<std::size_t>(last_number_); }
   [[nodiscard]] const std::string& verdict() const noexcept { return verdict_; }
 
  private:

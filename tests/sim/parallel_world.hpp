@@ -393,7 +393,7 @@ class parallel_world : public cluster_fixture {
                           {"group.consumer.heartbeat.interval.ms", "500"}};
     return out;
   }
-  [[nodiscard]] std::size_t pick() { return random_.below(members_.size()); }
+  [[nodiscard]] std::size_t pick() { return random_.size_below(members_.size()); }
   void add_member() {
     if (members_.size() >= 4) return;
     consumer_config config;

@@ -27,7 +27,7 @@ struct fate {
 struct producer_plan {
   explicit producer_plan(std::uint64_t seed) : random(seed) {
     config.linger = std::chrono::milliseconds(random.below(20));
-    config.batch_bytes_max = 200 + random.below(1500);
+    config.batch_bytes_max = 200 + random.size_below(1500);
     config.in_flight_max = 1 + static_cast<std::int32_t>(random.below(5));
     config.delivery_timeout = std::chrono::milliseconds(3000 + random.below(60'000));
     config.connection.request_timeout = std::chrono::milliseconds(500 + random.below(4000));
@@ -125,7 +125,8 @@ class producer_world : public producer_fixture {
     const auto where = static_cast<std::int32_t>(below(partitions));
     for (std::uint64_t count = below(12); count > 0; --count) {
       auto& mine = sent[static_cast<std::size_t>(where)];
-      std::string value = std::to_string(where) + ":" + std::to_string(mine.size()) + std::string(below(60), '.');
+      std::string value = std::to_string(where) + ":" + std::to_string(mine.size()) +
+                          std::string(static_cast<std::size_t>(below(60)), '.');
       if (send("t", value, where, below(20) == 0) != client::accumulator::append_status::appended) return;
       fates[value].partition = where;
       mine.push_back(std::move(value));

@@ -22,7 +22,7 @@ struct reader_plan {
     config.offset_reset = random.below(2) == 0 ? offset_reset::latest : offset_reset::earliest;
     config.partition_fetch_bytes_max = 1 + static_cast<std::int32_t>(random.below(3000));
     config.fetch_bytes_max = 1 + static_cast<std::int32_t>(random.below(6000));
-    config.prefetch_bytes_max = 1 + random.below(20'000);
+    config.prefetch_bytes_max = 1 + random.size_below(20'000);
     config.connection.request_timeout = std::chrono::milliseconds(800 + random.below(3000));
     fetches_by_name = random.below(4) == 0;
     refusals = random.below(2) == 0 ? 0 : random.below(20);
@@ -192,7 +192,8 @@ class reader_world : public consumer_fixture {
     protocol::record_batch_writer writer(pool);
     std::vector<std::string> values;
     for (std::uint64_t count = 1 + below(6); count > 0; --count) {
-      values.push_back(std::to_string(index) + ":" + std::to_string(++written_) + std::string(below(60), '.'));
+      values.push_back(std::to_string(index) + ":" + std::to_string(++written_) +
+                       std::string(static_cast<std::size_t>(below(60)), '.'));
       REQUIRE(writer.append(1000, nullptr, values.back()));
     }
     protocol::record_batch_seal seal;

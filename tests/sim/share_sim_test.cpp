@@ -76,7 +76,7 @@ class share_run : share_world {
     workers_.emplace_back(static_cast<share_world&>(*this),
                           consumer_config{.connection = {.request_timeout = 3s},
                                           .max_poll_interval = below(3) == 0 ? 2s : 60s,
-                                          .poll_records_max = 1 + random_.below(20),
+                                          .poll_records_max = 1 + random_.size_below(20),
                                           .exact_records = below(2) == 0,
                                           .share_retry_backoff = retry_delay,
                                           .share_retry_backoff_max = retry_delay,

@@ -20,7 +20,7 @@ producer_config settings(random_source& random) {
   out.transactional_id = "mover";
   out.transaction_timeout = std::chrono::minutes(15);
   out.linger = std::chrono::milliseconds(random.below(10));
-  out.batch_bytes_max = 200 + random.below(600);
+  out.batch_bytes_max = 200 + random.size_below(600);
   out.in_flight_max = 1 + static_cast<std::int32_t>(random.below(5));
   out.delivery_timeout = std::chrono::milliseconds(2000 + random.below(60'000));
   out.connection.request_timeout = std::chrono::milliseconds(300 + random.below(3000));
@@ -90,7 +90,8 @@ class transaction_world : public producer_fixture {
     std::vector<std::pair<std::int32_t, std::string>> values;
     for (std::uint64_t count = below(15); count > 0; --count) {
       const auto where = static_cast<std::int32_t>(below(partitions));
-      values.emplace_back(where, std::to_string(round) + "." + std::to_string(count) + std::string(below(80), '.'));
+      values.emplace_back(where, std::to_string(round) + "." + std::to_string(count) +
+                                     std::string(static_cast<std::size_t>(below(80)), '.'));
       send("t", values.back().second, where);
       if (below(100) < disturbances) disturb();
       if (below(3) == 0) client.run_for(std::chrono::milliseconds(below(100)));

@@ -97,7 +97,7 @@ std::int32_t admin_requests::choose(const running& call, const broker_directory&
   // A broker that answers in vain may be ill, or cut off from the others: every second attempt goes to any of them.
   const std::vector<std::int32_t> known = call.pauses % 2 == 0 ? std::vector<std::int32_t>() : brokers.known();
   if (known.empty()) return any_node;
-  const std::int32_t next = known[random_.below(known.size())];
+  const std::int32_t next = known[random_.size_below(known.size())];
   return brokers.why_unreachable(next) ? any_node : next;
 }
 

@@ -49,6 +49,10 @@ std::uint64_t partition_chooser::draw(std::uint64_t bound) noexcept {
   return random_source(random_.fetch_add(0x9E3779B97F4A7C15U, std::memory_order_relaxed)).below(bound);
 }
 
+std::int32_t partition_chooser::any_of(const std::vector<std::int32_t>& partitions) noexcept {
+  return partitions[static_cast<std::size_t>(draw(partitions.size()))];
+}
+
 bool partition_chooser::stays() {
   if (!clock_) return false;
   const steady_time::rep now = clock_().time_since_epoch().count();
@@ -61,10 +65,10 @@ bool partition_chooser::stays() {
 }
 
 std::int32_t partition_chooser::pick() {
-  if (!adaptive_ || !backlog_) return near_[draw(near_.size())];
+  if (!adaptive_ || !backlog_) return any_of(near_);
   std::uint32_t longest = 0;
   for (const std::int32_t partition : near_) longest = std::max(longest, backlog_(partition));
-  if (longest == 0) return near_[draw(near_.size())];
+  if (longest == 0) return any_of(near_);
   // A partition's weight is one plus the difference between the longest backlog and its own. Backlogs change while they
   // are read; that can only make the choice a little less even.
   std::uint64_t total = 0;
@@ -132,7 +136,7 @@ std::int32_t partition_chooser::choose_one(const message& record) {
     case partitioning::round_robin:
       return available_[turn_.fetch_add(1, std::memory_order_relaxed) % available_.size()];
     case partitioning::random:
-      return available_[draw(available_.size())];
+      return any_of(available_);
     case partitioning::uniform:
     case partitioning::manual:
       break;

@@ -133,11 +133,11 @@ TEST_CASE("damaged requests never break the cluster") {
   REQUIRE(requests.size() > 60);
   std::size_t answered = 0;
   for (int round = 0; round < 20'000; ++round) {
-    auto bytes = requests[random.below(requests.size())];
+    auto bytes = requests[random.size_below(requests.size())];
     const std::uint64_t changes = 1 + random.below(4);
     for (std::uint64_t change = 0; change < changes; ++change) {
       // Never the size: a frame that is not complete would only wait.
-      bytes[4 + random.below(bytes.size() - 4)] = static_cast<std::byte>(random.next());
+      bytes[4 + random.size_below(bytes.size() - 4)] = static_cast<std::byte>(random.next());
     }
     const auto client = cluster.connect();
     cluster.send_bytes(client, bytes);
@@ -156,7 +156,7 @@ TEST_CASE("random bytes never break the cluster") {
   script cluster;
   random_source random(1);
   for (int round = 0; round < 5'000; ++round) {
-    std::vector<std::byte> bytes(random.below(200) + 8);
+    std::vector<std::byte> bytes(random.size_below(200) + 8);
     for (auto& byte : bytes) byte = static_cast<std::byte>(random.next());
     // A plausible size and, half of the time, a plausible key and version.
     const std::size_t size = bytes.size() - 4;

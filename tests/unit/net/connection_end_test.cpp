@@ -151,7 +151,7 @@ TEST_CASE("a port that hangs up on ApiVersions is explained, and version 0 is tr
     if (request.version == 0) return answer_politely(one, request);
     one.reset();
   };
-  for (net::connection_id id = 1; id <= 3; ++id) {
+  for (std::size_t id = 1; id <= 3; ++id) {
     with.open(id);
     with.run_until_reported(id);
   }

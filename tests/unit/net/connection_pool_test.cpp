@@ -44,7 +44,7 @@ TEST_CASE("a thousand requests sent in one step are answered in their order") {
   with.open_and_wait(1);
   for (net::request_id id = 0; id < 1000; ++id) with.send(1, fetch(id, "request " + std::to_string(id)));
   with.run_until_reported(1001);
-  for (net::request_id id = 0; id < 1000; ++id) {
+  for (std::size_t id = 0; id < 1000; ++id) {
     CHECK(with.reported[id + 1] == "response " + std::to_string(id));
     CHECK(with.bodies[id].text() == "answer to request " + std::to_string(id));
   }
@@ -192,7 +192,7 @@ TEST_CASE("a host may have an idle timeout of its own") {
 
 TEST_CASE("the next address is tried when the first refuses, and remembered") {
   loopback with(resolving_to({test::other_loopback_address, "not an address", "127.0.0.1"}));
-  for (net::connection_id id = 1; id <= 2; ++id) {
+  for (std::size_t id = 1; id <= 2; ++id) {
     with.open(id, "broker.test");
     with.run_until_reported(id);
     CHECK(with.reported.back() == "ready " + std::to_string(id));

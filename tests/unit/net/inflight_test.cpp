@@ -191,7 +191,7 @@ TEST_CASE("in steady state a request costs no allocation in the bookkeeping") {
   };
   const auto make = [] {
     std::vector<net::request> batch;
-    for (net::request_id id = 0; id < 20; ++id) batch.push_back(fetch(id, std::string(id * 40, 'x')));
+    for (std::size_t id = 0; id < 20; ++id) batch.push_back(fetch(id, std::string(id * 40, 'x')));
     batch.push_back(produce_unacknowledged(20));
     return batch;
   };

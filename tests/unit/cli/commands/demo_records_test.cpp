@@ -19,7 +19,7 @@ struct returned {
   std::string value;
   cli::shown_record shown;
 
-  returned(std::uint64_t number, std::int64_t offset)
+  returned(std::size_t number, std::int64_t offset)
       : key(demo_records::key_of(number)), value(demo_records::value_of(number)) {
     shown.topic = "demo";
     shown.partition = murmur2_partition(bytes_view(key), partitions);
@@ -32,9 +32,9 @@ struct returned {
 };
 
 /// Records that were all acknowledged at the offset of their own number.
-demo_records sent(std::uint64_t count) {
+demo_records sent(std::size_t count) {
   demo_records records(count, partitions);
-  for (std::uint64_t number = 0; number < count; ++number) {
+  for (std::size_t number = 0; number < count; ++number) {
     const returned each(number, static_cast<std::int64_t>(number));
     records.set_delivery(number, {.partition = each.shown.partition, .offset = each.shown.offset, .timestamp = 0});
   }
@@ -50,7 +50,7 @@ std::string problem_of(demo_records records, const cli::shown_record& record) {
 
 TEST_CASE("records that come back as they were sent are no problem") {
   demo_records records = sent(100);
-  for (std::uint64_t number = 0; number < 100; ++number)
+  for (std::size_t number = 0; number < 100; ++number)
     records.check(returned(number, static_cast<std::int64_t>(number)).shown);
   records.check_complete();
   CHECK(records.problem().empty());

@@ -245,7 +245,7 @@ TEST_CASE("keys keep their order and only processed records count as processed, 
           hands.back().push_back(more);
         }
       } else if (what < 95 && !hands.empty()) {
-        const std::size_t index = random.below(hands.size());
+        const std::size_t index = random.size_below(hands.size());
         std::vector<key_schedule::ticket>& hand = hands[index];
         if (random.below(5) == 0) {
           const auto begun = static_cast<std::ptrdiff_t>(random.below(hand.size()));

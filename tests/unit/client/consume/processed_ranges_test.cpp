@@ -102,9 +102,9 @@ TEST_CASE("unrelated commit metadata is never parsed as stored progress") {
   random_source random(1);
   for (int round = 0; round < 20'000; ++round) {
     std::string text = good;
-    text[random.below(text.size())] = static_cast<char>(random.next());
+    text[random.size_below(text.size())] = static_cast<char>(random.next());
     if (text != good) REQUIRE_FALSE(read_handled(text, somewhere));
-    text.resize(random.below(text.size()));
+    text.resize(random.size_below(text.size()));
     REQUIRE_FALSE(read_handled(text, somewhere));
     std::string bytes;
     for (std::uint64_t left = random.below(40); left > 0; --left) bytes += static_cast<char>(random.next());

@@ -215,7 +215,7 @@ TEST_CASE_METHOD(fixture, "halves of halves of a random batch hold all of its re
   random_source random(3);
   lines values;
   for (int index = 0; index < 257; ++index)
-    values.push_back(std::to_string(index) + std::string(random.below(90), '.'));
+    values.push_back(std::to_string(index) + std::string(random.size_below(90), '.'));
   std::vector<batch_ptr> parts{test::batch_of(pool, values)};
   while (parts.size() < 257) {
     std::vector<batch_ptr> smaller;

@@ -140,7 +140,7 @@ TEST_CASE("whatever members claim, sticky assignments are legal, complete and ev
         member.generation = claims.generation;
         member.user_data = used->user_data(claims);
         if (member.user_data && !member.user_data->empty() && random.below(3) == 0)
-          (*member.user_data)[random.below(member.user_data->size())] = static_cast<char>(random.next());
+          (*member.user_data)[random.size_below(member.user_data->size())] = static_cast<char>(random.next());
       }
       CAPTURE(name);
       const group_assignment given = used->assign(group.topics, group.members);

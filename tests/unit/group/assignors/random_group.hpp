@@ -28,7 +28,7 @@ struct group_shape {
 /// A group of members that never owned anything; the same for the same `random`.
 inline random_group make_group(random_source& random, const group_shape& shape) {
   static const std::vector<std::string> racks{"north", "south", "west"};
-  const auto pick_rack = [&random] { return racks[random.below(racks.size())]; };
+  const auto pick_rack = [&random] { return racks[random.size_below(racks.size())]; };
   random_group out;
   for (std::uint64_t topic = 1 + random.below(shape.topics_max); topic > 0; --topic) {
     assignor_topic& made = out.topics["topic-" + std::to_string(topic)];

@@ -186,14 +186,14 @@ TEST_CASE("damaged input never gives more than the limit and never reads past it
     for (int round = 0; round < 3000; ++round) {
       std::string damaged = packed;
       for (std::uint64_t flips = 1 + random.below(3); flips != 0; --flips)
-        damaged[random.below(damaged.size())] ^= static_cast<char>(1U << random.below(8));
+        damaged[random.size_below(damaged.size())] ^= static_cast<char>(1U << random.below(8));
       const outcome result = decompressed(codec, damaged, 10000);
       CHECK(result.text.size() <= 10000);
       if (result.failure) ++refused;
     }
     CHECK(refused > 100);
     for (int round = 0; round < 1000; ++round)
-      CHECK(decompressed(codec, noise(random.below(200), random.next()), 10000).text.size() <= 10000);
+      CHECK(decompressed(codec, noise(random.size_below(200), random.next()), 10000).text.size() <= 10000);
   }
 }
 

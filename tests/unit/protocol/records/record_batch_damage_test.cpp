@@ -87,7 +87,7 @@ TEST_CASE("a golden set with flipped bits gives typed errors or other records, n
     for (int round = 0; round < 200; ++round) {
       std::string damaged = set;
       for (std::uint64_t flips = 1 + random.below(4); flips != 0; --flips)
-        damaged[random.below(damaged.size())] ^= static_cast<char>(1U << random.below(8));
+        damaged[random.size_below(damaged.size())] ^= static_cast<char>(1U << random.below(8));
       failures += read_all(damaged).failures;
     }
   }
@@ -105,7 +105,7 @@ TEST_CASE("damage that a right CRC covers is found by the format's own rules") {
     for (int round = 0; round < 200; ++round) {
       std::string damaged = set.substr(0, first.size());
       for (std::uint64_t flips = 1 + random.below(3); flips != 0; --flips)
-        damaged[batch_crc_begin + random.below(damaged.size() - batch_crc_begin)] ^=
+        damaged[batch_crc_begin + random.size_below(damaged.size() - batch_crc_begin)] ^=
             static_cast<char>(1U << random.below(8));
       const std::span<std::byte> bytes = std::as_writable_bytes(std::span(damaged));
       record_batch_header header = read_batch_header(bytes);
@@ -122,7 +122,7 @@ TEST_CASE("damage that a right CRC covers is found by the format's own rules") {
 TEST_CASE("noise is no record set") {
   random_source random(13);
   for (int round = 0; round < 20000; ++round) {
-    std::string noise(random.below(200), '\0');
+    std::string noise(random.size_below(200), '\0');
     for (char& letter : noise) letter = static_cast<char>(random.below(256));
     // Often a plausible frame, so that what is inside is looked at too.
     if (noise.size() > 20 && round % 2 == 0) {

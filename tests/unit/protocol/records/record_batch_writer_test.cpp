@@ -102,7 +102,7 @@ TEST_CASE("a batch never exceeds its limit, and refuses without a change") {
     record_batch_writer writer(pool, {.bytes_max = limit, .capacity = 64});
     bool refused = false;
     for (int round = 0; round < 3000; ++round) {
-      const std::string value(random.below(limit / 8), 'v');
+      const std::string value(random.size_below(limit / 8), 'v');
       const std::size_t before = writer.size();
       const std::int32_t count = writer.record_count();
       const std::size_t bound = record_batch_writer::record_bytes_max("key", value.size(), {});

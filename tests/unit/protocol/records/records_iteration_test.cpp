@@ -22,11 +22,11 @@ client::record_chunk random_chunk(random_source& random, buffer_pool& pool, std:
   const std::string text(sizes.back(), 'x');
   const std::vector<header> headers{{"a", "1"}, {"b", nullptr}};
   const auto any_bytes = [&](std::size_t choices) {
-    const std::size_t size = sizes.at(random.below(choices));
+    const std::size_t size = sizes.at(random.size_below(choices));
     return random.below(5) == 0 ? bytes_view() : bytes_view(std::string_view(text).substr(0, size));
   };
   record_batch_writer writer(pool, {.bytes_max = std::size_t{64} << 20U});
-  const std::size_t count = random.below(200);
+  const std::size_t count = random.size_below(200);
   for (std::size_t index = 0; index <= count; ++index) {
     const auto timestamp =
         static_cast<timestamp_ms>(random.below(random.below(2) == 0 ? 100 : std::uint64_t{1} << 40U));
