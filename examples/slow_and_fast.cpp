@@ -2,6 +2,7 @@
 // Keeps slow and fast work in separate partitions, so that a video that takes a minute does not delay a picture that
 // takes a second. The producer chooses the partition by the type of work, and each type has its own workers.
 #include <atomic>
+#include <future>
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
@@ -39,20 +40,20 @@ int main(int argc, char** argv) try {
   std::stop_source stop;
   std::atomic<int> videos = 0;
   std::atomic<int> pictures = 0;
-  std::atomic<bool> pictures_done = false;
+  std::promise<void> last_picture;
+  const std::future<void> pictures_done = last_picture.get_future();
   int videos_before = -1;
   std::thread slow([&] {
     work(brokers, slow_partition, stop.get_token(), [&](const kafka::record_view&) {
-      pictures_done.wait(false);  // simulates a video that takes longer than all pictures
+      pictures_done.wait();  // simulates a video that takes longer than all pictures
       if (++videos == 10) stop.request_stop();
     });
   });
   std::thread fast([&] {
     work(brokers, fast_partition, stop.get_token(), [&](const kafka::record_view&) {
-      if (++pictures < 90) return;
+      if (++pictures != 90) return;
       videos_before = videos;
-      pictures_done = true;
-      pictures_done.notify_all();
+      last_picture.set_value();
     });
   });
   slow.join();
