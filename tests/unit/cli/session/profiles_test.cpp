@@ -43,14 +43,14 @@ TEST_CASE("the profile directory is under ~/.config unless XDG_CONFIG_HOME overr
   {
     const std::string elsewhere = kafka::test::on_windows ? "C:/elsewhere" : "/elsewhere";
     const variable moved("XDG_CONFIG_HOME", elsewhere.c_str());
-    CHECK(profile_folder() == elsewhere + "/kafka-cli");
+    CHECK(path_of_text(profile_folder()) == elsewhere + "/kafka-cli");
   }
   const variable relative("XDG_CONFIG_HOME", "not/absolute");
   {
     const variable other(home_variable, "/other");
-    CHECK(profile_folder() == "/other/.config/kafka-cli");
+    CHECK(path_of_text(profile_folder()) == "/other/.config/kafka-cli");
   }
-  CHECK(profile_folder() == "/h/.config/kafka-cli");
+  CHECK(path_of_text(profile_folder()) == "/h/.config/kafka-cli");
   const variable homeless(home_variable, "");
   CHECK(profile_folder().empty());
   CHECK(profile_names().empty());
@@ -61,7 +61,7 @@ TEST_CASE("a profile that does not exist is refused with the names of those that
   const profile_files files;
   const variable moved("XDG_CONFIG_HOME", files.home());
   CHECK(profile_names() == std::vector<std::string>{"one", "two"});
-  CHECK(existing_profile("one") == (files.folder() / "one.properties").generic_string());
+  CHECK(path_of_text(existing_profile("one")) == files.folder() / "one.properties");
   CHECK_THROWS_WITH(existing_profile("tow"), Contains("tow") && Contains("available profiles: one, two"));
   for (const char* name : {"../one", "/etc/passwd", ".hidden", ""})
     CHECK_THROWS_AS(existing_profile(name), usage_error);
