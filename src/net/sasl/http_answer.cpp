@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstdint>
 #include <system_error>
 #include <utility>
 
@@ -28,9 +29,12 @@ std::string_view without_padding(std::string_view text) noexcept {
   return text;
 }
 
-/// Parses all of `text` as a number in `base`; false if it is anything else.
+/// Parses all of `text` as a number in `base`; false if it is anything else. A number that has 64 bits but does not
+/// fit in `out` gives the largest size, so that 32-bit systems apply the same limits.
 bool read_size(std::string_view text, int base, std::size_t& out) noexcept {
-  const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), out, base);
+  std::uint64_t number = 0;
+  const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  out = static_cast<std::size_t>(std::min<std::uint64_t>(number, SIZE_MAX));
   return problem == std::errc() && stop == text.data() + text.size();
 }
 
