@@ -18,6 +18,10 @@ endif()
 if(MINGW)
   # Otherwise the order of includes decides between POSIX and Windows threads, separately in each source.
   list(APPEND KAFKA_PUBLIC_DEFINITIONS BOOST_ASIO_HAS_PTHREADS=1)
+  # The default semaphore can miss a release there, and then the destructor of std::stop_callback waits forever.
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 13)
+    list(APPEND KAFKA_PUBLIC_DEFINITIONS _GLIBCXX_USE_POSIX_SEMAPHORE=1)
+  endif()
 endif()
 
 # Before version 20, libc++ declares std::stop_token only on request.

@@ -10,6 +10,7 @@
 #include <cstddef>
 #include <future>
 #include <memory>
+#include <stop_token>
 #include <thread>
 #include <utility>
 
@@ -107,6 +108,25 @@ TEST_CASE("an object that a thread keeps is destroyed when the thread ends, whoe
   std::thread(use_twice).join();
   CHECK(counted::destroyed == 2);
   CHECK(counted::made == 2);
+}
+
+// The consumer loops end in this way. With an unsuitable semaphore in the standard library, this test hangs.
+TEST_CASE("a stop callback can be destroyed while another thread runs it") {
+  constexpr int rounds = 200;
+  int finished = 0;
+  for (int round = 0; round < rounds; ++round) {
+    std::stop_source stop;
+    std::atomic<bool> is_running = false;
+    thread stopping;
+    const std::stop_callback callback(stop.get_token(), [&] {
+      is_running = true;
+      for (int turn = 0; turn < round % 16; ++turn) std::this_thread::yield();
+      ++finished;
+    });
+    stopping = thread([&] { stop.request_stop(); });
+    while (!is_running) std::this_thread::yield();
+  }
+  CHECK(finished == rounds);
 }
 
 }  // namespace
