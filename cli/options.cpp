@@ -51,6 +51,14 @@ constexpr const char* property_doc =
     "Set a client property, such as -X acks=1, overriding the configuration file. Do not pass passwords "
     "this way, because other users of this machine can see the command line.";
 
+constexpr const char* address_map_doc =
+    "Connect to a broker at another address than it advertises, as ADVERTISED=REACHABLE, such as "
+    "kafka:9092=localhost:19092 (repeatable). Sets broker.address.map.";
+
+constexpr const char* socks5_doc =
+    "Connect to brokers through the SOCKS5 proxy at this host:port, such as that of ssh -D. The proxy resolves "
+    "their names. Sets socks5.proxy.";
+
 constexpr const char* timeout_doc =
     "How long to wait for brokers, in seconds or with a unit, such as 500ms or 2m (default: 10). Without "
     "this option, produce and consume keep waiting during an outage. With it, they exit when an outage "
@@ -114,6 +122,12 @@ command_line::command_line() {
   app_.add_option("-X", cluster_.properties, property_doc)->allow_extra_args(false)->expected(1)->take_all();
   CLI::Option* file = app_.add_option("-F,--command-config,--config-file", cluster_.properties_file, config_file_doc);
   app_.add_option("-c,--profile", cluster_.profile, profile_doc)->excludes(file);
+  app_.add_option("--address-map", cluster_.address_map, address_map_doc)
+      ->allow_extra_args(false)
+      ->expected(1)
+      ->take_all();
+  app_.add_option_function<std::string>(
+      "--socks5", [this](const std::string& proxy) { cluster_.socks5_proxy = proxy; }, socks5_doc);
   app_.add_option("--timeout", timeout_, timeout_doc);
   app_.add_flag("-q,--quiet", quiet_, "Suppress progress, summaries and notices");
   app_.add_option("--log", cluster_.log_level, "Print client log messages of this level and above to standard error")

@@ -58,6 +58,8 @@ void take_cluster(complete_options& options) {
     if (is_one_of(servers, options.words[at])) options.cluster.brokers = options.words[at + 1];
     if (is_one_of(files, options.words[at])) options.cluster.properties_file = options.words[at + 1];
     if (is_one_of(profiles, options.words[at])) options.cluster.profile = options.words[at + 1];
+    if (options.words[at] == "--address-map") options.cluster.address_map.push_back(options.words[at + 1]);
+    if (options.words[at] == "--socks5") options.cluster.socks5_proxy = options.words[at + 1];
   }
   // Somebody waits at a prompt.
   if (!options.cluster.timeout_given) options.cluster.timeout = std::chrono::seconds(2);

@@ -113,6 +113,8 @@ void declare_doctor(command_set& program) {
       "The command connects to each bootstrap server, then to each address that the brokers advertise. It "
       "checks DNS, TCP, TLS, authentication and metadata, and changes nothing in the cluster. It does not "
       "retry rejected credentials, because that could lock the account.\n"
+      "If a bootstrap server is reachable but the advertised addresses are not, it suggests a value for "
+      "--address-map.\n"
       "The exit code is 0 if a client would work and 1 otherwise. --timeout limits the total time of the checks.\n");
   doctor.add("-t,--topic", options->topic, "Also check that this topic can be read and written");
   doctor.add("-g,--group", options->group,

@@ -74,6 +74,13 @@ void limit_waits(const cluster_options& options, connection_config& config) {
   config.security.login_read_timeout = std::min(config.security.login_read_timeout, part);
 }
 
+void apply_routes(const cluster_options& options, connection_config& config) {
+  if (options.socks5_proxy) config.socks5_proxy = *options.socks5_proxy;
+  if (!options.address_map.empty()) config.address_map.clear();
+  for (const std::string& each : options.address_map)
+    config.address_map += (config.address_map.empty() ? "" : ",") + each;
+}
+
 /// The caller holds the lock of the texts.
 void warn_once(const cluster_options& options, const std::string& text) {
   if (options.texts->warnings.insert(text).second) notice("kafka-cli: warning: " + text);
@@ -100,6 +107,7 @@ Config make(const cluster_options& options, Config config) {
   if (!options.brokers.empty()) config.bootstrap_servers = options.brokers;
   if (config.bootstrap_servers.empty()) config.bootstrap_servers = options.default_brokers;
   if (config.bootstrap_servers.empty()) config.bootstrap_servers = "127.0.0.1:9092";
+  apply_routes(options, config.connection);
   override_with(options, config);
   if constexpr (std::is_same_v<Config, producer_config>) {
     // The producer's own warning is shown only if its log is.

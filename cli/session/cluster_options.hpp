@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -45,6 +46,10 @@ struct cluster_options {
   std::string default_profile = {};
   /// Shared by all copies, so that a run reads each file once: a pipe is empty the second time.
   std::shared_ptr<texts_read> texts = std::make_shared<texts_read>();
+  /// Entries of broker.address.map. If there are any, they replace those of the properties file.
+  std::vector<std::string> address_map = {};
+  /// Replaces socks5.proxy of the properties file; an empty text turns the proxy off.
+  std::optional<std::string> socks5_proxy = {};
 };
 
 /// Adds the port 9092 to each `host` and `[v6]` without one.

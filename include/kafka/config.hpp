@@ -84,6 +84,16 @@ struct connection_config {
   /// interactive applications. 0: each call waits until its own timeout.
   std::chrono::milliseconds bootstrap_connect_timeout = std::chrono::milliseconds(0);
   kafka::address_family address_family = kafka::address_family::any;
+  /// For brokers that are not reachable at their advertised addresses: comma-separated `ADVERTISED=REACHABLE`, such as
+  /// `kafka:9092=localhost:19092`. Each side is `host:port` or `host`. Also applies to bootstrap servers. TLS and SASL
+  /// still use the advertised name. See docs/tunnels.md.
+  std::string address_map = {};
+  /// The `host:port` of a SOCKS5 proxy for all connections to brokers. The proxy resolves their names, and
+  /// connect_timeout includes its handshake. Token requests do not use it. Empty: no proxy.
+  std::string socks5_proxy = {};
+  /// The credentials for socks5_proxy, if it requires them. SOCKS5 sends them unencrypted.
+  std::string socks5_username = {};
+  secret socks5_password = {};
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,

@@ -7,6 +7,7 @@ kafka_sources(asio_kafka_fast GROUP bytes
 # cluster would link a second copy.
 kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
 kafka_sources(asio_kafka_cold GROUP settings
+  address_map.cpp
   base64.cpp
   iso_duration.cpp
   json_object.cpp

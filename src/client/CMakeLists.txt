@@ -121,6 +121,7 @@ kafka_sources(asio_kafka_cold GROUP settings
   config/properties_file.cpp
   config/property_names.cpp
   config/quarkus_layout.cpp
+  config/route_settings.cpp
   config/security_rows.cpp
   config/spring_layout.cpp
   config/spring_values.cpp
@@ -128,6 +129,7 @@ kafka_sources(asio_kafka_cold GROUP settings
 kafka_sources(asio_kafka_cold GROUP drivers
   diagnosis/diagnose.cpp
   diagnosis/diagnosis.cpp
+  diagnosis/route_advice.cpp
   engine/admin_engine.cpp
   facade/admin.cpp
   facade/async_admin.cpp

@@ -6,9 +6,12 @@ kafka_sources(asio_kafka_fast GROUP client
   inflight.cpp
   session.cpp)
 kafka_sources(asio_kafka_cold GROUP drivers
+  connection_proxy.cpp
   dialer.cpp
   handshake.cpp
   resolver.cpp
+  route.cpp
+  socks_exchange.cpp
   sasl/http_fetch.cpp)
 kafka_sources(asio_kafka_cold GROUP settings
   sasl/dates.cpp

@@ -32,17 +32,6 @@ dial_options dialling(const connection_options& options, const std::string& peer
   return {peer, options.connect_timeout, options.connect_timeout_max, options.resolve_timeout};
 }
 
-/// An IPv6 address next to a port is written with brackets: "[::1]".
-std::string without_brackets(const std::string& host) {
-  if (host.size() > 2 && host.front() == '[' && host.back() == ']') return host.substr(1, host.size() - 2);
-  return host;
-}
-
-std::string peer_name(const std::string& host, std::int32_t port) {
-  const bool is_bare_ipv6 = host.find(':') != std::string::npos && host.front() != '[';
-  return (is_bare_ipv6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
-}
-
 }  // namespace
 
 connection::connection(const asio::any_io_executor& executor, std::shared_ptr<const connection_options> options,
@@ -51,11 +40,10 @@ connection::connection(const asio::any_io_executor& executor, std::shared_ptr<co
     : options_(std::move(options)),
       memory_(std::move(memory)),
       id_(id),
-      host_(without_brackets(host)),
-      port_(port),
-      peer_(peer_name(host, port)),
-      dialer_(dialling(*options_, peer_), memory_->dial),
-      session_(addressed(*options_, host_, peer_, std::move(meant)), memory_->handshake),
+      route_(options_->addresses, options_->proxy.address, host, port),
+      peer_(route_.advertised.text()),
+      dialer_(dialling(*options_, route_.first_hop.text()), memory_->dial),
+      session_(addressed(*options_, route_.advertised.host, route_.name(), std::move(meant)), memory_->handshake),
       stream_(executor),
       timer_(executor) {}
 
@@ -67,12 +55,13 @@ steady_time connection::time() const {
 void connection::open(connection_owner& owner, resolver& names) {
   owner_ = &owner;
   names_ = &names;
-  if (host_.empty() || port_ <= 0 || port_ > UINT16_MAX) {
+  const host_port& broker = route_.advertised;
+  if (broker.host.empty() || broker.port <= 0 || broker.port > UINT16_MAX) {
     return close(error_parts::about(peer_, {client_errc::connect_failed, "not a valid address"}));
   }
   if (!options_->login) return look_up();
   // The login comes first: a slow source of tokens must not count as a slow broker.
-  options_->login({host_, port_}, [self = shared_from_this()](const error& why, login_attempt login) {
+  options_->login({broker.host, broker.port}, [self = shared_from_this()](const error& why, login_attempt login) {
     if (!self->names_) return;
     self->login_expires_ = login.expires;
     self->login_ = std::move(login);
@@ -85,8 +74,9 @@ void connection::open(connection_owner& owner, resolver& names) {
 
 void connection::look_up() {
   dialer_.start(time());
+  const std::string& host = route_.first_hop.host;
   boost::system::error_code not_literal;
-  const asio::ip::address literal = asio::ip::make_address(host_, not_literal);
+  const asio::ip::address literal = asio::ip::make_address(host, not_literal);
   const int family = literal.is_v4() ? system::ipv4_family : system::ipv6_family;
   if (!not_literal && options_->family != system::any_family && options_->family != family) {
     const char* const why = literal.is_v4()
@@ -94,15 +84,15 @@ void connection::look_up() {
                                 : "this is an IPv6 address, but only IPv4 is allowed (broker.address.family)";
     take(dialer_.resolved({{}, why}, time()));
   } else if (!not_literal && !options_->resolves_ports) {
-    take(dialer_.resolved({{host_}, {}}, time()));
+    take(dialer_.resolved({{host}, {}}, time()));
   } else {
-    look_up_ =
-        names_->resolve(options_->resolves_ports ? peer_ : host_, [self = shared_from_this()](const resolution& found) {
-          self->look_up_ = 0;
-          if (found.port != 0) self->port_ = found.port;
-          self->take(self->dialer_.resolved(found, self->time()));
-          self->run();
-        });
+    look_up_ = names_->resolve(options_->resolves_ports ? route_.first_hop.text() : host,
+                               [self = shared_from_this()](const resolution& found) {
+                                 self->look_up_ = 0;
+                                 if (found.port != 0) self->route_.first_hop.port = found.port;
+                                 self->take(self->dialer_.resolved(found, self->time()));
+                                 self->run();
+                               });
   }
   schedule();
 }
@@ -112,7 +102,7 @@ void connection::take(const dialer::step& step) {
   if (const auto* address = std::get_if<std::string>(&step)) {
     connect(*address);
   } else {
-    session_.close(std::get<error>(step), dialer_.is_passing() ? refusal::passing : refusal::none);
+    session_.close(route_.unreachable(std::get<error>(step)), dialer_.is_passing() ? refusal::passing : refusal::none);
   }
 }
 
@@ -120,14 +110,9 @@ void connection::connect(const std::string& address) {
   boost::system::error_code failure;
   const asio::ip::address parsed = asio::ip::make_address(address, failure);
   if (failure) return take(dialer_.connect_failed("not a valid address", time()));
-  if (options_->tls) {
-    error warning;
-    stream_.protect(options_->tls->current(time(), warning), host_,
-                    options_->stream.judge ? options_->stream.judge(peer_) : nullptr);
-    if (warning && options_->warn) options_->warn(warning);
-  }
+  if (!route_.is_proxied) start_tls();
   stream_.async_connect(
-      {parsed, static_cast<std::uint16_t>(port_)}, options_->stream,
+      {parsed, static_cast<std::uint16_t>(route_.first_hop.port)}, options_->stream,
       [self = shared_from_this(), attempt = ++attempt_](const boost::system::error_code& outcome) {
         self->on_connected(attempt, outcome);
       },
@@ -141,12 +126,26 @@ void connection::on_connected(unsigned attempt, const boost::system::error_code&
   } else if (stream_.is_own_peer()) {
     stream_.close();
     take(dialer_.connect_failed("nothing is listening on this port (the socket connected to itself)", time()));
+  } else if (route_.is_proxied) {
+    greet_proxy();
   } else {
-    dialer_.connected();
-    session_.opened(time(), std::move(login_));
-    read();
+    start_session();
   }
   run();
+}
+
+void connection::start_tls() {
+  if (!options_->tls) return;
+  error warning;
+  stream_.protect_now(options_->tls->current(time(), warning), route_.advertised.host,
+                      options_->stream.judge ? options_->stream.judge(peer_) : nullptr);
+  if (warning && options_->warn) options_->warn(warning);
+}
+
+void connection::start_session() {
+  dialer_.connected();
+  session_.opened(time(), std::move(login_));
+  read();
 }
 
 void connection::send(request what) {
@@ -179,7 +178,7 @@ void connection::shut() {
 void connection::read() {
   if (session_.is_closed()) return;
   stream_.expect(session_.missing_bytes());
-  stream_.async_read_some(session_.prepare(),
+  stream_.async_read_some(socks_ ? socks_->prepare() : session_.prepare(),
                           [self = shared_from_this()](const boost::system::error_code& failure, std::size_t count) {
                             self->on_read(failure, count);
                           });
@@ -187,6 +186,7 @@ void connection::read() {
 
 void connection::on_read(const boost::system::error_code& failure, std::size_t count) {
   if (session_.is_closed()) return;
+  if (socks_) return on_proxy_read(failure, count);
   if (count != 0) session_.commit(count, time());
   while (count != 0 && stream_.is_protected() && !session_.is_closed()) {
     count = stream_.read_on(session_.prepare());
@@ -200,7 +200,7 @@ void connection::on_read(const boost::system::error_code& failure, std::size_t c
 
 void connection::on_lost(const boost::system::error_code& reason) {
   if (const error why = stream_.tls_failure()) {
-    session_.close(error_parts::about(peer_, why), why.retriable() ? refusal::none : refusal::protection);
+    session_.close(error_parts::about(route_.name(), why), why.retriable() ? refusal::none : refusal::protection);
   } else if (const error early = stream_.ended_early()) {
     session_.lost_early(early);
   } else {
@@ -218,6 +218,7 @@ std::size_t connection::gather() {
 
 /// Writes as much as possible without waiting. Waits only when the socket takes no more.
 void connection::flush() {
+  if (socks_) return write_to_proxy();
   if (!session_.was_opened()) return;  // TLS has its greeting ready before the transport is connected
   while (!waiting_for_room_ && !write_failure_ && (session_.wants_write() || stream_.wants_write())) {
     const std::size_t count = stream_.is_writing() ? 0 : gather();
@@ -252,15 +253,17 @@ void connection::on_write_failure(const boost::system::error_code& failure) {
 }
 
 void connection::log_in_again() {
-  options_->login({host_, port_, login_expires_}, [self = shared_from_this()](const error& why, login_attempt login) {
-    if (why) {
-      self->session_.renewal_failed(why);
-    } else {
-      self->login_expires_ = login.expires;
-      self->session_.log_in(std::move(login), self->time());
-    }
-    self->schedule();
-  });
+  const host_port& broker = route_.advertised;
+  options_->login({broker.host, broker.port, login_expires_},
+                  [self = shared_from_this()](const error& why, login_attempt login) {
+                    if (why) {
+                      self->session_.renewal_failed(why);
+                    } else {
+                      self->login_expires_ = login.expires;
+                      self->session_.log_in(std::move(login), self->time());
+                    }
+                    self->schedule();
+                  });
 }
 
 /// The owner is never called from inside a call to this class. Its calls and the writes wait for the executor, so that
@@ -300,7 +303,8 @@ void connection::deliver() {
       continue;
     }
     if (auto* begun = std::get_if<event::ready>(&event)) begun->socket = stream_.descriptor();
-    if (const auto* end = std::get_if<event::closed>(&event)) {
+    if (auto* end = std::get_if<event::closed>(&event)) {
+      end->why = route_.explained(end->why);
       if (end->why && !session_.was_ready()) dialer_.disappointed();
       shut();
     }
@@ -320,7 +324,9 @@ void connection::on_timer(const boost::system::error_code& failure) {
   if (failure || session_.is_closed()) return;
   timer_at_ = never;
   const steady_time woken = time();
-  if (const auto step = dialer_.tick(woken)) {
+  if (socks_) {
+    if (woken >= dialer_.deadline()) on_proxy_timeout();
+  } else if (const auto step = dialer_.tick(woken)) {
     ++attempt_;
     stream_.close();
     take(*step);

@@ -19,7 +19,9 @@
 #include "net/handshake.hpp"
 #include "net/request.hpp"
 #include "net/resolver.hpp"
+#include "net/route.hpp"
 #include "net/session.hpp"
+#include "net/socks_exchange.hpp"
 #include "net/stream.hpp"
 
 namespace kafka::net {
@@ -71,6 +73,8 @@ class connection : public std::enable_shared_from_this<connection> {
   void take(const dialer::step& step);
   void connect(const std::string& address);
   void on_connected(unsigned attempt, const boost::system::error_code& failure);
+  void start_tls();
+  void start_session();
   void read();
   void on_read(const boost::system::error_code& failure, std::size_t count);
   void flush();
@@ -80,6 +84,14 @@ class connection : public std::enable_shared_from_this<connection> {
   void on_lost(const boost::system::error_code& reason);
   void on_write_failure(const boost::system::error_code& failure);
   [[nodiscard]] std::size_t gather();
+
+  // In connection_proxy.cpp.
+  void greet_proxy();
+  void write_to_proxy();
+  void on_proxy_read(const boost::system::error_code& failure, std::size_t count);
+  void on_proxy_timeout();
+  /// Acts on the state of the exchange: reads on, starts the session, or closes it.
+  void follow_proxy();
 
   [[nodiscard]] steady_time time() const;
   void schedule();
@@ -92,14 +104,14 @@ class connection : public std::enable_shared_from_this<connection> {
   std::shared_ptr<const connection_options> options_;
   std::shared_ptr<endpoint_memory> memory_;
   connection_id id_;
-  std::string host_;
-  std::int32_t port_;
-  std::string peer_;
+  route route_;
+  std::string peer_;  // the advertised address
   connection_owner* owner_ = nullptr;
   resolver* names_ = nullptr;
   resolver::ticket look_up_ = 0;
 
   dialer dialer_;
+  std::unique_ptr<socks_exchange> socks_;  // until the proxy has connected to the broker
   session session_;
   stream stream_;
   boost::asio::steady_timer timer_;

@@ -9,10 +9,12 @@
 #include <memory>
 #include <string>
 
+#include "base/address_map.hpp"
 #include "net/connection_event.hpp"
 #include "net/request.hpp"
 #include "net/resolve.hpp"
 #include "net/session.hpp"
+#include "net/socks_exchange.hpp"
 #include "net/stream_options.hpp"
 #include "net/tls/tls_context.hpp"
 #include "system/addresses.hpp"
@@ -52,6 +54,9 @@ struct connection_options {
   std::function<std::chrono::milliseconds(const std::string& host)> idle_timeout = {};
   /// `resolve` gets `host:port`, also for literal addresses.
   bool resolves_ports = false;
+  /// Where connections go instead of a broker's own address. `resolve` and `family` apply to the first hop; see route.
+  address_map addresses = {};
+  socks_proxy proxy = {};
 };
 
 /// All connections of one client. Every call, including the destructor, must be made on the given executor (a strand,

@@ -34,6 +34,7 @@ kafka_add_test(fake_waiting SOURCES async_ends_test.cpp producer_waiting_test.cp
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_facades fake_positions fake_ends fake_share fake_waiting)
 kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp TOGETHER)
+kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
 if(NOT KAFKA_SANITIZE)
   kafka_add_test(fake_fork SOURCES fork_test.cpp)
 endif()

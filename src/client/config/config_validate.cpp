@@ -5,6 +5,7 @@
 
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
+#include "client/config/route_settings.hpp"
 #include "protocol/compression/compression.hpp"
 
 namespace kafka::client {
@@ -156,6 +157,8 @@ error validate(const security_config& config) {
 
 error validate(const connection_config& config) {
   if (error failure = check_rows(config)) return failure;
+  route_settings routes;
+  if (error failure = read_route_settings(config, routes)) return failure;
   return validate(config.security);
 }
 

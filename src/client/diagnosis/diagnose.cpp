@@ -12,11 +12,14 @@
 #include <utility>
 #include <vector>
 
+#include "base/error_parts.hpp"
 #include "client/config/login_settings.hpp"
 #include "client/diagnosis/diagnosis.hpp"
+#include "client/diagnosis/route_advice.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_probe.hpp"
+#include "net/route.hpp"
 #include "net/tls/certificates.hpp"
 #include "protocol/messages/configs.hpp"
 #include "protocol/messages/find_coordinator.hpp"
@@ -90,6 +93,7 @@ class diagnosis {
       const auto known = worked_.find(address_of(server));
       works = (known == worked_.end() ? examine(server) : known->second) && works;
     }
+    report_address_map();
     if (!options_.group.empty()) works = examine_group() && works;
     return works && topic_works_;
   }
@@ -107,21 +111,104 @@ class diagnosis {
     [[nodiscard]] bool is_connected() const { return !visit.failed && visit.login_skipped.empty(); }
   };
 
+  /// A bootstrap server that works.
+  struct entry_point {
+    node server;
+    std::unique_ptr<probe> connection;
+    /// Which broker it is, once identify_entry_points() has found out.
+    std::optional<std::int32_t> broker_id = {};
+  };
+
+  [[nodiscard]] net::route route_to(const node& server) const {
+    return {connecting_.addresses, connecting_.proxy.address, server.host, server.port};
+  }
+
   /// Checks one server, from the look-up of its name to what it knows of its cluster.
   bool examine(const node& server) {
-    if (loop_.is_late()) {
+    if (loop_.is_late() || proxy_rejected_login_) {
       report_({.step = step::tcp,
                .subject = address_of(server),
                .verdict = verdict::skipped,
-               .text = "not checked: the timeout had expired"});
+               .text = proxy_rejected_login_ ? "not checked: authentication with the proxy had failed"
+                                             : "not checked: the timeout had expired"});
       return false;
     }
     contact made = reach(server);
-    for (const finding& each : explain(made.visit, used_.security)) report_(each);
+    const net::route route = route_to(server);
+    report_visit(made.visit, route);
     const bool works = made.is_connected() && examine_cluster(made);
     worked_.emplace(address_of(server), works);
-    if (works && !first_) first_ = std::move(made.connection);
+    if (works && !first_) first_ = made.connection.get();
+    if (works && server.id < 0) entry_points_.push_back({server, std::move(made.connection)});
+    const bool is_unreachable = made.visit.failed == step::name || made.visit.failed == step::tcp;
+    if (is_unreachable && made.visit.failure == client_errc::authentication_failed) proxy_rejected_login_ = true;
+    if (is_unreachable && !route.is_mapped && error_parts::remedy_of(made.visit.failure) != remedy::proxy) {
+      unreachable_.push_back(address_of(server));
+      // Now, because the other brokers may use up the remaining time.
+      if (server.id >= 0) identify_entry_points();
+    }
     return works;
+  }
+
+  void report_visit(const server_visit& visit, const net::route& route) {
+    for (finding& each : explain(visit, used_.security)) {
+      if (each.verdict == verdict::failed) {
+        std::string advice = advise_on_route(each.step, visit.failure, route.target, route.is_mapped, route.is_proxied);
+        if (!advice.empty()) each.mend = std::move(advice);
+      } else if (!route.via.empty() && each.step == step::name) {
+        if (each.text == route.first_hop.host) continue;
+        each.text.insert(0, route.first_hop.host + " is ");
+      } else if (!route.via.empty() && each.step == step::tcp) {
+        each.text = route.via;
+      }
+      report_(each);
+    }
+  }
+
+  /// Metadata does not say which broker sent it. But a broker describes only its own configuration, and rejects that
+  /// request for any other id.
+  void identify_entry_points() {
+    if (std::exchange(has_identified_, true)) return;
+    protocol::describe_configs_request question;
+    for (const node& each : brokers_) {
+      question.resources.push_back({.resource_type = static_cast<std::int8_t>(config_resource::kind::broker),
+                                    .resource_name = std::to_string(each.id),
+                                    .configuration_keys = std::vector<std::string>{"node.id"}});
+    }
+    for (entry_point& each : entry_points_) {
+      if (brokers_.size() == 1) each.broker_id = brokers_.front().id;
+      protocol::describe_configs_response response;
+      if (each.broker_id || each.connection->ask(question, used_.connect_timeout, response)) continue;
+      std::erase_if(response.results, [](const auto& result) { return result.error_code != 0; });
+      if (response.results.size() != 1) continue;
+      for (const node& broker : brokers_) {
+        if (std::to_string(broker.id) == response.results.front().resource_name) each.broker_id = broker.id;
+      }
+    }
+  }
+
+  void report_address_map() {
+    std::vector<unreachable_broker> unreachable;
+    bool has_usable_address = false;
+    bool has_responded_elsewhere = false;
+    for (const node& broker : brokers_) {
+      const net::route route = route_to(broker);
+      const std::string address = address_of(broker);
+      has_usable_address = has_usable_address || (!route.is_mapped && worked_[address]);
+      if (std::find(unreachable_.begin(), unreachable_.end(), address) == unreachable_.end()) continue;
+      identify_entry_points();
+      unreachable.push_back({route.advertised});
+      for (const entry_point& each : entry_points_) {
+        if (each.broker_id != broker.id) continue;
+        unreachable.back().responded_at = route_to(each.server).target;
+        has_responded_elsewhere = true;
+        break;
+      }
+    }
+    // If other advertised addresses work, the unreachable brokers are more likely to be down.
+    if (has_usable_address && !has_responded_elsewhere) return;
+    const auto found = suggest_address_map(address_of(entry_points_.front().server), used_.address_map, unreachable);
+    if (found) report_(*found);
   }
 
   /// Connects and requests metadata. Like a client, it connects again when the peer closes the connection, except
@@ -150,9 +237,11 @@ class diagnosis {
   /// Connects to the server and logs in; null if its name has no address.
   std::unique_ptr<probe> connect(server_visit& visit) {
     stopwatch watch;
-    const net::resolution found = look_up(visit.server.host);
+    const net::route route = route_to(visit.server);
+    const net::resolution found = look_up(route.first_hop.host);
     if (found.addresses.empty()) {
-      fail(visit, step::name, {client_errc::resolve_failed, found.problem}, watch.lap());
+      fail(visit, step::name, route.explained(route.unreachable({client_errc::resolve_failed, found.problem})),
+           watch.lap());
       return nullptr;
     }
     visit.addresses = found.addresses;
@@ -402,8 +491,12 @@ class diagnosis {
   std::string login_failed_at_;  // address of a server
   std::map<std::string, bool> worked_;
   std::map<std::string, std::shared_ptr<net::endpoint_memory>> memories_;
+  bool proxy_rejected_login_ = false;
+  std::vector<std::string> unreachable_;  // addresses that are not mapped
+  std::vector<entry_point> entry_points_;
+  bool has_identified_ = false;
   /// The connection to the first server that worked, and what that server reported.
-  std::unique_ptr<probe> first_;
+  probe* first_ = nullptr;
   std::string cluster_id_;
   std::vector<node> brokers_;
   bool topic_works_ = true;

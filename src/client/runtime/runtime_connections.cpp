@@ -10,6 +10,7 @@
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/property_names.hpp"
+#include "client/config/route_settings.hpp"
 #include "client/config/software_version.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "system/addresses.hpp"
@@ -81,6 +82,10 @@ connection_supply make_connection_supply(const runtime_options& options, const b
   out.stream = {buffer_size(options.connection.send_buffer_bytes),
                 buffer_size(options.connection.receive_buffer_bytes)};
   out.family = system_family(options.connection.address_family);
+  route_settings routes;
+  if (const error failure = read_route_settings(options.connection, routes)) throw failure;
+  out.addresses = std::move(routes.addresses);
+  out.proxy = {std::move(routes.proxy), options.connection.socks5_username, options.connection.socks5_password};
   connection_config named;  // without passwords, because such a thread may outlive the client
   named.on_thread_start = options.connection.on_thread_start;
   out.resolve = [named, family = out.family](const std::string& host) {

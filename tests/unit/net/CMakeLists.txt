@@ -12,6 +12,7 @@ kafka_add_test(unit_net SOURCES
   session_test.cpp
   TOGETHER)
 set_source_files_properties(../../support/heap_watch.cpp session_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+kafka_add_test(unit_routes SOURCES routes_test.cpp)
 if(KAFKA_HAVE_TLS)
   set(scram_test sasl/aws_login_test.cpp sasl/aws_profile_test.cpp sasl/sasl_scram_test.cpp)
 else()

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/diagnosis/route_advice.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include "base/error_parts.hpp"
+
+namespace kafka::client {
+
+std::string advise_on_route(diagnosis_step failed, const error& why, const host_port& target, bool is_mapped,
+                            bool is_proxied) {
+  const bool is_unreachable = failed == diagnosis_step::name || failed == diagnosis_step::tcp;
+  if (is_proxied && is_unreachable) {
+    if (why == client_errc::authentication_failed) return "set socks5.username and socks5.password for this proxy";
+    if (error_parts::remedy_of(why) == remedy::proxy) {
+      return "check that a SOCKS5 proxy, such as ssh -D, is running at the address in socks5.proxy";
+    }
+    return "check that the broker is running, and that the proxy can resolve " + target.text() +
+           " and is allowed to connect to it";
+  }
+  if (!is_mapped) return {};
+  if (why == broker_errc::rebootstrap_required) {
+    return "correct broker.address.map: " + target.text() + " leads to a different broker";
+  }
+  const std::string check = "check that " + target.text() + " in broker.address.map is correct, and that ";
+  if (is_unreachable) return check + "the broker or the port forward is running there";
+  // A port forward accepts the connection first, and closes it if it cannot reach the broker.
+  if (failed == diagnosis_step::api_versions && why == client_errc::connection_lost) {
+    return check + "it leads to a running broker whose listener matches security.protocol";
+  }
+  return {};
+}
+
+std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,
+                                           const std::vector<unreachable_broker>& brokers) {
+  // Without blanks, so that the value is one word in a shell.
+  std::string map;
+  std::copy_if(configured.begin(), configured.end(), std::back_inserter(map), [](char c) { return c > ' '; });
+  const std::size_t configured_size = map.size();
+  bool has_placeholder = false;
+  for (const unreachable_broker& each : brokers) {
+    // The name comes from a broker, and users paste the result into a shell.
+    if (!parse_host_port(each.advertised.text())) continue;
+    if (!map.empty() && map.back() != ',') map += ',';
+    map.append(each.advertised.text()).append("=").append(each.responded_at ? each.responded_at->text() : "HOST:PORT");
+    has_placeholder = has_placeholder || !each.responded_at;
+  }
+  if (map.size() == configured_size) return std::nullopt;
+  finding out{.step = diagnosis_step::metadata, .subject = subject, .verdict = verdict::warning};
+  out.text =
+      "this bootstrap server is reachable, but " +
+      (brokers.size() == 1 ? "1 advertised address is" : std::to_string(brokers.size()) + " advertised addresses are") +
+      " not";
+  out.mend = "set broker.address.map (--address-map in kafka-cli) to " + map;
+  if (has_placeholder) {
+    out.mend += " with a published or forwarded port of that broker for each HOST:PORT, or set socks5.proxy (--socks5)";
+  }
+  return out;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of a diagnosis that concerns broker.address.map and socks5.proxy. Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/diagnosis.hpp>
+#include <kafka/error.hpp>
+
+#include "base/address_map.hpp"
+
+namespace kafka::client {
+
+/// The fix for a step that failed at a mapped address or behind a proxy. `target` is the address after mapping. Empty
+/// if the advice for a direct connection applies.
+[[nodiscard]] std::string advise_on_route(diagnosis_step failed, const error& why, const host_port& target,
+                                          bool is_mapped, bool is_proxied);
+
+struct unreachable_broker {
+  host_port advertised = {};
+  /// Where the same broker responded as a bootstrap server, if it did.
+  std::optional<host_port> responded_at = {};
+};
+
+/// Suggests a value for broker.address.map: `configured`, and an entry for each of these brokers. `subject` is a
+/// bootstrap server that works. Returns nothing if no entry can be written.
+[[nodiscard]] std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,
+                                                         const std::vector<unreachable_broker>& brokers);
+
+}  // namespace kafka::client
