@@ -68,7 +68,9 @@ bool is_elsewhere(const std::vector<property>& properties, const property& each)
 std::string shown_value(const std::vector<property>& properties, const property& each) {
   if (each.value.empty() || is_elsewhere(properties, each)) return each.value;
   const bool names_servers = is_server_list(each.key);
-  const std::size_t scheme = names_servers ? 0 : each.value.find("://");
+  const bool names_addresses =
+      names_servers || each.key.ends_with("socks5.proxy") || each.key.ends_with("broker.address.map");
+  const std::size_t scheme = names_addresses ? 0 : each.value.find("://");
   const bool names_user = scheme != std::string::npos && each.value.find('@', scheme) != std::string::npos;
   const bool is_key = each.value.find("-----BEGIN ") != std::string::npos;
   return (!names_servers && is_secret_property(each.key)) || names_user || is_key ? hidden_text : each.value;

@@ -69,6 +69,8 @@ std::optional<host_port> parse_host_port(std::string_view text) {
   const bool has_brackets = text.starts_with('[') && text.ends_with(']');
   if (has_brackets) text = text.substr(1, text.size() - 2);
   if (!(has_brackets ? is_ipv6_address(text) : is_host_name(text))) return std::nullopt;
+  // A port alone would be resolved as an IPv4 address.
+  if (text.find_first_not_of("0123456789") == std::string_view::npos) return std::nullopt;
   out.host = text;
   return out;
 }

@@ -25,8 +25,7 @@ error read_socks_address(std::string_view text, host_port& out) {
     break;
   }
   std::optional<host_port> address = parse_host_port(text);
-  // A port alone, as ssh -D takes it, would be resolved as an IPv4 address.
-  if (!address || address->host.find_first_not_of("0123456789") == std::string::npos) {
+  if (!address) {
     return {client_errc::invalid_config,
             "socks5.proxy: must be the host:port of a SOCKS5 proxy, such as localhost:1080 or [::1]:1080"};
   }

@@ -42,6 +42,9 @@ std::optional<finding> suggest_address_map(const std::string& subject, std::stri
   for (const unreachable_broker& each : brokers) {
     // The name comes from a broker, and users paste the result into a shell.
     if (!parse_host_port(each.advertised.text())) continue;
+    // No map can separate brokers that advertise the same address.
+    const auto is_twin = [&each](const unreachable_broker& other) { return other.advertised == each.advertised; };
+    if (std::count_if(brokers.begin(), brokers.end(), is_twin) > 1) continue;
     if (!map.empty() && map.back() != ',') map += ',';
     map.append(each.advertised.text()).append("=").append(each.responded_at ? each.responded_at->text() : "HOST:PORT");
     has_placeholder = has_placeholder || !each.responded_at;

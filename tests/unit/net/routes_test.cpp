@@ -83,8 +83,9 @@ TEST_CASE("a mapped address is not mapped again") {
 }
 
 TEST_CASE("an invalid address map entry is rejected with the property and the entry") {
-  for (const std::string entry : {"b1", "b1:9092", "=b", "a=", "=", "a=b=c", "a:0=b", "a=b:65536", "a:x=b", "a:=b",
-                                  "::1=b", "a=[b]", "a=[::1", "a b=c", "*=b", "a=http://b", "ok:1=other"}) {
+  for (const std::string entry :
+       {"b1", "b1:9092", "=b", "a=", "=", "a=b=c", "a:0=b", "a=b:65536", "a:x=b", "a:=b", "::1=b", "a=[b]", "a=[::1",
+        "a b=c", "*=b", "a:1=19092", "a=http://b", "ok:1=other"}) {
     const error why = settings_error({.address_map = "ok:1=fine," + entry});
     CHECK(why == client_errc::invalid_config);
     CHECK_THAT(why.cause(), Contains("broker.address.map: \"" + entry + "\""));
@@ -143,8 +144,9 @@ TEST_CASE("a route applies the map first and passes the result to the proxy") {
   CHECK(net::route(map, {}, "b1", 9092).name() == "b1:9092");
 }
 
-TEST_CASE("a suggested address map omits advertised names that are not valid hosts") {
+TEST_CASE("a suggested address map omits advertised names that are invalid or ambiguous") {
   CHECK_FALSE(client::suggest_address_map("s:1", "a=b", {{{"$(x)", 1}}}));
+  CHECK_FALSE(client::suggest_address_map("s:1", "", {{{"twin", 1}}, {{"twin", 1}}}));
   const auto found = client::suggest_address_map("s:1", "a = b,", {{{"x;y", 1}}, {{"::2", 2}, host_port{"s", 1}}});
   REQUIRE(found);
   CHECK_THAT(found->mend, Catch::Matchers::EndsWith(" to a=b,[::2]:2=s:1"));
