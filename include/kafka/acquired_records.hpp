@@ -7,11 +7,13 @@
 #include <functional>
 #include <iterator>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
+#include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
@@ -150,7 +152,7 @@ struct decided_range {
 /// Called once with the result of each acknowledgement, on the client's IO thread or strand. Must not block.
 using decision_handler = std::function<void(const decided_range& result)>;
 
-/// Record counts since a share consumer was created.
+/// Counts of records and connections since a share consumer was created.
 struct share_metrics {
   std::uint64_t acquired = 0;
   /// Acquired records that were redeliveries.
@@ -160,6 +162,11 @@ struct share_metrics {
   std::uint64_t released = 0;
   std::uint64_t rejected = 0;
   std::uint64_t failed_decisions = 0;
+
+  connection_counts connections = {};
+  std::string client_id = {};
+  /// Empty until a broker has reported it.
+  std::string cluster_id = {};
 };
 
 }  // namespace kafka

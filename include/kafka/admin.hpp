@@ -332,6 +332,8 @@ class admin {
   std::vector<std::byte> request(const raw_request& what);
   std::vector<std::byte> request(const raw_request& what, error& failure);
 
+  [[nodiscard]] admin_metrics metrics() const;
+
   /// Waits for at most `timeout` for the calls that other threads have begun, then closes the client. Returns timed_out
   /// if some were still running; these, and all later calls, fail with closed.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));

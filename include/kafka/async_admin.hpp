@@ -306,6 +306,8 @@ class admin {
     return call(client::admin_calls::request, std::forward<Token>(token), std::move(what));
   }
 
+  [[nodiscard]] admin_metrics metrics() const;
+
   /// Closes the client immediately, so that `io_context::run` can return. Pending calls fail with closed.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_close(Token&& token = {}) {

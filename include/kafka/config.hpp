@@ -21,6 +21,7 @@
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>
 #include <kafka/security.hpp>
+#include <kafka/send_hook.hpp>
 #include <kafka/types.hpp>
 
 KAFKA_BEGIN_EXPORTS
@@ -84,6 +85,8 @@ struct connection_config {
   /// interactive applications. 0: each call waits until its own timeout.
   std::chrono::milliseconds bootstrap_connect_timeout = std::chrono::milliseconds(0);
   kafka::address_family address_family = kafka::address_family::any;
+  /// Called when a request ends, for metrics and traces.
+  request_observer on_request = {};
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,
@@ -171,6 +174,8 @@ struct producer_config {
   /// send it works without them. load_properties sets this for an id that is meant for a framework's own producers,
   /// such as Spring's transaction-id-prefix.
   bool transactions_optional = false;
+  /// Called for every record that is sent, for traces. It may add headers, and can receive the outcome.
+  send_hook on_send = {};
 };
 
 /// Where a group starts if it has no committed offset, and where a consumer continues if its position is outside the

@@ -18,6 +18,7 @@
 #include <kafka/producer.hpp>
 #include <kafka/properties.hpp>
 #include <kafka/record.hpp>
+#include <kafka/send_hook.hpp>
 #include <kafka/share_consumer.hpp>
 #include <kafka/transactional_processor.hpp>
 #include <kafka/types.hpp>

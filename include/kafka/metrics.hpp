@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include <kafka/api_key.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
 #include <kafka/types.hpp>
@@ -42,6 +43,18 @@ struct stall {
   std::chrono::milliseconds lasts{};
   /// The last response, with its broker and request, or the response that is missing.
   error last_error;
+};
+
+/// Counters of a client's connections to brokers and bootstrap servers since it was created.
+struct connection_counts {
+  /// Connections that became usable, after the TLS handshake and the login.
+  std::uint64_t created = 0;
+  /// How many of those have been closed, by either side.
+  std::uint64_t closed = 0;
+  /// Attempts to connect that failed before the connection was usable.
+  std::uint64_t failed = 0;
+  /// SASL logins and reauthentications that failed. A failed login also counts as a failed attempt to connect.
+  std::uint64_t logins_failed = 0;
 };
 
 /// Counters of a producer since it was created, for one topic or for all.
@@ -80,6 +93,8 @@ struct producer_metrics {
     bool throttled = false;
     /// Why the last connection failed. No error once a new one has succeeded.
     error last_error = {};
+    /// The throttle time of each request in milliseconds, including those that were not throttled.
+    summary throttle_time_ms = {};
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -91,6 +106,11 @@ struct producer_metrics {
   std::uint64_t records_pending = 0;
   /// The partitions whose records are stalled now.
   std::vector<stall> stalls = {};
+
+  connection_counts connections = {};
+  std::string client_id = {};
+  /// Empty until a broker has reported it.
+  std::string cluster_id = {};
 };
 
 /// What the polls of a consumer have returned since it was created, for one topic or for all.
@@ -126,6 +146,8 @@ struct consumer_metrics {
     bool throttled = false;
     /// Why the last connection failed. No error once a new one has succeeded.
     error last_error = {};
+    /// The throttle time of each request in milliseconds, including those that were not throttled.
+    summary throttle_time_ms = {};
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -155,6 +177,24 @@ struct consumer_metrics {
   std::uint64_t records_waiting = 0;
   /// The current stalls. Partitions that are paused or read up to their end are not stalled.
   std::vector<stall> stalls = {};
+
+  connection_counts connections = {};
+  std::string client_id = {};
+  /// Empty until a broker has reported it.
+  std::string cluster_id = {};
+  /// Microseconds of each completed rebalance, from when this member begins to join or to give up partitions until it
+  /// is in the new generation. With group_protocol::consumer, a rebalance that revokes nothing takes no time.
+  summary rebalance_time_us = {};
+  /// The number of partitions that are assigned now.
+  std::uint64_t partitions_assigned = 0;
+};
+
+/// A snapshot of an admin client. Any thread may take it.
+struct admin_metrics {
+  connection_counts connections = {};
+  std::string client_id = {};
+  /// Empty until a broker has reported it.
+  std::string cluster_id = {};
 };
 
 /// A completed batch, for producer_config::observer. Borrows; valid during the call.
@@ -177,6 +217,36 @@ struct produce_observation {
 
 /// Called once for each batch, where the client does its IO (see producer). Must not block and must not throw.
 using produce_observer = std::function<void(const produce_observation& batch)>;
+
+/// The broker that a record or a request was sent to. Borrows.
+struct broker_address {
+  /// -1 for a bootstrap server.
+  std::int32_t node_id = -1;
+  /// As the broker advertises it, or as in bootstrap_servers.
+  std::string_view host = {};
+  std::int32_t port = 0;
+  /// Empty until a broker has reported it.
+  std::string_view cluster_id = {};
+};
+
+/// A request that has ended, for connection_config::on_request. Borrows; valid during the call.
+struct request_observation {
+  api_key api{};
+  std::int16_t version = 0;
+  broker_address broker = {};
+  /// The sizes of the request and of the response, without their headers.
+  std::uint64_t request_bytes = 0;
+  std::uint64_t response_bytes = 0;
+  /// From when the request was queued on its connection until it ended.
+  std::chrono::microseconds duration{};
+  /// Why no response arrived. Null if one did, whatever error codes it contains, or if none was expected (acks::none).
+  const error* failure = nullptr;
+};
+
+/// Called once for each request, where the client does its IO (see producer). Each retry is a new request. The requests
+/// that set up a connection, such as ApiVersions and those of SASL, are not reported. Must not block. An exception is
+/// logged.
+using request_observer = std::function<void(const request_observation& request)>;
 
 }  // namespace kafka
 KAFKA_END_EXPORTS

@@ -41,7 +41,8 @@ kafka_sources(asio_kafka_fast GROUP client
   produce/produce_verdict.cpp
   produce/record_budget.cpp
   runtime/runtime.cpp
-  runtime/runtime_loop.cpp)
+  runtime/runtime_loop.cpp
+  runtime/traffic_meter.cpp)
 kafka_sources(asio_kafka_fast GROUP machines
   cluster/bootstrap_timeout.cpp
   cluster/broker_directory.cpp

@@ -380,10 +380,11 @@ void core::check_stalls(steady_time now) {
   if (std::exchange(reported_stalls_, !all.empty()) || !all.empty()) out_.stalls.push_back(std::move(all));
 }
 
-void core::collect_group() {
+void core::collect_group(steady_time now) {
   if (group_) {
     const std::int32_t generation = group_->membership().generation();
     const std::string& member_id = group_->membership().member_id();
+    out_.rebalance_time = rebalance_timer_.update(group_->membership().current_state(), generation, now);
     std::vector<assignment_change> changes = group_->take_news();
     const std::string& group = group_->membership().settings().group_id;
     if (std::exchange(reported_generation_, generation) != generation) {
@@ -441,7 +442,7 @@ void core::collect(steady_time now) {
     out_.log.push_back(line_of(one));
     out_.outages.push_back(std::move(one));
   }
-  if (had_group_news || leaving_group_) collect_group();
+  if (had_group_news || leaving_group_) collect_group(now);
   append(out_.calls, admin_.take_completed());
   std::erase_if(flushes_, [&](const flush& one) {
     const bool over = records_->oldest_batch_id() >= one.before;

@@ -23,6 +23,7 @@
 #include "client/consume/early_connections.hpp"
 #include "client/consume/fetch_machine.hpp"
 #include "client/consume/group_session.hpp"
+#include "client/consume/rebalance_timer.hpp"
 #include "client/consume/whole_topics.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_machine.hpp"
@@ -218,6 +219,7 @@ struct actions : network_actions {
   std::vector<action::find_partitions> found;  ///< At most one.
   std::vector<outage> outages;
   std::vector<action::change_group> group_changes;
+  std::optional<steady_time::duration> rebalance_time;  ///< For the metrics: a rebalance has ended.
   std::vector<group::offsets::committed> commits;
   std::vector<group_session::looked_up> look_ups;
   std::vector<completed_call> calls;
@@ -251,6 +253,7 @@ struct actions : network_actions {
   }
   void clear() {
     for_each_list([](auto& list) { list.clear(); }, *this);
+    rebalance_time.reset();
     left_group = false;
   }
 };
@@ -367,7 +370,7 @@ class core {
   /// When check_stalls() needs a step of its own. An idle consumer is not woken for it.
   [[nodiscard]] steady_time stall_check_due() const;
   void collect(steady_time now);
-  void collect_group();
+  void collect_group(steady_time now);
   void learn(const std::vector<node>& brokers, bool whole_cluster);
 
   core_config config_;
@@ -399,6 +402,7 @@ class core {
   bool group_is_stalled_ = false;
   bool leaving_group_ = false;
   std::int32_t reported_generation_ = -1;
+  rebalance_timer rebalance_timer_;
   std::vector<flush> flushes_;
   request_id next_request_ = 1;
   std::uint64_t published_version_ = 1;

@@ -156,6 +156,11 @@ class broker_directory {
   [[nodiscard]] std::vector<std::int32_t> known() const;
   /// For one of these.
   [[nodiscard]] const node& address_of(std::int32_t node_id) const { return brokers_.at(node_id).address; }
+  /// Null if there is no such node.
+  [[nodiscard]] const node* find_address(std::int32_t node_id) const {
+    const auto found = brokers_.find(node_id);
+    return found == brokers_.end() ? nullptr : &found->second.address;
+  }
   /// Why the last connection to this broker failed; no error after a success.
   [[nodiscard]] const error& why_unreachable(std::int32_t node_id) const;
   /// When a new connection to (node, lane) may be tried; `never` while one is open or being opened.

@@ -136,6 +136,7 @@ constexpr std::array connection_rows{
                    0, 0, family_words, librdkafka},
     connection_row{"", "on_thread_start", &connection_config::on_thread_start,
                    "Called at the start of each of the client's threads."},
+    connection_row{"", "on_request", &connection_config::on_request, "Called when a request ends."},
     connection_row{"receive.message.max.bytes",
                    "response_bytes_max",
                    &connection_config::response_bytes_max,
@@ -244,6 +245,7 @@ constexpr std::array producer_rows{
                  5000, longest},
     producer_row{"", "on_delivery", &producer_config::on_delivery, "Reports the outcome of whole batches."},
     producer_row{"", "observer", &producer_config::observer, "Called for every completed batch."},
+    producer_row{"", "on_send", &producer_config::on_send, "Called for every record that is sent; may add headers."},
     producer_row{"", "log", &producer_config::log, log_doc},
     producer_row{"max.request.size", "request_bytes_max", &producer_config::request_bytes_max,
                  "The largest record, in bytes before compression. If set, this also limits each request. `default`: "

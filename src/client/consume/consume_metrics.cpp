@@ -54,7 +54,8 @@ void consume_metrics::count(const observed_request& fetch) {
   if (fetch.failed) ++broker.requests_failed;
   broker.bytes_received += fetch.bytes;
   broker.request_latency_us.add(microseconds(fetch.latency));
-  broker.throttle_ms += static_cast<std::uint64_t>(std::max(fetch.throttle_ms, 0));
+  broker.throttle_time_ms.add(static_cast<std::uint64_t>(std::max(fetch.throttle_ms, 0)));
+  broker.throttle_ms = broker.throttle_time_ms.sum;
 }
 
 void consume_metrics::count_commit(steady_time::duration took, bool failed) {
@@ -69,6 +70,11 @@ void consume_metrics::count_generation(std::int32_t generation) {
   if (generation < 0 || generation == generation_) return;
   generation_ = generation;
   ++counted_.generations;
+}
+
+void consume_metrics::count_rebalance(steady_time::duration took) {
+  const std::lock_guard lock(mutex_);
+  counted_.rebalance_time_us.add(microseconds(took));
 }
 
 void consume_metrics::count_lost(std::size_t partitions) {

@@ -29,6 +29,7 @@ class consume_metrics {
   void count_commit(steady_time::duration took, bool failed);
   /// The member is in this generation of the group now; negative: in none.
   void count_generation(std::int32_t generation);
+  void count_rebalance(steady_time::duration took);
   void count_lost(std::size_t partitions);
   /// Does not fill in lag and prefetched bytes, which are measured and not counted.
   [[nodiscard]] consumer_metrics snapshot(steady_time now = never) const;

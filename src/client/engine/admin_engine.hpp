@@ -43,6 +43,7 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
   /// Ends everything; unfinished calls fail with `why`. `done` is called on the strand.
   void shut_down(const error& why, std::function<void()> done);
 
+  [[nodiscard]] admin_metrics metrics() const { return runtime_->meter().added_to(admin_metrics()); }
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
 
   /// Handles the results of a step of the core; on the strand.

@@ -5,7 +5,6 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
-#include <exception>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -19,6 +18,7 @@
 #include "base/deadline.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
+#include "client/runtime/guarded.hpp"
 #include "client/runtime/runtime.hpp"
 
 namespace kafka::client {
@@ -43,18 +43,6 @@ template <class Config>
 
 /// A seed that differs from client to client and from run to run.
 [[nodiscard]] std::uint64_t random_seed();
-
-/// Runs user code on the strand. Exceptions are logged and never passed on, since nobody there could catch them.
-template <class Function>
-void guarded(const log_handler& log, std::string_view what, Function&& function) noexcept {
-  try {
-    std::forward<Function>(function)();
-  } catch (const std::exception& thrown) {
-    if (log) log(log_level::error, std::string(what) + " threw an exception: " + thrown.what());
-  } catch (...) {
-    if (log) log(log_level::error, std::string(what) + " threw an exception");
-  }
-}
 
 /// Never 0, and never the same again: the core cancels calls of all kinds by their ids.
 [[nodiscard]] operation_id next_operation_id() noexcept;

@@ -103,7 +103,7 @@ void consumer_engine::unsubscribe() {
 // --- what is known
 
 consumer_metrics consumer_engine::metrics() const {
-  consumer_metrics out = metrics_.snapshot(std::chrono::steady_clock::now());
+  consumer_metrics out = common_metrics();
   out.prefetch_bytes_used = budget_->used();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
   const auto guard = lock();

@@ -99,12 +99,19 @@ void consumer_reader::set_paused(const std::vector<topic_partition>& partitions,
   drop_unwanted();
 }
 
+consumer_metrics consumer_reader::common_metrics() const {
+  consumer_metrics out = runtime_->meter().added_to(metrics_.snapshot(std::chrono::steady_clock::now()));
+  out.partitions_assigned = locked([&] { return partitions_.size(); });
+  return out;
+}
+
 // --- what the core reports, on the strand
 
 void consumer_reader::take(actions& step) {
   for (const observed_request& seen : step.requests) metrics_.count(seen);
   for (const broker_condition& now : step.brokers) metrics_.update(now);
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
+  if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
   if (!step.fetches.empty()) deliver(std::move(step.fetches));
   take_group_changes(step);
   for (auto& stored : step.commits) take_stored(stored);

@@ -96,6 +96,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
       return one.filter && one.seek_version == one.polled_seek_version ? one.filter->handled() : processed_ranges();
     });
   }
+  /// The counters, the connections and the number of assigned partitions. Any thread, without the lock.
+  [[nodiscard]] consumer_metrics common_metrics() const;
   /// How many fetched bytes wait to be polled.
   [[nodiscard]] std::size_t bytes_waiting() const noexcept { return budget_->used(); }
   /// Asks the leaders. `done` is called on the strand, with the error of any partition that failed.

@@ -137,6 +137,7 @@ class partition_table {
     return one && one->version == set.version ? one : nullptr;
   }
   [[nodiscard]] partitions all() const;
+  [[nodiscard]] std::size_t size() const noexcept { return states_.size(); }
   [[nodiscard]] auto begin() noexcept { return states_.begin(); }
   [[nodiscard]] auto end() noexcept { return states_.end(); }
   [[nodiscard]] auto begin() const noexcept { return states_.begin(); }

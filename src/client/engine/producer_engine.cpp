@@ -448,7 +448,7 @@ error producer_engine::take_kept_failure() {
 }
 
 producer_metrics producer_engine::metrics() const {
-  producer_metrics out = metrics_.snapshot(std::chrono::steady_clock::now());
+  producer_metrics out = runtime_->meter().added_to(metrics_.snapshot(std::chrono::steady_clock::now()));
   // Counted after the outcomes, and the batches after the waiting records, so that there are never fewer.
   {
     const std::lock_guard lock(mutex_);

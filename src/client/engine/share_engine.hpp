@@ -80,7 +80,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   [[nodiscard]] std::vector<decided_range> take_failed() { return report_all(failed_); }
   [[nodiscard]] std::deque<error> take_problems() { return report_all(problems_); }
   [[nodiscard]] share_metrics metrics() const {
-    return locked([&] { return metrics_; });
+    return runtime_->meter().added_to(locked([&] { return metrics_; }));
   }
 
   /// Closes the machine. `done` is called once, on any thread; the caller keeps the engine until then, and shuts it

@@ -42,6 +42,10 @@ std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> opera
   return std::move(over.result);
 }
 
+admin_metrics admin::metrics() const {
+  return engine_->metrics();
+}
+
 error admin::close(std::chrono::milliseconds timeout) {
   const auto over = std::make_shared<client::promised<error>>();
   const bool may_wait = !engine_->running().inside();

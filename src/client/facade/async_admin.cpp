@@ -37,6 +37,10 @@ admin::executor_type admin::get_executor() const noexcept {
   return executor_of(*engine_);
 }
 
+admin_metrics admin::metrics() const {
+  return engine_->metrics();
+}
+
 void admin::start(const engine_ptr& engine, any_result_handler handler,
                   std::shared_ptr<client::admin_operation> operation) {
   client::start_call<std::shared_ptr<void>>(engine, std::move(handler), nullptr, &admin_engine::cancel,

@@ -48,7 +48,8 @@ void produce_metrics::count(const observed_request& seen) {
   broker.bytes_sent += seen.bytes;
   broker.request_latency_us.add(
       static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(seen.latency).count()));
-  broker.throttle_ms += static_cast<std::uint64_t>(std::max(seen.throttle_ms, 0));
+  broker.throttle_time_ms.add(static_cast<std::uint64_t>(std::max(seen.throttle_ms, 0)));
+  broker.throttle_ms = broker.throttle_time_ms.sum;
 }
 
 void produce_metrics::update(const broker_condition& broker) {

@@ -35,7 +35,9 @@ class driver final : public runtime, public net::connection_observer, public std
 
   /// `serial` never runs two handlers at once: it is a `strand`, or only one thread at a time runs its context.
   driver(asio::any_io_executor serial, runtime_options options)
-      : strand_(std::move(serial)), options_(std::move(options)) {
+      : strand_(std::move(serial)),
+        options_(std::move(options)),
+        meter_(options_.client_id, options_.connection.on_request, options_.log) {
     bound_waits(options_.connection);
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
@@ -50,6 +52,7 @@ class driver final : public runtime, public net::connection_observer, public std
     core_ = std::move(machine);
     core_->take_back_with([this](connection_id connection, request_id request) {
       if (!pool_ || !pool_->take_back(connection, request)) return false;
+      meter_.forget(request);
       if (options_.observer) {
         options_.observer->on_event(
             connection, net::event::request_failed{request, client_errc::cancelled, write_outcome::not_written});
@@ -92,6 +95,8 @@ class driver final : public runtime, public net::connection_observer, public std
     });
   }
 
+  const traffic_meter& meter() const override { return meter_; }
+
   // These three are only for a driver on a `strand`.
   bool inside() const override { return strand_.target<strand>()->running_in_this_thread(); }
   [[nodiscard]] asio::any_io_executor executor() const { return strand_.target<strand>()->get_inner_executor(); }
@@ -107,6 +112,7 @@ class driver final : public runtime, public net::connection_observer, public std
     asio::post(strand_, [self = shared_from_this(), why = std::move(why), done = std::move(done)] {
       if (self->core_) {
         self->step(event::closed{why});
+        self->meter_.on_end(why);
         self->pool_.reset();
         self->connecting_.tokens.reset();
         self->core_.reset();
@@ -120,6 +126,7 @@ class driver final : public runtime, public net::connection_observer, public std
 
   void on_event(net::connection_id connection, net::connection_event& what) override {
     if (options_.observer) options_.observer->on_event(connection, what);
+    meter_.on_event(connection, what);
     step(connection, what);
   }
 
@@ -144,6 +151,7 @@ class driver final : public runtime, public net::connection_observer, public std
 
   void carry_out(actions& wanted) {
     if (options_.observer) options_.observer->on_step(wanted, *core_);
+    meter_.on_step(wanted, core_->brokers());
     for (const auto& [level, line] : wanted.log) {
       if (options_.log) options_.log(level, line);
     }
@@ -162,6 +170,7 @@ class driver final : public runtime, public net::connection_observer, public std
 
   asio::any_io_executor strand_;
   runtime_options options_;
+  traffic_meter meter_;
   connection_supply connecting_;  // the options until start
   std::shared_ptr<alarm> alarm_;
   pool_sweeper sweeper_;
@@ -234,6 +243,7 @@ class threaded_runtime final : public runtime {
     loop->attend();
   }
   [[nodiscard]] asio::any_io_executor executor() const { return loop_->context().get_executor(); }
+  const traffic_meter& meter() const override { return driver_->meter(); }
   bool inside() const override { return loop_->inside(); }
   void expect_call() override { loop_->expect_call(); }
   bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over, steady_time until) override {

@@ -11,6 +11,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/core.hpp"
+#include "client/runtime/traffic_meter.hpp"
 
 namespace kafka::net {
 struct connection_options;
@@ -70,6 +71,8 @@ class runtime {
   virtual void wake_at(steady_time when) = 0;
   /// Calls the function on the strand, never inside this call. Any thread. Dropped with the runtime.
   virtual void call(std::function<void()> what) = 0;
+  /// Any thread.
+  [[nodiscard]] virtual const traffic_meter& meter() const = 0;
   /// Whether the caller runs on the strand, where blocking would wait for itself.
   [[nodiscard]] virtual bool inside() const = 0;
   /// A caller that waited has just received its result, and will soon call again. Call it on the strand.

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <mutex>
+#include <string>
+#include <vector>
+
+#include <kafka/log.hpp>
+#include <kafka/metrics.hpp>
+
+#include "base/time.hpp"
+#include "client/cluster/broker_directory.hpp"
+#include "client/cluster/network_actions.hpp"
+
+namespace kafka::client {
+
+/// Watches what passes between a core and its connections: counts the connections, and reports each request to
+/// connection_config::on_request. Only added_to() may be called outside the strand.
+class traffic_meter {
+ public:
+  traffic_meter(std::string client_id, request_observer on_request, log_handler log);
+
+  /// Before the actions are carried out.
+  void on_step(const network_actions& step, const broker_directory& brokers);
+  /// Before the core gets the event.
+  void on_event(connection_id connection, const net::connection_event& what);
+  /// The request was taken back before it was sent, and is not reported.
+  void forget(request_id request);
+  /// The client has ended, and with it all connections and requests.
+  void on_end(const error& why);
+
+  /// Returns the snapshot with the members that the metrics of all kinds of clients have.
+  template <class Metrics>
+  [[nodiscard]] Metrics added_to(Metrics snapshot) const {
+    const std::lock_guard lock(mutex_);
+    snapshot.connections = counts_;
+    snapshot.client_id = client_id_;
+    snapshot.cluster_id = cluster_id_;
+    return snapshot;
+  }
+
+ private:
+  struct link {
+    connection_id id = 0;
+    std::string host;
+    std::int32_t port = 0;
+    bool is_ready = false;
+    /// The core has asked to close it, so its end is no failure.
+    bool is_closing = false;
+  };
+  struct open_request {
+    request_id id = 0;
+    request_observation known;
+    std::string host;
+    steady_time queued_at{};
+  };
+
+  /// Null for a connection that has ended.
+  [[nodiscard]] link* find(connection_id connection);
+  void begin_request(const action::send_request& send, const broker_directory& brokers);
+  void end_request(request_id id, std::uint64_t response_bytes, const error* failure);
+  void end_link(const link& ended, const net::event::closed& how);
+
+  const std::string client_id_;
+  const request_observer on_request_;
+  const log_handler log_;
+  std::vector<link> links_;
+  /// Empty without an observer.
+  std::vector<open_request> requests_;
+
+  mutable std::mutex mutex_;  // guards what follows; the strand alone writes, so it may read without the lock
+  connection_counts counts_;
+  std::string cluster_id_;
+};
+
+}  // namespace kafka::client
