@@ -73,6 +73,15 @@ kafka_example(slow_job EXPECT "locks last 2 s.*converted on attempt 1")
 kafka_example(coroutine_pool EXPECT "500 pages downloaded, 1 retried")
 kafka_example(poison_record EXPECT "booked 30.*failed: a sack of gold.*offset=1.*delivery.count=5")
 
+# Monitoring.
+kafka_example(prometheus EXPECT "TYPE kafka_producer_records_delivered_total counter.kafka_producer_records_delivered_total.client_id=.shop.,topic=.orders.,region=.north.. 3")
+find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_ostream)
+if(opentelemetry-cpp_FOUND)
+  kafka_example(opentelemetry_main EXPECT "send orders.*Producer.*processing three apples.*process orders.*Consumer"
+    LIBS opentelemetry-cpp::ostream_span_exporter)
+  target_sources(example_opentelemetry_main PRIVATE opentelemetry.cpp)
+endif()
+
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")
 if(KAFKA_HAVE_TLS)

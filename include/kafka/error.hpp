@@ -100,6 +100,8 @@ class error : public std::exception {
   /// is not known, it is a lower offset, so that no intact record is skipped; the next poll then reports the error
   /// again.
   [[nodiscard]] std::optional<std::int64_t> next_offset() const noexcept;
+  /// The name of the code, such as `NOT_ENOUGH_REPLICAS` or `timed_out`, for labels and spans. Empty for no error.
+  [[nodiscard]] std::string name() const;
   /// One line: the code's name and sentence, then the cause.
   [[nodiscard]] const char* what() const noexcept override { return message().c_str(); }
   [[nodiscard]] const std::string& message() const noexcept;

@@ -13,6 +13,7 @@
 #include <kafka/group.hpp>
 #include <kafka/group_admin.hpp>
 #include <kafka/log.hpp>
+#include <kafka/metric_list.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>
 #include <kafka/producer.hpp>

@@ -40,8 +40,8 @@ using record_observer = std::function<void(const record_observation& outcome)>;
 /// function that receives the record's outcome, or null. If it throws, the exception is logged and the record is sent
 /// unchanged.
 ///
-/// try_send does not call it while the topic is unknown or the buffer is known to be full. The one record that finds
-/// out that the buffer is full has the outcome client_errc::buffer_full, and sending it again calls the hook again.
+/// try_send does not call it while the topic is unknown or the buffer is known to be full. If the buffer turns out
+/// to be full after the hook, the outcome is client_errc::buffer_full, and the next try_send counts as a new record.
 using send_hook = std::function<record_observer(const message& record, header_list& added)>;
 
 }  // namespace kafka

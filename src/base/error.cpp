@@ -142,6 +142,12 @@ error::error(std::error_code code, std::string cause, error_class severity, writ
   if (code_ || !cause.empty()) detail_ = std::make_shared<detail>(code_, error_fields{.problem = std::move(cause)});
 }
 
+std::string error::name() const {
+  std::string out;
+  if (code_) append_code_name(out, code_);
+  return out;
+}
+
 const std::optional<topic_partition>& error::partition() const noexcept {
   return detail::of(*this).fields.partition;
 }

@@ -41,8 +41,7 @@ kafka_sources(asio_kafka_fast GROUP client
   produce/produce_verdict.cpp
   produce/record_budget.cpp
   runtime/runtime.cpp
-  runtime/runtime_loop.cpp
-  runtime/traffic_meter.cpp)
+  runtime/runtime_loop.cpp)
 kafka_sources(asio_kafka_fast GROUP machines
   cluster/bootstrap_timeout.cpp
   cluster/broker_directory.cpp
@@ -140,6 +139,13 @@ kafka_sources(asio_kafka_cold GROUP drivers
   runtime/runtime_login.cpp
   runtime/runtime_probe.cpp
   runtime/token_source.cpp)
+kafka_sources(asio_kafka_cold GROUP hooks
+  engine/hooked_record.cpp
+  engine/producer_engine_hooks.cpp
+  runtime/traffic_meter.cpp)
+kafka_sources(asio_kafka_cold GROUP metric_list
+  facade/metric_list.cpp
+  facade/prometheus_writer.cpp)
 
 # Share groups have their own objects, so that other programs do not link them.
 kafka_sources(asio_kafka_fast GROUP share

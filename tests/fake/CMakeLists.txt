@@ -34,6 +34,13 @@ kafka_add_test(fake_waiting SOURCES async_ends_test.cpp producer_waiting_test.cp
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_facades fake_positions fake_ends fake_share fake_waiting)
 kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp TOGETHER)
+kafka_add_test(fake_monitoring SOURCES metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp TOGETHER)
+kafka_trust_strings(fake_monitoring)
+find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
+if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)
+  kafka_add_test(fake_opentelemetry SOURCES opentelemetry_test.cpp ${PROJECT_SOURCE_DIR}/examples/opentelemetry.cpp
+    LIBS opentelemetry-cpp::in_memory_span_exporter)
+endif()
 if(NOT KAFKA_SANITIZE)
   kafka_add_test(fake_fork SOURCES fork_test.cpp)
 endif()

@@ -156,6 +156,8 @@ def understood(command: str) -> list[str]:
 
 def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
     wanted = [name for name in names if name.endswith(CPP) and not WINDOWS_ONLY.search(name)]
+    # opentelemetry-cpp is optional.
+    wanted = [name for name in wanted if "/opentelemetry" not in name or name in build.commands]
     if not wanted:
         return True
     tidy = program("clang-tidy")

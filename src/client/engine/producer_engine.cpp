@@ -35,6 +35,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
                 [this] { report_change(); }, [this](steady_time when) { runtime_->wake_by(when); }},
                notes.rules),
       on_result_(std::move(notes.on_result)),
+      hook_log_(config_.on_send ? std::make_shared<const log_handler>(config_.log) : nullptr),
       table_(std::make_shared<const route_table>()),
       uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
       may_append_(!uses_transactions_) {}
@@ -227,26 +228,31 @@ error producer_engine::why_impossible(const message& record) const {
   return {};
 }
 
+engine_status producer_engine::without_route(const message& record, const topic_route* route, steady_time since,
+                                             error& failure) const {
+  if (records_.is_closed()) {
+    failure = producer_closed();
+  } else if (error impossible = why_impossible(record)) {
+    failure = std::move(impossible);
+  } else if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
+    failure = route->failure;
+  } else if (transaction_failed_.load(std::memory_order_acquire)) {
+    failure = transaction_failure();
+  } else if (error refused = refusal_since(since)) {
+    failure = std::move(refused);
+  } else {
+    last_sent().misses_topic = true;
+    return engine_status::needs_topic;
+  }
+  return engine_status::failed;
+}
+
 producer_engine::destination producer_engine::find_destination(std::span<const message> records, steady_time since,
                                                                engine_status& status, error& failure) const {
   const std::string_view topic = records.front().topic;
   const topic_route* route = route_to(topic);
   const auto look_up = [&]() -> destination {
-    status = engine_status::failed;
-    if (records_.is_closed()) {
-      failure = producer_closed();
-    } else if (error impossible = why_impossible(records.front())) {
-      failure = std::move(impossible);
-    } else if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
-      failure = route->failure;
-    } else if (transaction_failed_.load(std::memory_order_acquire)) {
-      failure = transaction_failure();
-    } else if (error refused = refusal_since(since)) {
-      failure = std::move(refused);
-    } else {
-      status = engine_status::needs_topic;
-      last_sent().misses_topic = true;
-    }
+    status = without_route(records.front(), route, since, failure);
     return {};
   };
   if (!route || route->queues.empty()) return look_up();
@@ -317,7 +323,8 @@ producer_engine::taken producer_engine::append_admitted(std::span<const message>
 
 std::size_t producer_engine::try_send(std::span<const message> records, delivery_callback* done) {
   error failure;
-  const taken now = try_append(records, done, false, failure, steady_time::min());
+  const taken now = config_.on_send ? try_append_hooked(records, done, failure)
+                                    : try_append(records, done, false, failure, steady_time::min());
   if (now.count == records.size()) return now.count;
   const message& next = records[now.count];
   const bool is_unknown = now.status == engine_status::needs_topic || is_refusal(failure);
@@ -386,6 +393,7 @@ void producer_engine::call_waiters(completed_batch& done) {
 void producer_engine::complete(completed_batch& done) {
   metrics_.count(done);
   if (config_.observer) guarded(config_.log, "the observer", [&] { config_.observer(observation_of(done)); });
+  if (config_.on_send) report_to_observers(done);
   call_waiters(done);
   if (on_result_) {
     on_result_(done);

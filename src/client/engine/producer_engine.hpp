@@ -22,6 +22,7 @@
 #include "base/buffer_pool.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/declared_topic.hpp"
+#include "client/engine/hooked_record.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
@@ -82,6 +83,12 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Removes the record with this turn, if it still waits. True: it is certainly not written, and its callback is not
   /// called. Its transaction fails.
   bool withdraw(std::uint64_t turn);
+
+  // With producer_config::on_send (producer_engine_hooks.cpp). try_send and enqueue call the hook themselves;
+  // try_append and append do not.
+  [[nodiscard]] hooked_record apply_hook(const message& record, delivery_callback* done) const;
+  /// append() with the hook. `failure` must be no error before.
+  bool append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
 
   /// Requests a look-up of the topic until `until`.
   void want(std::string_view topic, steady_time until);
@@ -236,7 +243,15 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// The error for a record whose topic or partition did not appear in time.
   [[nodiscard]] error topic_timed_out(const message& record) const;
 
+  // With producer_config::on_send (producer_engine_hooks.cpp)
+  taken try_append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
+  /// Whether try_send can be expected to accept the record. A caller that keeps trying must not start a span each time.
+  [[nodiscard]] engine_status check_before_hook(const message& record, error& failure);
+  /// Also sets has_detached for records whose only callback is that of their observer.
+  void report_to_observers(completed_batch& done);
+
   // Records that wait (producer_engine_waiting.cpp)
+  std::uint64_t enqueue_as_is(const message& record, delivery_callback&& done, std::size_t waiting_bytes_max);
   /// Waits and tries again until all records are appended. `last`: the result of the first attempt.
   bool append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done, bool urgent,
                        taken last, std::uint64_t seen, error& failure);
@@ -308,6 +323,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   };
   [[nodiscard]] destination find_destination(std::span<const message> records, steady_time since, engine_status& status,
                                              error& failure) const;
+  /// For a record whose topic or partition is not known: needs_topic, or `failed` if a look-up would not help.
+  [[nodiscard]] engine_status without_route(const message& record, const topic_route* route, steady_time since,
+                                            error& failure) const;
   /// Why no cluster would accept the record, if the record alone shows that.
   [[nodiscard]] error why_impossible(const message& record) const;
   /// The error for a missing topic or partition; no error while it may still appear.
@@ -323,7 +341,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   pending_calls<error> calls_;
   produce_metrics metrics_;
   const std::function<void(completed_batch&)> on_result_;
-  const core* machine_ = nullptr;  // for the strand, until over_
+  const std::shared_ptr<const log_handler> hook_log_;  // null without on_send
+  const core* machine_ = nullptr;                      // for the strand, until over_
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
@@ -361,6 +380,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   bool leaves_open_ = false;  // of the transaction call that the strand is completing
   std::atomic<bool> has_listeners_{false};
   std::atomic<std::uint64_t> changes_{0};  // counts report_change()
+  /// With on_send: the free memory that the last try_send lacked; 0 if it lacked none.
+  std::atomic<std::size_t> lacking_bytes_{0};
 };
 
 [[nodiscard]] inline error producer_closed() {

@@ -129,6 +129,13 @@ engine_status producer_engine::append_enqueued(const message& record, delivery_c
 }
 
 std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, std::size_t waiting_bytes_max) {
+  if (!config_.on_send) return enqueue_as_is(record, std::move(done), waiting_bytes_max);
+  hooked_record hooked = apply_hook(record, &done);
+  return enqueue_as_is(hooked.record, std::move(hooked.done), waiting_bytes_max);
+}
+
+std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_callback&& done,
+                                             std::size_t waiting_bytes_max) {
   error failure;
   if (!may_append_.load(std::memory_order_acquire)) {
     failure = why_not_admitted();
@@ -197,7 +204,8 @@ void producer_engine::fail_records(std::vector<delivery_callback> callbacks, con
 }
 
 void producer_engine::report_failed(std::vector<delivery_callback> callbacks, const error& why) {
-  if (std::erase(callbacks, nullptr) > 0 && !kept_failure_) kept_failure_ = why;
+  if (!kept_failure_ && std::any_of(callbacks.begin(), callbacks.end(), is_detached)) kept_failure_ = why;
+  std::erase(callbacks, nullptr);
   if (callbacks.empty()) return;
   // May run after the engine's end.
   runtime_->call([callbacks = std::move(callbacks), result = delivery_result(why), log = config_.log] {

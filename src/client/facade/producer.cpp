@@ -32,13 +32,13 @@ class producer_facade {
       running->expect_call();
       result->set(reported);
     };
-    const auto try_append = [&] {
-      return engine_->try_append({&record, 1}, &done, true, failure).status == engine_status::accepted;
-    };
-    if (!engine_->running().run_here(try_append, [&] { return result->is_set(); }, never)) {
-      failure = {};
-      if (!engine_->append({&record, 1}, &done, true, failure)) return {};
+    if (engine_->config().on_send) {
+      hooked_record hooked = engine_->apply_hook(record, &done);
+      hooked.send_with(failure, [&] { append_urgent(hooked.record, hooked.done, *result, failure); });
+    } else {
+      append_urgent(record, done, *result, failure);
     }
+    if (failure) return {};
     const delivery_result reported = result->get();
     failure = reported.error();
     return reported.delivery();
@@ -46,11 +46,11 @@ class producer_facade {
 
   void send(std::span<const message> records, delivery_callback* done) {
     error failure;
-    if (!engine_->append(records, done, false, failure)) throw failure;
+    if (!append(records, done, failure)) throw failure;
   }
   void send(const message& record, delivery_callback* done, error& failure) {
     failure = {};
-    (void)engine_->append({&record, 1}, done, false, failure);
+    (void)append({&record, 1}, done, failure);
   }
 
   void enqueue(const message& record, delivery_callback done) {
@@ -95,6 +95,21 @@ class producer_facade {
   [[nodiscard]] producer_metrics metrics() const { return engine_->metrics(); }
 
  private:
+  bool append(std::span<const message> records, delivery_callback* done, error& failure) {
+    if (engine_->config().on_send) return engine_->append_hooked(records, done, failure);
+    return engine_->append(records, done, false, failure);
+  }
+  /// For a caller that waits for `result`: it may do the IO itself until then.
+  void append_urgent(const message& record, delivery_callback& done, promised<delivery_result>& result,
+                     error& failure) {
+    const auto try_append = [&] {
+      return engine_->try_append({&record, 1}, &done, true, failure).status == engine_status::accepted;
+    };
+    if (engine_->running().run_here(try_append, [&] { return result.is_set(); }, never)) return;
+    failure = {};
+    (void)engine_->append({&record, 1}, &done, true, failure);
+  }
+
   std::shared_ptr<producer_engine> engine_;
 };
 

@@ -90,6 +90,12 @@ connection_config any_connection() {
   out.connect_timeout = 2s;
   out.retry_backoff = one_of({20ms, 100ms, 100ms});
   out.metadata_max_age = one_of({3000ms, 300'000ms, 300'000ms});
+  if (chance(30)) {
+    out.on_request = [](const request_observation& request) {
+      const bool has_both = request.failure && request.response_bytes > 0;
+      if (has_both || request.broker.host.empty()) broken("false-request", {to_string(request.api)});
+    };
+  }
   return out;
 }
 

@@ -31,6 +31,10 @@ bool sent_record::is_detached() const {
 }
 
 sent_records::sent_records(producer_config& config, bool by_batch) : config_(config), by_batch_(by_batch) {
+  if (has_hook_) {
+    note({"with on_send"});
+    config.on_send = [this](const message& sent, header_list& added) { return on_send(sent, added); };
+  }
   if (!by_batch) return;
   config.on_delivery = [this](const delivery_batch& batch) {
     std::int64_t offset = batch.base_offset();
@@ -42,6 +46,18 @@ sent_records::sent_records(producer_config& config, bool by_batch) : config_(con
         settle(record, batch ? delivery_result(delivery{batch.partition(), offset}) : batch.error());
       if (offset >= 0) ++offset;
     }
+  };
+}
+
+record_observer sent_records::on_send(const message& sent, header_list& added) {
+  const std::lock_guard lock(mutex_);
+  sent_record& record = records_.at(static_cast<std::size_t>(sent.opaque));
+  if (++record.hook_calls > 1) broken("second-hook", {record.name()});
+  added.emplace_back("span", std::to_string(record.number));
+  return [this, &record](const record_observation& outcome) {
+    const std::lock_guard observing(mutex_);
+    ++record.observed_outcomes;
+    record.is_observed_delivered = outcome.failure == nullptr;
   };
 }
 
@@ -183,6 +199,12 @@ void sent_records::judge_outcomes() {
   for (const sent_record& record : records_) {
     if (expects_outcome(record) && !record.outcome) broken("no-outcome", {record.name()});
     if (record.is_refused && record.outcome) broken("second-outcome", {record.name(), " was not accepted"});
+    if (record.observed_outcomes != record.hook_calls)
+      broken("open-span", {record.name(), " has ", record.observed_outcomes, " observed outcomes"});
+    // A cancelled operation ends at once, although its record may still be delivered.
+    const bool is_delivered = record.outcome && *record.outcome;
+    if (has_hook_ && record.outcome && !record.is_cancelled && is_delivered != record.is_observed_delivered)
+      broken("false-outcome", {"the observer of ", record.name(), " received another outcome"});
   }
 }
 
@@ -199,6 +221,8 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
       if (found.value != record.value || found.key != record.key || one.topic != record.topic ||
           record.partition.value_or(one.partition) != one.partition)
         broken("changed-record", {record.name(), " is at offset ", found.offset, " of ", to_string(one)});
+      if (has_hook_ && (found.headers.size() != 1 || found.headers[0].second != std::to_string(record.number)))
+        broken("changed-record", {record.name(), " lacks the header of on_send"});
       if (!is_idempotent || !record.outcome || !*record.outcome) continue;
       // Other calls may overtake a record that is queued.
       if (const int later = (record.is_queued() ? last_queued : last)[record.thread]; later > record.number)

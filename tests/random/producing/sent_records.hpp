@@ -45,6 +45,10 @@ struct sent_record {
   bool is_cancelled = false;
   std::optional<delivery_result> outcome = {};
   millis decided{};
+  /// With on_send: its calls for this record, and the outcomes that their observers received.
+  int hook_calls = 0;
+  int observed_outcomes = 0;
+  bool is_observed_delivered = false;
 
   [[nodiscard]] message as_message() const;
   [[nodiscard]] std::string name() const;
@@ -58,7 +62,7 @@ enum class transaction_end : std::uint8_t { committed, aborted, unknown };
 /// Thread-safe.
 class sent_records {
  public:
-  /// Sets `config.on_delivery` if `by_batch`.
+  /// Sets `config.on_delivery` if `by_batch`, and sometimes `config.on_send`.
   sent_records(producer_config& config, bool by_batch);
 
   sent_record& add(sent_record made);
@@ -79,11 +83,13 @@ class sent_records {
   void judge_transactions(const std::vector<transaction_end>& ends, const std::vector<record>& visible);
 
  private:
+  [[nodiscard]] record_observer on_send(const message& sent, header_list& added);
   [[nodiscard]] bool expects_outcome(const sent_record& record) const;
   void judge_failure(const sent_record& record, const error& failure) const;
 
   producer_config config_;
   bool by_batch_;
+  bool has_hook_ = chance(30);
   std::mutex mutex_;
   std::deque<sent_record> records_;
   std::vector<client_errc> allowed_;

@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/engine/hooked_record.hpp"
+
+#include "client/runtime/guarded.hpp"
+
+namespace kafka::client {
+
+record_watch::~record_watch() {
+  if (!observer_) return;
+  const error why(client_errc::cancelled, "the send was cancelled");
+  report({.failure = &why});
+}
+
+void record_watch::report(const record_observation& outcome) noexcept {
+  if (const record_observer observer = std::exchange(observer_, nullptr)) {
+    guarded(*log_, "a record observer", [&] { observer(outcome); });
+  }
+}
+
+void watched_delivery::operator()(const delivery_result& result) const {
+  // For a record that never was in a batch. Of all others, the engine has already reported more.
+  if (!result) watch->report({.failure = &result.error()});
+  if (done) done(result);
+}
+
+bool is_detached(const delivery_callback& done) noexcept {
+  const auto* watched = done.target<watched_delivery>();
+  return watched ? !watched->done : !done;
+}
+
+hooked_record::hooked_record(const send_hook& hook, const std::shared_ptr<const log_handler>& log,
+                             const message& original, delivery_callback* own)
+    : record(original), done(own ? std::exchange(*own, nullptr) : nullptr) {
+  record_observer observer;
+  bool has_returned = false;
+  guarded(*log, "on_send", [&] {
+    observer = hook(original, added_);
+    has_returned = true;
+  });
+  if (observer) done = watched_delivery{std::make_shared<record_watch>(std::move(observer), log), std::move(done)};
+  if (!has_returned || added_.empty()) return;
+  headers_.reserve(original.headers.size() + added_.size());
+  for (const header& one : original.headers) headers_.push_back(one);
+  for (const auto& [key, value] : added_) headers_.push_back({key, value});
+  record.headers = headers_;
+}
+
+void hooked_record::reject(const error& why) noexcept {
+  if (const auto* watched = done.target<watched_delivery>()) watched->watch->report({.failure = &why});
+}
+
+}  // namespace kafka::client

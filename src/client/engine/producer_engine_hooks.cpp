@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways of sending with producer_config::on_send. Each passes one record at a time through the hook, and then sends
+// it as usual.
+#include <utility>
+
+#include "client/engine/producer_engine.hpp"
+
+namespace kafka::client {
+
+hooked_record producer_engine::apply_hook(const message& record, delivery_callback* done) const {
+  return {config_.on_send, hook_log_, record, done};
+}
+
+bool producer_engine::append_hooked(std::span<const message> records, delivery_callback* done, error& failure) {
+  for (const message& record : records) {
+    hooked_record hooked = apply_hook(record, done);
+    hooked.send_with(failure, [&] { (void)append({&hooked.record, 1}, &hooked.done, false, failure); });
+    if (failure) return false;
+  }
+  return true;
+}
+
+engine_status producer_engine::check_before_hook(const message& record, error& failure) {
+  if (!may_append_.load(std::memory_order_acquire)) {
+    failure = why_not_admitted();
+    return engine_status::failed;
+  }
+  const topic_route* const route = route_to(record.topic);
+  if (!route || std::cmp_less_equal(route->queues.size(), record.partition.value_or(0))) {
+    return without_route(record, route, steady_time::min(), failure);
+  }
+  if (const std::size_t lacking = lacking_bytes_.load(std::memory_order_relaxed); lacking > 0) {
+    // Does not wait, but ends the linger time if only that can free memory.
+    if (!records_.wait_for_room(lacking, steady_time{}) && !records_.is_closed()) return engine_status::needs_room;
+    lacking_bytes_.store(0, std::memory_order_relaxed);
+  }
+  return engine_status::accepted;
+}
+
+producer_engine::taken producer_engine::try_append_hooked(std::span<const message> records, delivery_callback* done,
+                                                          error& failure) {
+  taken out;
+  for (const message& record : records) {
+    out.status = check_before_hook(record, failure);
+    if (out.status != engine_status::accepted) break;
+    hooked_record hooked = apply_hook(record, done);
+    taken one;
+    hooked.send_with(failure,
+                     [&] { one = try_append({&hooked.record, 1}, &hooked.done, false, failure, steady_time::min()); });
+    out.status = one.status;
+    if (one.status == engine_status::needs_room) {
+      lacking_bytes_.store(one.wanted_bytes, std::memory_order_relaxed);
+      hooked.reject({client_errc::buffer_full, "try_send found buffer.memory exhausted"});
+    }
+    if (one.status != engine_status::accepted) break;
+    ++out.count;
+  }
+  return out;
+}
+
+void producer_engine::report_to_observers(completed_batch& done) {
+  producer_batch& batch = *done.batch;
+  record_observation outcome{.partition = batch.partition.partition, .failure = done.failure ? &done.failure : nullptr};
+  const broker_directory& brokers = machine_->brokers();
+  outcome.broker.cluster_id = brokers.cluster_id();
+  if (const node* const last = batch.node_id < 0 ? nullptr : brokers.find_address(batch.node_id)) {
+    outcome.broker = {last->id, last->host, last->port, brokers.cluster_id()};
+  }
+  for (const producer_batch::waiter& waiter : batch.waiters) {
+    const auto* watched = waiter.done.target<watched_delivery>();
+    if (!watched) continue;
+    outcome.offset = done.failure || done.base_offset < 0 ? -1 : done.base_offset + waiter.index;
+    watched->watch->report(outcome);
+    if (!watched->done) batch.has_detached = true;
+  }
+}
+
+}  // namespace kafka::client
