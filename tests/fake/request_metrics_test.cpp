@@ -45,9 +45,8 @@ struct request_fixture {
             .offset_reset = offset_reset::earliest};
   }
 
-  fake_cluster cluster{{.broker_configs = {{"group.consumer.heartbeat.interval.ms", "50"},
-                                           {"group.consumer.min.heartbeat.interval.ms", "50"}},
-                        .cluster_id = "the-cluster"}};
+  fake_cluster cluster{
+      {.broker_configs = {{"group.consumer.heartbeat.interval.ms", "50"}}, .cluster_id = "the-cluster"}};
   connection_config observed;
   std::mutex mutex;
   std::vector<request> kept;
@@ -125,7 +124,7 @@ TEST_CASE_METHOD(request_fixture, "consumers and admin clients report their requ
   CHECK(sharer.metrics().client_id == "asio-kafka");
 }
 
-TEST_CASE_METHOD(request_fixture, "a producer counts the connections that the broker has seen") {
+TEST_CASE_METHOD(request_fixture, "a producer counts new and closed connections after a reconnect") {
   producer writer(writing());
   writer.send("t", nullptr, "value");
   const connection_counts before = writer.metrics().connections;
@@ -195,7 +194,10 @@ TEST_CASE_METHOD(request_fixture, "the time of a rebalance includes joining and 
   CHECK(joined.count == first.metrics().generations);
   CHECK(joined.max >= 40'000);
 
-  cluster.control(api_key::offset_commit, delay);  // a member commits before it gives up partitions
+  // A member commits what it has processed before it gives up partitions.
+  for (const std::int32_t partition : {0, 1}) cluster.append("t", partition, {{.value = "value"}});
+  while (first.metrics().total.records < 2) (void)first.poll(10ms);
+  cluster.control(api_key::offset_commit, delay);
   consumer second(config);
   second.subscribe({"t"});
   while (first.metrics().partitions_assigned != 1 || second.metrics().partitions_assigned != 1 ||
