@@ -193,8 +193,6 @@ struct consumer_metrics {
 struct admin_metrics {
   connection_counts connections = {};
   std::string client_id = {};
-  /// Empty until a broker has reported it.
-  std::string cluster_id = {};
 };
 
 /// A completed batch, for producer_config::observer. Borrows; valid during the call.
@@ -225,7 +223,7 @@ struct broker_address {
   /// As the broker advertises it, or as in bootstrap_servers.
   std::string_view host = {};
   std::int32_t port = 0;
-  /// Empty until a broker has reported it.
+  /// Empty until a broker has reported it, and for admin clients; see admin::describe_cluster.
   std::string_view cluster_id = {};
 };
 

@@ -107,7 +107,6 @@ TEST_CASE_METHOD(request_fixture, "consumers and admin clients report their requ
   CHECK(requests(api_key::create_topics).size() == 1);
   CHECK(manager.metrics().connections.created >= 1);
   CHECK(manager.metrics().client_id == "manager");
-  CHECK(manager.metrics().cluster_id == "the-cluster");
 
   consumer reader(reading());
   reader.subscribe({"t"});

@@ -30,13 +30,13 @@ class traffic_meter {
   /// The client has ended, and with it all connections and requests.
   void on_end(const error& why);
 
-  /// Returns the snapshot with the members that the metrics of all kinds of clients have.
+  /// Returns the snapshot with its connections, its client id and, if it has one, its cluster id.
   template <class Metrics>
   [[nodiscard]] Metrics added_to(Metrics snapshot) const {
     const std::lock_guard lock(mutex_);
     snapshot.connections = counts_;
     snapshot.client_id = client_id_;
-    snapshot.cluster_id = cluster_id_;
+    if constexpr (requires { snapshot.cluster_id; }) snapshot.cluster_id = cluster_id_;
     return snapshot;
   }
 
