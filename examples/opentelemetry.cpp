@@ -5,28 +5,28 @@
 #include <kafka/send_hook.hpp>
 
 namespace trace = opentelemetry::trace;
+using w3c = trace::propagation::HttpTraceContext;
 using text = opentelemetry::nostd::string_view;
-
 struct carrier : opentelemetry::context::propagation::TextMapCarrier {
   text Get(text key) const noexcept override { return values[std::string(key)]; }
-  void Set(text key, text value) noexcept override { added.emplace_back(key, value); }
+  void Set(text key, text value) noexcept override { added->add(std::string(key), std::string(value)); }
   mutable std::map<std::string, std::string> values;
-  kafka::header_list added;
+  kafka::header_list* added = nullptr;
 };
 
 /// The parent is the trace context in the headers, or else the active span. `added` is null for a received record.
 opentelemetry::nostd::shared_ptr<trace::Span> start_span(const kafka::message& record, kafka::header_list* added) {
   const std::string operation = added ? "send" : "process", topic(record.topic);
   carrier headers;
+  headers.added = added;
   for (const kafka::header& one : record.headers) headers.values[std::string(one.key)] = one.value.view();
   auto context = opentelemetry::context::RuntimeContext::GetCurrent();
   trace::StartSpanOptions options;
-  options.parent = trace::propagation::HttpTraceContext().Extract(headers, context);
+  options.parent = w3c().Extract(headers, context);
   options.kind = added ? trace::SpanKind::kProducer : trace::SpanKind::kConsumer;
   auto span = trace::Provider::GetTracerProvider()->GetTracer("kafka")->StartSpan(
       operation + " " + topic, {{"messaging.system", "kafka"}, {"messaging.destination.name", topic}}, options);
-  trace::propagation::HttpTraceContext().Inject(headers, trace::SetSpan(context, span));
-  if (added && headers.Get("traceparent").empty()) *added = std::move(headers.added);
+  if (added && headers.Get("traceparent").empty()) w3c().Inject(headers, trace::SetSpan(context, span));
   return span;
 }
 

@@ -241,9 +241,10 @@ struct request_observation {
   const error* failure = nullptr;
 };
 
-/// Called once for each request, where the client does its IO (see producer). Each retry is a new request. The requests
-/// that set up a connection, such as ApiVersions and those of SASL, are not reported. Must not block. An exception is
-/// logged.
+/// Called once for each request that was given to a connection, where the client does its IO (see producer). Each retry
+/// is a new request. The requests that set up a connection, such as ApiVersions and those of SASL, are not reported.
+/// Requests in flight when the client closes fail with client_errc::closed; the destructor of an asynchronous client
+/// stops the calls instead. Must not block. An exception is logged.
 using request_observer = std::function<void(const request_observation& request)>;
 
 }  // namespace kafka

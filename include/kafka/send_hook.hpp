@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -13,11 +14,29 @@
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 
+namespace kafka::client {
+class hooked_record;
+}
+
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
-/// Headers that own their keys and values.
-using header_list = std::vector<std::pair<std::string, std::string>>;
+/// The headers that a hook adds to a record.
+class header_list {
+ public:
+  header_list(const header_list&) = delete;
+  header_list& operator=(const header_list&) = delete;
+
+  /// Copies the key and the value.
+  void add(std::string_view key, std::string_view value);
+
+ private:
+  // Only the library touches the vector, whose layout depends on _GLIBCXX_DEBUG.
+  friend class client::hooked_record;
+  header_list() = default;
+
+  std::vector<std::pair<std::string, std::string>> entries_;
+};
 
 /// The outcome of one record. Borrows; valid during the call.
 struct record_observation {
@@ -31,8 +50,9 @@ struct record_observation {
   const error* failure = nullptr;
 };
 
-/// Called exactly once, before the record's own callback, where the client does its IO (see producer). If the send
-/// itself rejects or cancels the record, the thread that does so calls it. Must not block. An exception is logged.
+/// Called exactly once, where the client does its IO (see producer), or inside a call that rejects or cancels the
+/// record. It comes before the record's own callback, unless an async_send is cancelled while its record is in a batch.
+/// Must not block. An exception is logged.
 using record_observer = std::function<void(const record_observation& outcome)>;
 
 /// Called once for each record, inside the call that sends it and on its thread, so several threads may call it at

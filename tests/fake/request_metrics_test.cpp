@@ -2,6 +2,8 @@
 // connection_config::on_request, and the metrics of connections and rebalances, over TCP against the fake cluster.
 #include <algorithm>
 #include <atomic>
+#include <boost/asio/io_context.hpp>
+#include <kafka/async.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/kafka.hpp>
 #include <mutex>
@@ -98,6 +100,23 @@ TEST_CASE_METHOD(request_fixture, "on_request reports a request that is in fligh
   }
   REQUIRE(requests(api_key::produce).size() == 1);
   CHECK(requests(api_key::produce)[0].failure == client_errc::closed);
+}
+
+TEST_CASE_METHOD(request_fixture, "on_request is not called after an asynchronous client was destroyed") {
+  std::atomic<bool> has_arrived{false};
+  cluster.control(api_key::produce, [&](fake_request& one) {
+    has_arrived = true;
+    return one.swallow();
+  });
+  boost::asio::io_context context;
+  {
+    async::producer writer(context, writing());
+    writer.async_send({.topic = "t"}, [](boost::system::error_code, delivery) {});
+    while (!has_arrived) context.run_one_for(10ms);
+  }
+  context.run();
+  CHECK_FALSE(requests(api_key::metadata).empty());
+  CHECK(requests(api_key::produce).empty());
 }
 
 TEST_CASE_METHOD(request_fixture, "consumers and admin clients report their requests and connections") {

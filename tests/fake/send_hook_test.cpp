@@ -34,7 +34,7 @@ struct hook_fixture {
     cluster.create_topic("out");
     config.on_send = [this](const message&, header_list& added) -> record_observer {
       const int number = calls++;
-      added.emplace_back("span", std::to_string(number));
+      added.add("span", std::to_string(number));
       return [this, number](const record_observation& seen) {
         const std::lock_guard lock(mutex);
         const node broker{seen.broker.node_id, std::string(seen.broker.host), seen.broker.port};
@@ -229,6 +229,10 @@ TEST_CASE_METHOD(hook_fixture, "try_send does not call on_send while the topic i
   REQUIRE(outcomes().size() == 1);
   CHECK(outcomes()[0].failure == client_errc::buffer_full);
 
+  (void)writer.try_send(sample);  // a smaller record may still fit
+  CHECK(calls == accepted + 2);
+  accepted += outcomes().size() == 1 ? 1 : 0;
+
   cluster.hold_replication("out", 0, false);
   REQUIRE_FALSE(writer.flush());
   while (!writer.try_send(large)) std::this_thread::yield();
@@ -245,7 +249,7 @@ TEST_CASE_METHOD(hook_fixture, "hooks that throw are logged and lose no record")
   };
   config.connection.on_request = [](const request_observation&) { throw std::runtime_error("third"); };
   config.on_send = [&](const message&, header_list& added) -> record_observer {
-    added.emplace_back("span", "1");
+    added.add("span", "1");
     if (calls++ == 0) throw std::runtime_error("first");
     return [](const record_observation&) { throw std::runtime_error("second"); };
   };

@@ -3,6 +3,10 @@
 
 #include "client/runtime/guarded.hpp"
 
+void kafka::header_list::add(std::string_view key, std::string_view value) {
+  entries_.emplace_back(key, value);
+}
+
 namespace kafka::client {
 
 record_watch::~record_watch() {
@@ -38,10 +42,10 @@ hooked_record::hooked_record(const send_hook& hook, const std::shared_ptr<const 
     has_returned = true;
   });
   if (observer) done = watched_delivery{std::make_shared<record_watch>(std::move(observer), log), std::move(done)};
-  if (!has_returned || added_.empty()) return;
-  headers_.reserve(original.headers.size() + added_.size());
+  if (!has_returned || added_.entries_.empty()) return;
+  headers_.reserve(original.headers.size() + added_.entries_.size());
   for (const header& one : original.headers) headers_.push_back(one);
-  for (const auto& [key, value] : added_) headers_.push_back({key, value});
+  for (const auto& [key, value] : added_.entries_) headers_.push_back({key, value});
   record.headers = headers_;
 }
 

@@ -380,8 +380,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   bool leaves_open_ = false;  // of the transaction call that the strand is completing
   std::atomic<bool> has_listeners_{false};
   std::atomic<std::uint64_t> changes_{0};  // counts report_change()
-  /// With on_send: the free memory that the last try_send lacked; 0 if it lacked none.
-  std::atomic<std::size_t> lacking_bytes_{0};
+  /// With on_send: the size of the last record for which try_send found no room; 0 once there may be room.
+  std::atomic<std::size_t> refused_size_{0};
 };
 
 [[nodiscard]] inline error producer_closed() {

@@ -7,6 +7,18 @@
 
 namespace kafka::client {
 
+namespace {
+
+/// Only for comparing records; never 0.
+std::size_t size_of(const message& record) noexcept {
+  std::size_t bytes = 1 + record.key.size() + record.value.size();
+  for (const bytes_view piece : record.value_pieces) bytes += piece.size();
+  for (const header& one : record.headers) bytes += one.key.size() + one.value.size();
+  return bytes;
+}
+
+}  // namespace
+
 hooked_record producer_engine::apply_hook(const message& record, delivery_callback* done) const {
   return {config_.on_send, hook_log_, record, done};
 }
@@ -29,10 +41,14 @@ engine_status producer_engine::check_before_hook(const message& record, error& f
   if (!route || std::cmp_less_equal(route->queues.size(), record.partition.value_or(0))) {
     return without_route(record, route, steady_time::min(), failure);
   }
-  if (const std::size_t lacking = lacking_bytes_.load(std::memory_order_relaxed); lacking > 0) {
-    // Does not wait, but ends the linger time if only that can free memory.
-    if (!records_.wait_for_room(lacking, steady_time{}) && !records_.is_closed()) return engine_status::needs_room;
-    lacking_bytes_.store(0, std::memory_order_relaxed);
+  if (const std::size_t refused = refused_size_.load(std::memory_order_relaxed); refused > 0) {
+    if (records_.may_have_room() || records_.is_closed()) {
+      refused_size_.store(0, std::memory_order_relaxed);
+    } else if (size_of(record) >= refused) {
+      // Does not wait, but ends the linger time if only that can free memory.
+      (void)records_.wait_for_room(SIZE_MAX, steady_time{});
+      return engine_status::needs_room;
+    }
   }
   return engine_status::accepted;
 }
@@ -49,7 +65,7 @@ producer_engine::taken producer_engine::try_append_hooked(std::span<const messag
                      [&] { one = try_append({&hooked.record, 1}, &hooked.done, false, failure, steady_time::min()); });
     out.status = one.status;
     if (one.status == engine_status::needs_room) {
-      lacking_bytes_.store(one.wanted_bytes, std::memory_order_relaxed);
+      refused_size_.store(size_of(record), std::memory_order_relaxed);
       hooked.reject({client_errc::buffer_full, "try_send found buffer.memory exhausted"});
     }
     if (one.status != engine_status::accepted) break;

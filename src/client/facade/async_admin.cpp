@@ -27,7 +27,9 @@ admin& admin::operator=(admin&& other) noexcept {
   return *this;
 }
 admin::~admin() {
-  if (engine_) engine_->shut_down({client_errc::closed, "the admin client was destroyed"}, nullptr);
+  if (!engine_) return;
+  engine_->running().meter().silence();
+  engine_->shut_down({client_errc::closed, "the admin client was destroyed"}, nullptr);
 }
 
 boost::asio::any_io_executor executor_of(const client::admin_engine& of) noexcept {

@@ -213,6 +213,7 @@ consumer& consumer::operator=(consumer&& other) noexcept {
 }
 consumer::~consumer() {
   if (!engine_) return;
+  engine_->running().meter().silence();
   engine_->abandon();
   if (!engine_->is_leaving()) engine_->shut_down(nullptr);  // otherwise async_close ends it
 }

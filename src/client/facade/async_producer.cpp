@@ -53,7 +53,9 @@ producer& producer::operator=(producer&& other) noexcept {
   return *this;
 }
 producer::~producer() {
-  if (engine_) engine_->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr);
+  if (!engine_) return;
+  engine_->running().meter().silence();
+  engine_->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr);
 }
 
 boost::asio::any_io_executor executor_of(const producer_engine& of) noexcept {

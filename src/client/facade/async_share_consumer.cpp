@@ -118,6 +118,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
 }
 share_consumer::~share_consumer() {
   if (!engine_) return;
+  engine_->running().meter().silence();
   engine_->abandon();
   close_soon(*engine_);
   engine_->fail_flushes({client_errc::closed, "the consumer was destroyed"});

@@ -88,6 +88,7 @@ void traffic_meter::end_request(request_id id, std::uint64_t response_bytes, con
   if (found == requests_.end()) return;
   open_request ended = std::move(*found);
   requests_.erase(found);
+  if (is_silent_.load()) return;
   request_observation& seen = ended.known;
   seen.broker.host = ended.host;
   seen.broker.cluster_id = cluster_id_;

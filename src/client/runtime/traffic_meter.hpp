@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <mutex>
 #include <string>
@@ -16,7 +17,7 @@
 namespace kafka::client {
 
 /// Watches what passes between a core and its connections: counts the connections, and reports each request to
-/// connection_config::on_request. Only added_to() may be called outside the strand.
+/// connection_config::on_request. Only added_to() and silence() may be called outside the strand.
 class traffic_meter {
  public:
   traffic_meter(std::string client_id, request_observer on_request, log_handler log);
@@ -29,6 +30,10 @@ class traffic_meter {
   void forget(request_id request);
   /// The client has ended, and with it all connections and requests.
   void on_end(const error& why);
+
+  /// Reports no more requests. An asynchronous client ends after its destructor, when what the observer refers to may
+  /// be gone.
+  void silence() const noexcept { is_silent_.store(true); }
 
   /// Returns the snapshot with its connections, its client id and, if it has one, its cluster id.
   template <class Metrics>
@@ -72,6 +77,8 @@ class traffic_meter {
   mutable std::mutex mutex_;  // guards what follows; the strand alone writes, so it may read without the lock
   connection_counts counts_;
   std::string cluster_id_;
+
+  mutable std::atomic<bool> is_silent_{false};
 };
 
 }  // namespace kafka::client

@@ -53,7 +53,7 @@ record_observer sent_records::on_send(const message& sent, header_list& added) {
   const std::lock_guard lock(mutex_);
   sent_record& record = records_.at(static_cast<std::size_t>(sent.opaque));
   if (++record.hook_calls > 1) broken("second-hook", {record.name()});
-  added.emplace_back("span", std::to_string(record.number));
+  added.add("span", std::to_string(record.number));
   return [this, &record](const record_observation& outcome) {
     const std::lock_guard observing(mutex_);
     ++record.observed_outcomes;
