@@ -21,6 +21,7 @@
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>
 #include <kafka/security.hpp>
+#include <kafka/send_hook.hpp>
 #include <kafka/types.hpp>
 
 KAFKA_BEGIN_EXPORTS
@@ -94,6 +95,8 @@ struct connection_config {
   /// The credentials for socks5_proxy, if it requires them. SOCKS5 sends them unencrypted.
   std::string socks5_username = {};
   secret socks5_password = {};
+  /// Called when a request ends, for metrics and traces.
+  request_observer on_request = {};
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,
@@ -181,6 +184,8 @@ struct producer_config {
   /// send it works without them. load_properties sets this for an id that is meant for a framework's own producers,
   /// such as Spring's transaction-id-prefix.
   bool transactions_optional = false;
+  /// Called for every record that is sent, for traces. It may add headers, and can receive the outcome.
+  send_hook on_send = {};
 };
 
 /// Where a group starts if it has no committed offset, and where a consumer continues if its position is outside the

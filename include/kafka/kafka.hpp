@@ -13,11 +13,13 @@
 #include <kafka/group.hpp>
 #include <kafka/group_admin.hpp>
 #include <kafka/log.hpp>
+#include <kafka/metric_list.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>
 #include <kafka/producer.hpp>
 #include <kafka/properties.hpp>
 #include <kafka/record.hpp>
+#include <kafka/send_hook.hpp>
 #include <kafka/share_consumer.hpp>
 #include <kafka/transactional_processor.hpp>
 #include <kafka/types.hpp>

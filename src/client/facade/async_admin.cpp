@@ -27,7 +27,9 @@ admin& admin::operator=(admin&& other) noexcept {
   return *this;
 }
 admin::~admin() {
-  if (engine_) engine_->shut_down({client_errc::closed, "the admin client was destroyed"}, nullptr);
+  if (!engine_) return;
+  engine_->running().meter().silence();
+  engine_->shut_down({client_errc::closed, "the admin client was destroyed"}, nullptr);
 }
 
 boost::asio::any_io_executor executor_of(const client::admin_engine& of) noexcept {
@@ -35,6 +37,10 @@ boost::asio::any_io_executor executor_of(const client::admin_engine& of) noexcep
 }
 admin::executor_type admin::get_executor() const noexcept {
   return executor_of(*engine_);
+}
+
+admin_metrics admin::metrics() const {
+  return engine_->metrics();
 }
 
 void admin::start(const engine_ptr& engine, any_result_handler handler,
