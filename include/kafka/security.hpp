@@ -40,6 +40,20 @@ using token_answer = std::function<void(const error& why, bearer_token token)>;
 /// not block. It may deliver the token at once or later.
 using token_provider = std::function<void(const token_request& request, token_answer answer)>;
 
+/// The OAuth grant with which the client requests tokens from an OpenID provider.
+enum class oauth_grant : std::uint8_t {
+  /// The client authenticates with its secret or with an assertion.
+  client_credentials,
+  /// The client exchanges an assertion for a token (RFC 7523).
+  jwt_bearer
+};
+
+/// How the client signs assertions: with an RSA key, or with an EC key on the curve P-256.
+enum class assertion_algorithm : std::uint8_t { rs256, es256 };
+
+/// A cloud's metadata service that issues tokens for the identity of the machine.
+enum class metadata_authentication : std::uint8_t { none, azure_imds };
+
 /// How connections are secured and how the client authenticates.
 struct security_config {
   security_protocol protocol = security_protocol::plaintext;
@@ -116,6 +130,39 @@ struct security_config {
   /// The TLS key exchange groups, in order: OpenSSL's names, such as X25519 and P-256, separated by commas or colons.
   /// Empty: OpenSSL's default.
   std::string curves = {};
+
+  /// A file or directory of certificate revocation lists, as PEM or DER. If set, there must be a current list from the
+  /// issuer of each broker's certificate. The client checks the files for changes before each connection.
+  std::string crl_location = {};
+
+  // --- assertions: signed JWTs that take the place of client_secret
+
+  oauth_grant grant_type = oauth_grant::client_credentials;
+  /// A file with a signed assertion, which the client reads for each token request. Empty: the client signs its own.
+  std::string assertion_file = {};
+  /// The private key that signs assertions, as a PEM file or PEM text. The file is read for each token request.
+  std::string assertion_key_location = {};
+  secret assertion_key_pem = {};
+  secret assertion_key_password = {};
+  kafka::assertion_algorithm assertion_algorithm = kafka::assertion_algorithm::rs256;
+  /// A JSON file whose objects `header` and `payload` have additional members for each assertion, such as `kid`.
+  std::string assertion_template_file = {};
+  /// The claims `iss`, `sub` and `aud`. Empty: the template's, if any.
+  std::string assertion_issuer = {};
+  std::string assertion_subject = {};
+  std::string assertion_audience = {};
+  /// An assertion is valid from assertion_backdate before it is signed (`nbf`) until assertion_lifetime after (`exp`).
+  std::chrono::milliseconds assertion_lifetime = std::chrono::seconds(300);
+  std::chrono::milliseconds assertion_backdate = std::chrono::seconds(60);
+  /// Whether each assertion gets a random UUID as its `jti` claim.
+  bool assertion_include_id = false;
+
+  // --- the managed identity of a machine in Azure
+
+  /// With azure_imds, token_endpoint_url defaults to the Azure Instance Metadata Service.
+  kafka::metadata_authentication metadata_authentication = kafka::metadata_authentication::none;
+  /// The parameters of the token request: `query=api-version=2018-02-01&resource=URI`.
+  std::string metadata_authentication_config = {};
 };
 
 }  // namespace kafka

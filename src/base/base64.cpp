@@ -15,6 +15,14 @@ std::uint32_t value_of(char one) noexcept {
 
 }  // namespace
 
+void append_base64url(secret_text& out, std::string_view bytes) {
+  secret_text padded;
+  append_base64(padded, bytes);
+  for (const char one : padded.view()) {
+    if (one != '=') out.push_back(one == '+' ? '-' : one == '/' ? '_' : one);
+  }
+}
+
 std::optional<std::string> decode_base64(std::string_view text) {
   if (text.size() % 4 != 0) return std::nullopt;
   std::size_t padding = 0;

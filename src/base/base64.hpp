@@ -7,6 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/secret_text.hpp"
+
 namespace kafka {
 
 /// Appends the bytes in base64, padded, to a std::string or a secret_text.
@@ -24,6 +26,9 @@ void append_base64(Text& out, std::string_view bytes) {
     }
   }
 }
+
+/// Appends the bytes in base64url without padding, as in a JWT.
+void append_base64url(secret_text& out, std::string_view bytes);
 
 /// Decodes padded base64. Returns nothing if `text` is anything else.
 [[nodiscard]] std::optional<std::string> decode_base64(std::string_view text);

@@ -30,6 +30,10 @@ enum class remedy : std::uint8_t {
   own_certificate,  ///< another one
   keystore,         ///< a certificate of our own
   retry_later,      ///< the peer is busy or broken
+  token_assertion,  ///< its file, key or claims
+  token_identity,   ///< the managed identity, or the query that names it
+  revoked,          ///< the peer needs a new certificate
+  revocation_list,  ///< a current one from the issuer of the peer's certificate
   value,            ///< a setting's value, which the cause repeats
   continued_value,  ///< a backslash at the end of the line before
 };

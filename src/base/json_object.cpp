@@ -16,7 +16,8 @@ constexpr unsigned depth_max = 32;
 /// Parses a text from left to right. Each function consumes what it is named after, or returns false.
 class json_reader {
  public:
-  explicit json_reader(std::string_view text) noexcept : rest_(text) {}
+  explicit json_reader(std::string_view text, std::vector<json_field>* fields = nullptr) noexcept
+      : rest_(text), fields_(fields) {}
 
   bool document(std::span<json_member> wanted) {
     spaces();
@@ -52,7 +53,12 @@ class json_reader {
       if (!string(name)) return false;
       spaces();
       json_member found;
-      if (!take(':') || !value(found, depth)) return false;
+      if (!take(':')) return false;
+      spaces();
+      const std::string_view from = rest_;
+      if (!value(found, depth)) return false;
+      if (fields_ && depth == 1)
+        fields_->push_back({std::string(name.view()), std::string(from.substr(0, from.size() - rest_.size()))});
       for (json_member& one : wanted) {
         if (one.name != name.view()) continue;
         one.is = found.is;
@@ -164,12 +170,17 @@ class json_reader {
   }
 
   std::string_view rest_;
+  std::vector<json_field>* fields_;  // receives the members of the outermost object, unless it is null
 };
 
 }  // namespace
 
 bool read_json_object(std::string_view text, std::span<json_member> wanted) {
   return json_reader(text).document(wanted);
+}
+
+bool split_json_object(std::string_view text, std::vector<json_field>& out) {
+  return json_reader(text, &out).document({});
 }
 
 }  // namespace kafka

@@ -3,7 +3,9 @@
 
 #include <cstdint>
 #include <span>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include <kafka/secret.hpp>
 
@@ -22,5 +24,14 @@ struct json_member {
 /// Finds members of the JSON object in `text`. If a name occurs more than once, the last one counts. Returns false if
 /// the text is not exactly one JSON object, or is nested deeper than 32 levels.
 [[nodiscard]] bool read_json_object(std::string_view text, std::span<json_member> wanted);
+
+/// A member of a JSON object, with its value as JSON text.
+struct json_field {
+  std::string name;
+  std::string value;
+};
+
+/// Appends all members of the JSON object in `text`, in order. Returns false for the same texts as read_json_object.
+[[nodiscard]] bool split_json_object(std::string_view text, std::vector<json_field>& out);
 
 }  // namespace kafka

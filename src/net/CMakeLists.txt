@@ -14,7 +14,9 @@ kafka_sources(asio_kafka_cold GROUP settings
   sasl/dates.cpp
   sasl/http_answer.cpp
   sasl/http_proxy.cpp
+  sasl/jwt_assertion.cpp
   sasl/oidc_request.cpp
+  sasl/oidc_settings.cpp
   sasl/sasl.cpp
   sasl/sasl_oauthbearer.cpp
   sasl/sasl_plain.cpp
@@ -28,6 +30,7 @@ if(KAFKA_HAVE_TLS)
     sasl/aws_login.cpp
     sasl/aws_profile.cpp
     sasl/aws_signature.cpp
+    sasl/jwt_signature.cpp
     sasl/sasl_scram.cpp
     sasl/scram_hash.cpp
     tls/certificates.cpp
@@ -39,6 +42,7 @@ if(KAFKA_HAVE_TLS)
     tls/openssl_objects.cpp
     tls/pem_text.cpp
     tls/pkcs12.cpp
+    tls/revocation_lists.cpp
     tls/tls_context.cpp
     tls/tls_failure.cpp
     tls/tls_source.cpp
@@ -46,6 +50,7 @@ if(KAFKA_HAVE_TLS)
 else()
   kafka_sources(asio_kafka_cold GROUP settings
     sasl/aws_login_off.cpp
+    sasl/jwt_signature_off.cpp
     sasl/sasl_scram_off.cpp
     tls/tls_off.cpp)
 endif()

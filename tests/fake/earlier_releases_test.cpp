@@ -129,7 +129,7 @@ TEST_CASE_METHOD(old_file, "the setting for all clients applies when a more spec
 TEST_CASE_METHOD(old_file,
                  "a line is not skipped if it concerns the client's security or is written for the client itself") {
   const std::string text = GENERATE(
-      "consumer.ssl.crl.location=x", "consumer.security.protocol=SSSL", "consumer.secrity.protocol=SSL",
+      "consumer.ssl.engine.id=x", "consumer.security.protocol=SSSL", "consumer.secrity.protocol=SSL",
       "consumer.sasl.bananas=x", "spring.kafka.consumer.secuirty-protocol=SSL", "spring.kafka.jaas.bananas=x",
       "producer.security.protocol=SSL", "spring.kafka.property.security.protocol=SASL_SSL",
       "spring.kafka.consumr.security.protocol=SSL", "consumer.overide.security.protocol=SSL",

@@ -83,4 +83,10 @@ if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   endfunction()
   outside_test(the_headers_have_the_values_layouts_and_prototypes_of_librdkafka headers)
   outside_test(kcat_and_the_wheel_of_confluent_kafka_send_and_read programs kcat python)
+  if(KAFKA_HAVE_TLS)
+    add_test(NAME rdkafka/assertions_managed_identities_and_revocation_lists
+      COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/cli_logins_test.py" $<TARGET_FILE:kafka-cli> Librdkafka)
+    set_tests_properties(rdkafka/assertions_managed_identities_and_revocation_lists PROPERTIES
+      LABELS rdkafka TIMEOUT 300 ENVIRONMENT "KAFKA_RDKAFKA=$<TARGET_FILE:asio_kafka_rdkafka>")
+  endif()
 endif()

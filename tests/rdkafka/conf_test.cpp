@@ -62,8 +62,8 @@ TEST_CASE("out-of-range values and the settings documented as unsupported are re
                                               {"retries", "all"},
                                               {"error_cb", "1"},
                                               {"ut_handle_ProduceResponse", "1"},
-                                              {"ssl.crl.location", "x"},
-                                              {"sasl.oauthbearer.assertion.algorithm", "ES256"}}) {
+                                              {"ssl.engine.id", "x"},
+                                              {"sasl.oauthbearer.assertion.algorithm", "HS256"}}) {
     INFO(name << "=" << value);
     CHECK(rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), nullptr, 0) == RD_KAFKA_CONF_INVALID);
   }

@@ -36,6 +36,7 @@ template <class Config>
 using config_member =
     std::variant<std::string Config::*, secret Config::*, std::chrono::milliseconds Config::*, std::size_t Config::*,
                  std::int32_t Config::*, std::optional<std::int32_t> Config::*, double Config::*, bool Config::*,
+                 oauth_grant Config::*, assertion_algorithm Config::*, metadata_authentication Config::*,
                  security_protocol Config::*, token_provider Config::*, metadata_recovery Config::*,
                  address_family Config::*, kafka::acks Config::*, kafka::compression Config::*,
                  kafka::partitioning Config::*, kafka::idempotence Config::*, consumer_config::reset Config::*,

@@ -97,7 +97,7 @@ struct value_rule {
         unit(row.unit),
         is_fraction(std::holds_alternative<double Config::*>(row.member)),
         is_wait(std::holds_alternative<std::chrono::milliseconds Config::*>(row.member) &&
-                max == longest_wait.count()) {}
+                max == longest_wait.count() && unit == 1) {}
 
   std::string_view key;
   std::string_view text_keys;

@@ -11,6 +11,7 @@
 #include "base/url.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
+#include "net/sasl/oidc_settings.hpp"
 #include "net/sasl/sasl.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 
@@ -173,6 +174,7 @@ class login_reader {
     constexpr std::string_view property = "sasl.oauthbearer.token.endpoint.url";
     std::string address;
     if (error why = merge(property, config_.token_endpoint_url, "oauth.token.endpoint.uri", address)) return why;
+    if (error why = net::complete_metadata_url(config_, address)) return why;
     if (address.empty()) {
       return wrong_setting(
           "OAUTHBEARER needs tokens: set sasl.oauthbearer.token.endpoint.url for an OpenID provider, or "
@@ -197,22 +199,20 @@ class login_reader {
           "file:///run/secrets/token");
     }
     endpoint.client.url = *url;
-    if (!url->is_secure && !url->is_loopback()) {
-      out.warning =
-          "sasl.oauthbearer.token.endpoint.url begins with http://: anyone on the network path can read the client "
-          "secret and the tokens";
-    }
-    if (error why = require("sasl.oauthbearer.client.credentials.client.id", config_.client_id, "clientId",
-                            endpoint.client.client_id)) {
-      return why;
-    }
-    if (error why = require("sasl.oauthbearer.client.credentials.client.secret", config_.client_secret, "clientSecret",
-                            endpoint.client.client_secret)) {
-      return why;
+    net::oidc_client& client = endpoint.client;
+    constexpr std::string_view id = "sasl.oauthbearer.client.credentials.client.id";
+    constexpr std::string_view password = "sasl.oauthbearer.client.credentials.client.secret";
+    if (error why = merge(id, config_.client_id, "clientId", client.client_id)) return why;
+    if (error why = merge(password, config_.client_secret, "clientSecret", client.client_secret)) return why;
+    if (error why = net::choose_oidc_method(config_, client, out.warning)) return why;
+    const bool sends_secret = client.method == net::oidc_method::client_secret;
+    if (sends_secret) {
+      if (error why = require(id, config_.client_id, "clientId", client.client_id)) return why;
+      if (error why = require(password, config_.client_secret, "clientSecret", client.client_secret)) return why;
     }
     if (error why = merge("sasl.oauthbearer.scope", config_.scope, "scope", endpoint.client.scope)) return why;
     endpoint.client.urlencode_header = config_.urlencode_header;
-    if (!endpoint.client.urlencode_header && endpoint.client.client_id.find(':') != std::string::npos) {
+    if (sends_secret && !client.urlencode_header && client.client_id.find(':') != std::string::npos) {
       return wrong_setting(
           "sasl.oauthbearer.client.credentials.client.id contains a colon, which is the separator in the Authorization "
           "header: set sasl.oauthbearer.header.urlencode=true");

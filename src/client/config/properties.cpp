@@ -127,6 +127,12 @@ template <class Config>
 error set(Config& config, std::string_view name, std::string_view value) {
   // librdkafka's word for the certificates of the system
   if (value == "probe" && (name == "ssl.ca.location" || name == "https.ca.location")) value = {};
+  // Java's clients select the grant by a class.
+  if (name == "sasl.oauthbearer.jwt.retriever.class" &&
+      client::letters_of(value) == "orgapachekafkacommonsecurityoauthbearerjwtbearerjwtretriever") {
+    name = "sasl.oauthbearer.grant.type";
+    value = "urn:ietf:params:oauth:grant-type:jwt-bearer";
+  }
   const client::property_alias* alias = client::find_alias(name);
   error failure;
   const auto set_member = [&](const auto& row, auto& owner) {
@@ -191,7 +197,9 @@ bool replaces(std::string_view winning, std::string_view other) noexcept {
     if (is_part && (winning == store || winning == file || winning == text)) return true;
     if (other == store && (winning == file || winning == text)) return true;
   }
-  return winning == other;
+  constexpr std::string_view assertion_key[] = {"sasl.oauthbearer.assertion.private.key.file",
+                                                "sasl.oauthbearer.assertion.private.key.pem"};
+  return winning == other || (std::ranges::count(assertion_key, winning) && std::ranges::count(assertion_key, other));
 }
 
 constexpr std::string_view protocol_key = "security.protocol";

@@ -29,6 +29,7 @@ constexpr std::array aliases{
     property_alias{"queued.max.messages.kbytes", "prefetch.max.bytes", kibi},
     property_alias{"request.required.acks", "acks"},
     property_alias{"sasl.mechanisms", "sasl.mechanism"},
+    property_alias{"sasl.oauthbearer.assertion.jwt.template.file", "sasl.oauthbearer.assertion.template.file"},
     property_alias{"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.credentials.client.id"},
     property_alias{"sasl.oauthbearer.client.secret", "sasl.oauthbearer.client.credentials.client.secret"},
     property_alias{"socket.receive.buffer.bytes", "receive.buffer.bytes"},
@@ -158,24 +159,14 @@ constexpr std::array refused_properties{
                         "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler "
                         "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler"},
     memberless_property{"sasl.login.class", no_java},
-    memberless_property{
-        "sasl.oauthbearer.assertion.*",
-        "the client requests tokens with a client id and secret only, not with signed assertions (KIP-1139)"},
-    memberless_property{"sasl.oauthbearer.config", "is for unsigned tokens, which this client does not create"},
-    memberless_property{"sasl.oauthbearer.grant.type", "the client requests tokens with a client id and secret only",
-                        "client_credentials"},
     memberless_property{"sasl.oauthbearer.jwt.retriever.class", no_callback,
                         "org.apache.kafka.common.security.oauthbearer.DefaultJwtRetriever "
                         "org.apache.kafka.common.security.oauthbearer.ClientCredentialsJwtRetriever "
+                        "org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever "
                         "org.apache.kafka.common.security.oauthbearer.FileJwtRetriever"},
-    memberless_property{
-        "sasl.oauthbearer.metadata.authentication.type",
-        "this client does not request tokens from a cloud's metadata service: set security_config::token_provider",
-        "none"},
     memberless_property{"sasl.oauthbearer.method",
                         "tokens come from an OpenID provider or security_config::token_provider", "default oidc"},
     memberless_property{"ssl.bundle", "names certificates that only Spring Boot knows: set ssl.truststore.location"},
-    memberless_property{"ssl.crl.location", "this client does not check certificate revocation lists"},
     memberless_property{"ssl.engine.*", "this client reads keys only from files and PEM text"},
     memberless_property{"ssl.sigalgs.list", "must be set in OpenSSL's own configuration file"},
     memberless_property{"ssl_engine_callback_data", "this client reads keys only from files and PEM text"},

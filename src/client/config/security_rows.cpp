@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rows of the configuration table about TLS and SASL.
 #include <array>
+#include <limits>
 
 #include "client/config/config_table.hpp"
 
@@ -18,6 +19,17 @@ constexpr std::array<config_word, 4> security_words{
 constexpr std::array<config_word, 2> on_or_off{{{"true", 1}, {"false", 0}}};
 constexpr std::array<config_word, 2> endpoint_words{{{"https", 1}, {"none", 0}}};
 constexpr std::array<config_word, 1> no_endpoint{{{"", 0}}};
+constexpr std::array<config_word, 2> grant_words{
+    {{"client_credentials", static_cast<int>(oauth_grant::client_credentials)},
+     {"urn:ietf:params:oauth:grant-type:jwt-bearer", static_cast<int>(oauth_grant::jwt_bearer)}}};
+constexpr std::array<config_word, 2> algorithm_words{
+    {{"RS256", static_cast<int>(assertion_algorithm::rs256)}, {"ES256", static_cast<int>(assertion_algorithm::es256)}}};
+constexpr std::array<config_word, 2> metadata_words{
+    {{"none", static_cast<int>(metadata_authentication::none)},
+     {"azure_imds", static_cast<int>(metadata_authentication::azure_imds)}}};
+/// Lets an empty value stand for the default.
+template <std::int64_t Default>
+constexpr std::array<config_word, 1> empty_is{{{"", Default}}};
 
 using security_row = config_row<security_config>;
 
@@ -32,6 +44,15 @@ constexpr security_row seconds_row(std::string_view key, std::string_view name,
                                    std::int64_t max) {
   security_row made{key, name, member, doc, 0, max};
   made.unit = 1000;
+  return made;
+}
+
+constexpr security_row claim_time_row(std::string_view key, std::string_view name,
+                                      std::chrono::milliseconds security_config::* member, std::string_view doc,
+                                      std::int64_t min, std::span<const config_word> other_words) {
+  security_row made = seconds_row(key, name, member, doc, std::numeric_limits<std::int32_t>::max());
+  made.min = min;
+  made.other_words = other_words;
   return made;
 }
 
@@ -94,6 +115,15 @@ constexpr std::array security_rows{
                  0,
                  {},
                  of_librdkafka},
+    security_row{"ssl.crl.location",
+                 "crl_location",
+                 &security_config::crl_location,
+                 "A file or directory of certificate revocation lists, as PEM or DER. If set, there must be a current "
+                 "list from the issuer of each broker's certificate.",
+                 0,
+                 0,
+                 {},
+                 of_librdkafka},
     security_row{"sasl.mechanism", "mechanism", &security_config::mechanism,
                  "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. "
                  "Java's default, GSSAPI, is not supported."},
@@ -137,6 +167,61 @@ constexpr std::array security_rows{
     security_row{"sasl.oauthbearer.header.urlencode", "urlencode_header", &security_config::urlencode_header,
                  "Whether the client id and secret are percent-encoded before they go into the Authorization header.",
                  0, 0, on_or_off},
+    security_row{"sasl.oauthbearer.grant.type", "grant_type", &security_config::grant_type,
+                 "The OAuth grant for token requests. Java's `JwtBearerJwtRetriever` in "
+                 "`sasl.oauthbearer.jwt.retriever.class` also selects `jwt-bearer`.",
+                 0, 0, grant_words, of_librdkafka, empty_is<0>},
+    file_row("sasl.oauthbearer.assertion.file", "assertion_file", &security_config::assertion_file,
+             "A file with a signed assertion, which the client reads for each token request.", "",
+             "sasl.oauthbearer.assertion.private.key.pem"),
+    file_row("sasl.oauthbearer.assertion.private.key.file", "assertion_key_location",
+             &security_config::assertion_key_location, "The private key that signs assertions, as a PEM file.", "",
+             "sasl.oauthbearer.assertion.private.key.pem"),
+    security_row{"sasl.oauthbearer.assertion.private.key.pem",
+                 "assertion_key_pem",
+                 &security_config::assertion_key_pem,
+                 "The private key that signs assertions, as PEM text.",
+                 0,
+                 0,
+                 {},
+                 of_librdkafka},
+    security_row{"sasl.oauthbearer.assertion.private.key.passphrase", "assertion_key_password",
+                 &security_config::assertion_key_password, "The password of that key, if it is encrypted."},
+    security_row{"sasl.oauthbearer.assertion.algorithm", "assertion_algorithm", &security_config::assertion_algorithm,
+                 "How the client signs assertions: with an RSA key, or with an EC key on the curve P-256.", 0, 0,
+                 algorithm_words, "", empty_is<0>},
+    file_row("sasl.oauthbearer.assertion.template.file", "assertion_template_file",
+             &security_config::assertion_template_file,
+             "A JSON file whose objects `header` and `payload` have additional members for each assertion.", "",
+             "sasl.oauthbearer.assertion.private.key.pem"),
+    security_row{"sasl.oauthbearer.assertion.claim.iss", "assertion_issuer", &security_config::assertion_issuer,
+                 "The issuer of assertions, usually the client id."},
+    security_row{"sasl.oauthbearer.assertion.claim.sub", "assertion_subject", &security_config::assertion_subject,
+                 "The subject of assertions, usually the client id."},
+    security_row{"sasl.oauthbearer.assertion.claim.aud", "assertion_audience", &security_config::assertion_audience,
+                 "The audience of assertions, usually the URL of the token endpoint."},
+    claim_time_row("sasl.oauthbearer.assertion.claim.exp.seconds", "assertion_lifetime",
+                   &security_config::assertion_lifetime, "An assertion expires this long after the client signs it.", 1,
+                   empty_is<300>),
+    claim_time_row(
+        "sasl.oauthbearer.assertion.claim.nbf.seconds", "assertion_backdate", &security_config::assertion_backdate,
+        "An assertion is valid from this long before the client signs it, to allow for clock skew.", 0, empty_is<60>),
+    security_row{"sasl.oauthbearer.assertion.claim.jti.include", "assertion_include_id",
+                 &security_config::assertion_include_id,
+                 "Whether each assertion gets a random UUID as its `jti` claim.", 0, 0, on_or_off, "", empty_is<0>},
+    security_row{"sasl.oauthbearer.metadata.authentication.type", "metadata_authentication",
+                 &security_config::metadata_authentication,
+                 "`azure_imds`: the client requests tokens for the machine's managed identity from the Azure Instance "
+                 "Metadata Service.",
+                 0, 0, metadata_words, of_librdkafka, empty_is<0>},
+    security_row{"sasl.oauthbearer.config",
+                 "metadata_authentication_config",
+                 &security_config::metadata_authentication_config,
+                 "For `azure_imds`, the parameters of the token request: `query=api-version=2018-02-01&resource=URI`.",
+                 0,
+                 0,
+                 {},
+                 of_librdkafka},
     file_row("https.ca.location", "token_ca_location", &security_config::token_ca_location,
              "Trusted certificates for the OpenID provider, as a file or directory. If this and `https.ca.pem` are "
              "empty, the client trusts the system's certificates.",

@@ -99,6 +99,9 @@ std::string mend_setting(remedy wanted, step failed, const node& server, const s
                "leave ssl.cipher.suites and ssl.enabled.protocols unset, or set ssl.keystore.location if the cluster "
                "requires client certificates"},
       mend_row{remedy::tls_versions, "set ssl.enabled.protocols to TLSv1.2,TLSv1.3"},
+      mend_row{remedy::revoked, "replace the broker's certificate"},
+      mend_row{remedy::revocation_list,
+               "set ssl.crl.location to a current revocation list from the issuer of the broker's certificate"},
       mend_row{remedy::keystore, "set ssl.keystore.location to this client's certificate and key"},
       mend_row{remedy::own_certificate,
                "set ssl.keystore.location to a certificate that the cluster trusts and that has not expired"},
@@ -167,6 +170,11 @@ std::string mend_token(const error& why, const security_config& used) {
       mend_row{remedy::own_certificate, tls},
       mend_row{remedy::cipher_suites, tls},
       mend_row{remedy::tls_versions, tls},
+      mend_row{
+          remedy::token_assertion,
+          "check the sasl.oauthbearer.assertion settings, and that the OpenID provider has the matching public key"},
+      mend_row{remedy::token_identity,
+               "check the query in sasl.oauthbearer.config, and that the managed identity is assigned to this machine"},
       mend_row{remedy::token_scope, "correct sasl.oauthbearer.scope"},
       mend_row{remedy::token_credentials,
                "correct sasl.oauthbearer.client.credentials.client.id or "

@@ -232,15 +232,32 @@ error with_setting(const error& why) {
 token_service::fetcher from_oidc(const security_config& config, token_endpoint from,
                                  const asio::any_io_executor& strand) {
   const auto options = fetch_options(config, from.client.url.is_secure ? &from.tls : nullptr);
+  if (from.client.uses_assertion() && from.client.assertion.file.empty()) {
+    // A key or template that cannot be used is reported when the client is created.
+    secret trial;
+    if (const error why = net::make_assertion(from.client.assertion, std::chrono::system_clock::now(), {}, trial))
+      throw why;
+  }
   return [options, strand, from = std::make_shared<const token_endpoint>(std::move(from))](const token_request&,
                                                                                            fetched_token done) {
     const net::oidc_client& client = from->client;
+    secret assertion;
+    if (const error why = client.uses_assertion()
+                              ? net::make_assertion(client.assertion, std::chrono::system_clock::now(),
+                                                    {random_seed(), random_seed()}, assertion)
+                              : error()) {
+      // Key and template were usable before, so they are probably being replaced.
+      const error passing(client_errc::authentication_failed, why.cause(), error_class::retriable);
+      done(error_parts::mended_by(remedy::token_assertion, why == client_errc::invalid_config ? passing : why), {}, {});
+      return std::shared_ptr<void>();
+    }
     return net::http_fetch(
-        strand, options, {client.url, net::oidc_peer(client), net::oidc_request(client)},
-        [from, done = std::move(done)](const error& why, const net::http_answer& answer) {
+        strand, options, net::oidc_http_request(client, assertion),
+        [from, assertion, done = std::move(done)](const error& why, const net::http_answer& answer) {
           const auto now = std::chrono::system_clock::now();
           net::oidc_token got;
-          const error failure = why ? with_setting(why) : net::read_oidc_token(from->client, answer, now, got);
+          const error failure =
+              why ? with_setting(why) : net::read_oidc_token(from->client, answer, now, got, assertion);
           done(failure, {.value = std::move(got.value), .expires = got.expires, .extensions = from->extensions},
                answer.retry_after(now));
         });

@@ -105,12 +105,8 @@ bearer_token make_msk_token(std::string_view region, const aws_keys& keys, std::
   url += "/?";
   url += signed_aws_query(request, keys, now, lifetime).reveal();
   url += "&User-Agent=asio-kafka";
-  secret_text encoded;
-  append_base64(encoded, url);
-  secret_text token;  // base64url without padding
-  for (const char one : encoded.view()) {
-    if (one != '=') token.push_back(one == '+' ? '-' : one == '/' ? '_' : one);
-  }
+  secret_text token;
+  append_base64url(token, url);
   return {.value = token, .expires = now + lifetime};
 }
 

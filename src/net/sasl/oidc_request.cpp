@@ -72,45 +72,98 @@ bool read_lifetime(const json_member& found, std::chrono::seconds& out) {
 }
 
 /// What the provider says of its refusal, such as Azure's AADSTS numbers, without the credentials of the request.
-std::string reason_in(const oidc_client& who, const http_answer& answer, remedy& mend) {
+std::string reason_in(const oidc_client& who, const secret& assertion, const http_answer& answer, remedy& mend) {
   std::string reported;
   std::array<json_member, 2> found{{{"error"}, {"error_description"}}};
   if (!read_json_object(answer.body(), found)) return reported;
   if (found[0].text == secret("invalid_scope")) mend = remedy::token_scope;
-  if (found[0].text == secret("invalid_client")) mend = remedy::token_credentials;
+  if (found[0].text == secret("invalid_client") && mend == remedy::none) mend = remedy::token_credentials;
   for (const json_member& one : found) {
     if (one.is != json_member::kind::string) continue;
     std::string words(one.text.reveal());
     redact(words, who.client_secret);
     redact(words, credentials_of(who));
+    redact(words, assertion);
+    // A provider may also quote the signature alone, which is the only part that cannot be guessed.
+    redact(words, assertion.reveal().substr(assertion.reveal().rfind('.') + 1));
     reported += ": " + words.substr(0, words_bytes_max);
   }
   return reported;
 }
 
+error rejection_in(const oidc_client& who, const secret& assertion, const http_answer& answer,
+                   std::chrono::system_clock::time_point now) {
+  const int status = answer.status();
+  const bool is_azure = who.method == oidc_method::azure_imds;
+  remedy mend = remedy::none;
+  if (status == 400 || status == 401) {
+    if (who.uses_assertion()) mend = remedy::token_assertion;
+    if (is_azure) mend = remedy::token_identity;
+  }
+  const std::string reason = reason_in(who, assertion, answer, mend);
+  const bool is_missing = status == 404 || status == 405;
+  const error why = answer.refusal(reason + (is_missing ? "; check the token endpoint URL" : ""), now);
+  // Azure's metadata service returns these while it is being updated.
+  if (is_azure && (status == 404 || status == 410)) return {client_errc::connect_failed, why.cause()};
+  return mend == remedy::none ? why : error_parts::mended_by(mend, why);
+}
+
+void append_parameter(secret_text& form, std::string_view name, std::string_view value) {
+  if (value.empty()) return;
+  if (form.size() != 0) form.push_back('&');
+  form += name;
+  form.push_back('=');
+  append_encoded(form, value);
+}
+
+secret_text form_of(const oidc_client& who, const secret& assertion) {
+  secret_text form;
+  if (who.method == oidc_method::jwt_bearer) {
+    append_parameter(form, "grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer");
+    append_parameter(form, "assertion", assertion.reveal());
+  } else {
+    append_parameter(form, "grant_type", "client_credentials");
+  }
+  if (who.method == oidc_method::client_assertion) {
+    append_parameter(form, "client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer");
+    append_parameter(form, "client_assertion", assertion.reveal());
+    append_parameter(form, "client_id", who.client_id);
+  }
+  append_parameter(form, "scope", who.scope);
+  return form;
+}
+
 }  // namespace
 
-secret oidc_request(const oidc_client& who) {
-  secret_text body;
-  body += "grant_type=client_credentials";
-  if (!who.scope.empty()) {
-    body += "&scope=";
-    append_encoded(body, who.scope);
-  }
+secret oidc_request(const oidc_client& who, const secret& assertion) {
+  const bool is_azure = who.method == oidc_method::azure_imds;
   secret_text out;
-  out += "POST ";
+  out += is_azure ? "GET " : "POST ";
   out += who.url.target;
   out += " HTTP/1.1\r\nHost: ";
   out += who.url.authority();
-  out += "\r\nAuthorization: Basic ";
-  append_base64(out, user_and_password(who));
-  out +=
-      "\r\nUser-Agent: asio-kafka\r\nAccept: application/json\r\nContent-Type: application/x-www-form-urlencoded\r\n"
-      "Connection: close\r\nContent-Length: ";
+  if (who.method == oidc_method::client_secret) {
+    out += "\r\nAuthorization: Basic ";
+    append_base64(out, user_and_password(who));
+  }
+  out += "\r\nUser-Agent: asio-kafka\r\nAccept: application/json\r\n";
+  if (is_azure) {
+    out += "Metadata: true\r\nConnection: close\r\n\r\n";
+    return out;
+  }
+  const secret_text body = form_of(who, assertion);
+  out += "Content-Type: application/x-www-form-urlencoded\r\nConnection: close\r\nContent-Length: ";
   out += std::to_string(body.size());
   out += "\r\n\r\n";
   out += body;
   return out;
+}
+
+http_request oidc_http_request(const oidc_client& who, const secret& assertion) {
+  return {.url = who.url,
+          .peer = oidc_peer(who),
+          .text = oidc_request(who, assertion),
+          .is_direct = who.method == oidc_method::azure_imds};
 }
 
 std::string oidc_peer(const oidc_client& who) {
@@ -118,22 +171,20 @@ std::string oidc_peer(const oidc_client& who) {
 }
 
 error read_oidc_token(const oidc_client& who, const http_answer& answer, std::chrono::system_clock::time_point now,
-                      oidc_token& out) {
+                      oidc_token& out, const secret& assertion) {
   if (answer.failure()) return answer.failure();
-  if (!answer.is_good()) {
-    const bool is_missing = answer.status() == 404 || answer.status() == 405;
-    remedy mend = remedy::none;
-    const std::string reason = reason_in(who, answer, mend);
-    const error why = answer.refusal(reason + (is_missing ? "; check the token endpoint URL" : ""), now);
-    return mend == remedy::none ? why : error_parts::mended_by(mend, why);
-  }
+  if (!answer.is_good()) return rejection_in(who, assertion, answer, now);
   const std::string& provider = answer.peer();
-  std::array<json_member, 2> found{{{"access_token"}, {"expires_in"}}};
-  const auto& [token, lifetime] = found;
+  std::array<json_member, 3> found{{{"access_token"}, {"id_token"}, {"expires_in"}}};
+  const auto& [access_token, id_token, lifetime] = found;
   if (!read_json_object(answer.body(), found)) {
     return {client_errc::malformed_response,
             provider + ": the response is not a JSON object; check the token endpoint URL"};
   }
+  // Google exchanges an assertion for an ID token. Its access tokens are opaque, so brokers cannot validate them.
+  const bool takes_id_token = who.uses_assertion() && id_token.is == json_member::kind::string &&
+                              !id_token.text.empty() && !expiry_of(access_token.text.reveal());
+  const json_member& token = takes_id_token ? id_token : access_token;
   if (token.is != json_member::kind::string || token.text.empty()) {
     return {client_errc::malformed_response, provider + ": the response has no access_token"};
   }

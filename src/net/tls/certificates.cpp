@@ -18,6 +18,7 @@
 
 #include "base/error_parts.hpp"
 #include "net/tls/openssl_objects.hpp"
+#include "net/tls/revocation_lists.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::net {
@@ -108,6 +109,31 @@ error explain_trust(const certificate_finding& finding, const std::string& owner
           setting_for(finding.peer, "ssl.truststore.location"));
 }
 
+error explain_revocation(const certificate_finding& finding, const std::string& owner) {
+  std::string why = owner + " cannot be trusted: \"" + subject_of(*finding.certificate) + "\" was revoked";
+  X509_REVOKED* entry = nullptr;
+  if (finding.list && X509_CRL_get0_by_cert(finding.list, &entry, finding.certificate) == 1)
+    why += " on " + time_text(X509_REVOKED_get0_revocationDate(entry));
+  return error_parts::mended_by(remedy::revoked, untrusted(why + " (ssl.crl.location)"),
+                                "; the broker's operator must replace it");
+}
+
+error explain_revocation_list(const certificate_finding& finding, const std::string& owner) {
+  std::string why = owner + " cannot be checked: the revocation list of \"" +
+                    name_text(X509_get_issuer_name(finding.certificate)) + "\" ";
+  if (finding.code == X509_V_ERR_UNABLE_TO_GET_CRL) {
+    why += "is missing";
+  } else if (finding.code == X509_V_ERR_CRL_HAS_EXPIRED && finding.list) {
+    why += "expired on " + time_text(X509_CRL_get0_nextUpdate(finding.list));
+  } else if (finding.code == X509_V_ERR_CRL_NOT_YET_VALID && finding.list) {
+    why += "is not valid before " + time_text(X509_CRL_get0_lastUpdate(finding.list));
+  } else {
+    why += std::string("was rejected (") + X509_verify_cert_error_string(finding.code) + ")";
+  }
+  return error_parts::mended_by(remedy::revocation_list, untrusted(why),
+                                ": put a current list from that CA in ssl.crl.location");
+}
+
 }  // namespace
 
 std::string subject_of(const x509_st& certificate) {
@@ -150,7 +176,10 @@ std::string untimely(const x509_st& certificate, std::chrono::system_clock::time
 error explain(const certificate_finding& finding) {
   const bool is_of_client = finding.host.empty();
   const std::string owner = is_of_client ? "the client's certificate" : "the certificate of " + finding.host;
+  if (lacks_revocation_list(finding.code)) return explain_revocation_list(finding, owner);
   switch (finding.code) {
+    case X509_V_ERR_CERT_REVOKED:
+      return explain_revocation(finding, owner);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID: {
       // The certificate may be that of an issuer, which somebody else has to renew.

@@ -11,6 +11,7 @@
 
 #include "net/tls/tls_peer.hpp"
 
+struct X509_crl_st;
 struct x509_st;
 
 namespace kafka::net {
@@ -25,6 +26,8 @@ struct certificate_finding {
   std::string host = {};
   std::chrono::system_clock::time_point now = {};
   tls_peer peer = tls_peer::broker;
+  /// The revocation list that was being checked, if any.
+  X509_crl_st* list = nullptr;
 };
 
 /// authentication_failed, in one sentence: what is wrong, and which setting fixes it or who has to.

@@ -19,6 +19,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/base64.hpp"
 #include "base/error_parts.hpp"
 #include "base/pem.hpp"
 #include "net/tls/certificates.hpp"
@@ -33,12 +34,6 @@ namespace kafka::net {
 namespace {
 
 constexpr std::size_t file_bytes_max = 16U << 20U;
-
-error unusable(const key_text& text, const std::string& why) {
-  const error failure(client_errc::invalid_config, why);
-  return text.path.empty() ? error_parts::about(text.property, failure)
-                           : error_parts::about(text.property, failure.with_context(text.path)).about_file();
-}
 
 /// Provides the password of a key to PEM_read_*. Without it, they would ask on the terminal.
 struct pem_password {
@@ -134,6 +129,12 @@ const char* why_unknown(const key_text& text) {
 
 }  // namespace
 
+error unusable(const key_text& text, const std::string& why) {
+  const error failure(client_errc::invalid_config, why);
+  return text.path.empty() ? error_parts::about(text.property, failure)
+                           : error_parts::about(text.property, failure.with_context(text.path)).about_file();
+}
+
 error read_file(const std::string& property, const std::string& path, key_text& out) {
   out.property = property;
   out.path = path;
@@ -188,6 +189,25 @@ error read_certificates(const key_text& text, std::vector<owned_certificate>& ou
   if (content.certificates.empty()) return unusable(text, "the key store contains no certificate");
   std::ranges::move(content.certificates, std::back_inserter(out));
   return {};
+}
+
+error read_private_key(const key_text& text, owned_key& out) {
+  const std::string_view bytes = text.bytes.reveal();
+  const format kind = format_of(bytes);
+  // The base64 of DER begins with M.
+  if (kind != format::der && (kind != format::unknown || !bytes.starts_with('M'))) return read_pem_key(text, out);
+  const std::string label = text.password.empty() ? "PRIVATE KEY-----" : "ENCRYPTED PRIVATE KEY-----";
+  secret_text pem;
+  pem += "-----BEGIN " + label;
+  if (kind == format::der) {
+    append_base64(pem, bytes);
+  } else {
+    for (const char each : bytes) pem.push_back(each == '\r' || each == '\n' ? ' ' : each);
+  }
+  pem += "-----END " + label;
+  key_text wrapped = text;
+  wrapped.bytes = pem.view();
+  return read_pem_key(wrapped, out);
 }
 
 error read_identity(const key_text& text, identity& out) {

@@ -43,6 +43,9 @@ struct key_text {
   [[nodiscard]] std::string origin() const { return path.empty() ? property : property + ": " + path; }
 };
 
+/// invalid_config, with the property and the file of `text` before `why`.
+[[nodiscard]] error unusable(const key_text& text, const std::string& why);
+
 /// Reads a file of at most 16 MiB. The error is invalid_config with `property`, the file and the reason.
 [[nodiscard]] error read_file(const std::string& property, const std::string& path, key_text& out);
 
@@ -52,6 +55,9 @@ struct key_text {
 /// Appends all certificates of a PEM text, a PKCS#12, JKS or JCEKS file, or a DER certificate. It is an error if there
 /// is none. Here and below, errors are invalid_config and never contain the content.
 [[nodiscard]] error read_certificates(const key_text& text, std::vector<owned_certificate>& out);
+
+/// Reads a key without a certificate: PEM or, as Java's clients also accept, PKCS#8 as DER or plain base64.
+[[nodiscard]] error read_private_key(const key_text& text, owned_key& out);
 
 /// Reads key and chain from one PKCS#12 or JKS file or PEM text.
 [[nodiscard]] error read_identity(const key_text& text, identity& out);

@@ -22,6 +22,7 @@
 #include "net/tls/certificates.hpp"
 #include "net/tls/openssl_objects.hpp"
 #include "net/tls/plain_reader.hpp"
+#include "net/tls/revocation_lists.hpp"
 #include "net/tls/tls_failure.hpp"
 
 namespace kafka::net {
@@ -180,6 +181,11 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   const auto* const connection =
       static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto& self = *static_cast<state*>(SSL_get_app_data(connection));
+  // Only the peer's own certificate needs a revocation list. Those of CAs are rejected if a list names them.
+  if (!is_good && X509_STORE_CTX_get_error_depth(check) > 0 && lacks_revocation_list(X509_STORE_CTX_get_error(check))) {
+    X509_STORE_CTX_set_error(check, X509_V_OK);
+    return 1;
+  }
   X509* const current = X509_STORE_CTX_get_current_cert(check);
   X509* const shown = current ? current : X509_STORE_CTX_get0_cert(check);
   if (self.judge && shown) {
@@ -195,8 +201,8 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   }
   if (is_good) return is_good;
   if (!self.objection && shown) {
-    self.objection =
-        explain({X509_STORE_CTX_get_error(check), shown, self.host, std::chrono::system_clock::now(), self.peer()});
+    self.objection = explain({X509_STORE_CTX_get_error(check), shown, self.host, std::chrono::system_clock::now(),
+                              self.peer(), X509_STORE_CTX_get0_current_crl(check)});
     const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(check);
     for (int at = 0; at < sk_X509_num(chain); ++at) append_pem(self.refused_chain, *sk_X509_value(chain, at));
   }

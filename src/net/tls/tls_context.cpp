@@ -14,6 +14,7 @@
 #include "base/pem.hpp"
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/key_files.hpp"
+#include "net/tls/revocation_lists.hpp"
 #include "net/tls/trusted_certificates.hpp"
 
 namespace kafka::net {
@@ -135,6 +136,8 @@ std::shared_ptr<const tls_context> tls_context::make(const security_config& conf
   }
   if (!failure && !config.curves.empty()) failure = allow_curves(*context, config.curves);
   if (!failure && config.check_certificate) failure = trust(*context, config, allows_empty_folder);
+  if (!failure && config.check_certificate && !config.crl_location.empty())
+    failure = use_revocation_lists(*context, config.crl_location);
   if (!failure) failure = present_client(*context, config);
   if (failure) return nullptr;
   return std::shared_ptr<const tls_context>(

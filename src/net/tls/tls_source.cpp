@@ -28,8 +28,8 @@ tls_source::~tls_source() = default;
 
 std::vector<tls_source::file_state> tls_source::look() const {
   std::vector<file_state> states;
-  for (const std::string* location :
-       {&config_.ca_location, &config_.keystore_location, &config_.certificate_location, &config_.key_location}) {
+  for (const std::string* location : {&config_.ca_location, &config_.keystore_location, &config_.certificate_location,
+                                      &config_.key_location, &config_.crl_location}) {
     if (location->empty()) continue;
     for (const std::string& path : files_at(*location)) states.push_back({system::version_of_file(path)});
   }

@@ -56,6 +56,18 @@ void set_login(rd_kafka_t& client, Config& config) {
   }
   take({"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.scope",
         "sasl.oauthbearer.extensions", "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem"});
+  demand(texts.get("sasl.oauthbearer.metadata.authentication.type") != "aws_iam",
+         "`sasl.oauthbearer.metadata.authentication.type=aws_iam` requires a token refresh callback");
+  take({"sasl.oauthbearer.grant.type", "sasl.oauthbearer.metadata.authentication.type", "sasl.oauthbearer.config"});
+  // librdkafka has no client assertions: it ignores these with the client_credentials grant.
+  if (security.grant_type == oauth_grant::jwt_bearer) {
+    take({"sasl.oauthbearer.assertion.file", "sasl.oauthbearer.assertion.algorithm",
+          "sasl.oauthbearer.assertion.private.key.file", "sasl.oauthbearer.assertion.private.key.pem",
+          "sasl.oauthbearer.assertion.private.key.passphrase", "sasl.oauthbearer.assertion.jwt.template.file",
+          "sasl.oauthbearer.assertion.claim.iss", "sasl.oauthbearer.assertion.claim.sub",
+          "sasl.oauthbearer.assertion.claim.aud", "sasl.oauthbearer.assertion.claim.exp.seconds",
+          "sasl.oauthbearer.assertion.claim.nbf.seconds", "sasl.oauthbearer.assertion.claim.jti.include"});
+  }
   security.urlencode_header = security.client_id.find(':') != std::string::npos;
   if (client.conf->token_authorities.empty()) return;
   security.token_ca_location.clear();

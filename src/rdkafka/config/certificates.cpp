@@ -83,10 +83,10 @@ constexpr const char* redacted = "(REDACTED)";
 /// Authorities in memory replace all others.
 security_config tls_settings(const rd_kafka_conf_t& conf) {
   admin_config all;
-  for (const char* const name :
-       {"ssl.cipher.suites", "ssl.curves.list", "ssl.key.location", "ssl.key.password", "ssl.key.pem",
-        "ssl.certificate.location", "ssl.certificate.pem", "ssl.ca.location", "ssl.ca.pem", "ssl.keystore.location",
-        "ssl.keystore.password", "enable.ssl.certificate.verification", "ssl.endpoint.identification.algorithm"}) {
+  for (const char* const name : {"ssl.cipher.suites", "ssl.curves.list", "ssl.key.location", "ssl.key.password",
+                                 "ssl.key.pem", "ssl.certificate.location", "ssl.certificate.pem", "ssl.ca.location",
+                                 "ssl.ca.pem", "ssl.keystore.location", "ssl.keystore.password", "ssl.crl.location",
+                                 "enable.ssl.certificate.verification", "ssl.endpoint.identification.algorithm"}) {
     const std::string* const value = conf.texts.find_set(name);
     if (error why = value && *value != redacted ? set_property(all, name, *value) : error()) throw why;
   }

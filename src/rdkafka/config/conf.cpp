@@ -42,17 +42,7 @@ constexpr std::string_view features =
     ;
 
 /// They decide who is trusted and how to log in, so a program must hear that they have no effect here.
-constexpr std::string_view unsupported[] = {"sasl.oauthbearer.assertion.algorithm",
-                                            "sasl.oauthbearer.assertion.file",
-                                            "sasl.oauthbearer.assertion.private.key.file",
-                                            "sasl.oauthbearer.assertion.private.key.pem",
-                                            "sasl.oauthbearer.grant.type",
-                                            "sasl.oauthbearer.metadata.authentication.type",
-                                            "ssl.crl.location",
-                                            "ssl.engine.id",
-                                            "ssl.engine.location",
-                                            "ssl.providers",
-                                            "ssl.sigalgs.list",
+constexpr std::string_view unsupported[] = {"ssl.engine.id", "ssl.engine.location", "ssl.providers", "ssl.sigalgs.list",
                                             "ut_handle_ProduceResponse"};
 
 bool has_word(std::string_view words, std::string_view word) {

@@ -24,6 +24,7 @@ kafka_add_test(unit_sasl SOURCES
   sasl/sasl_test.cpp
   sasl/secret_file_test.cpp
   ${scram_test})
+kafka_add_test(unit_oidc_methods SOURCES sasl/oidc_methods_test.cpp)
 if(KAFKA_HAVE_TLS)
   kafka_add_test(unit_tls SOURCES
     tls/certificates_test.cpp
@@ -32,4 +33,5 @@ if(KAFKA_HAVE_TLS)
     tls/tls_connection_test.cpp
     tls/tls_source_test.cpp
     LIBS OpenSSL::SSL)
+  kafka_add_test(unit_revocation SOURCES tls/revocation_lists_test.cpp LIBS OpenSSL::SSL)
 endif()

@@ -1,0 +1,21 @@
+// SPDX-License-Identifier: Apache-2.0
+// Derives from a configuration how the client authenticates to its token endpoint. Pure.
+#pragma once
+
+#include <string>
+
+#include <kafka/error.hpp>
+#include <kafka/security.hpp>
+
+#include "net/sasl/oidc_request.hpp"
+
+namespace kafka::net {
+
+/// With azure_imds, gives the configured URL in `address` its default and its query. Errors: invalid_config.
+[[nodiscard]] error complete_metadata_url(const security_config& config, std::string& address);
+
+/// Sets the method and the assertion settings of `who`, whose URL and secret are set. Adds to `warning` what is unsafe
+/// or ignored. Errors: invalid_config.
+[[nodiscard]] error choose_oidc_method(const security_config& config, oidc_client& who, std::string& warning);
+
+}  // namespace kafka::net

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "net/tls/revocation_lists.hpp"
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/ssl.h>
+#include <openssl/x509.h>
+#include <openssl/x509_vfy.h>
+
+#include <cstddef>
+#include <memory>
+#include <new>
+#include <string_view>
+
+#include "base/pem.hpp"
+#include "net/tls/key_files.hpp"
+#include "net/tls/pem_text.hpp"
+#include "net/tls/trusted_certificates.hpp"
+
+namespace kafka::net {
+
+namespace {
+
+/// Takes ownership of `list`. False if it is null.
+bool add_revocation_list(X509_STORE& store, X509_CRL* list) {
+  const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> owned(list, &X509_CRL_free);
+  if (list && X509_STORE_add_crl(&store, list) != 1) throw std::bad_alloc();
+  return list != nullptr;
+}
+
+/// Adds the number of lists in the file, which may be 0, to `count`.
+error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t& count) {
+  ERR_clear_error();
+  if (!is_pem(file.bytes.reveal())) {
+    const owned_bio der = reading(file.bytes.reveal());
+    while (add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr))) ++count;
+    ERR_clear_error();
+    return {};
+  }
+  const secret lines = with_line_feeds(file.bytes.reveal());
+  const owned_bio pem = reading(lines.reveal());
+  // Without a callback, OpenSSL would ask on the terminal if a header claims that the list is encrypted.
+  const auto no_password = [](char*, int, int, void*) { return -1; };
+  while (add_revocation_list(store, PEM_read_bio_X509_CRL(pem.get(), nullptr, no_password, nullptr))) ++count;
+  const bool is_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+  const std::string reason = take_openssl_reason();
+  return is_end ? error() : unusable(file, "a revocation list cannot be read: " + reason);
+}
+
+}  // namespace
+
+error use_revocation_lists(ssl_ctx_st& context, const std::string& location) {
+  const std::string property = "ssl.crl.location";
+  X509_STORE& store = *SSL_CTX_get_cert_store(&context);
+  std::size_t count = 0;
+  for (const std::string& path : files_at(location)) {
+    key_text file;
+    if (error failure = read_file(property, path, file)) return failure;
+    if (error failure = add_revocation_lists(store, file, count)) return failure;
+  }
+  if (count == 0) {
+    return unusable({.property = property, .bytes = {}, .path = location},
+                    "no revocation list was found (-----BEGIN X509 CRL-----, or DER)");
+  }
+  X509_STORE_set_flags(&store, X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+  return {};
+}
+
+bool lacks_revocation_list(int code) noexcept {
+  switch (code) {
+    case X509_V_ERR_UNABLE_TO_GET_CRL:
+    case X509_V_ERR_UNABLE_TO_GET_CRL_ISSUER:
+    case X509_V_ERR_CRL_HAS_EXPIRED:
+    case X509_V_ERR_CRL_NOT_YET_VALID:
+    case X509_V_ERR_CRL_SIGNATURE_FAILURE:
+    case X509_V_ERR_CRL_PATH_VALIDATION_ERROR:
+    case X509_V_ERR_DIFFERENT_CRL_SCOPE:
+    case X509_V_ERR_ERROR_IN_CRL_LAST_UPDATE_FIELD:
+    case X509_V_ERR_ERROR_IN_CRL_NEXT_UPDATE_FIELD:
+    case X509_V_ERR_KEYUSAGE_NO_CRL_SIGN:
+    case X509_V_ERR_UNHANDLED_CRITICAL_CRL_EXTENSION:
+      return true;
+    default:
+      return false;
+  }
+}
+
+}  // namespace kafka::net
