@@ -189,6 +189,7 @@ class Cases:
         broken = self.write("broken", "{")
         for properties, expected in (
                 (self.signing("absent.key"), f"sasl.oauthbearer.assertion.private.key.file: {self.folder}/absent.key: No such file"),
+                (self.signing(self.write("empty.key", "")), "no private key was found"),
                 (self.signing("broken"), "no private key was found"),
                 (self.signing("locked.key"), "encrypted: set sasl.oauthbearer.assertion.private.key.passphrase"),
                 (self.signing("locked.key", {"assertion.private.key.passphrase": PASSPHRASE + "x"}), "does not decrypt"),

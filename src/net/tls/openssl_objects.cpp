@@ -30,8 +30,11 @@ void openssl_delete::operator()(x509_st* object) const noexcept {
 }
 
 owned_bio reading(std::string_view text) {
+  // OpenSSL rejects the null pointer that an empty view may have.
   // OpenSSL takes a negative length for a text that ends with a NUL.
-  owned_bio bio(text.size() > INT_MAX ? nullptr : BIO_new_mem_buf(text.data(), static_cast<int>(text.size())));
+  owned_bio bio(text.size() > INT_MAX
+                    ? nullptr
+                    : BIO_new_mem_buf(text.empty() ? "" : text.data(), static_cast<int>(text.size())));
   if (!bio) throw std::bad_alloc();
   return bio;
 }

@@ -181,6 +181,8 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   const auto* const connection =
       static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto& self = *static_cast<state*>(SSL_get_app_data(connection));
+  // A bad signature leaves errors in the queue, which would be reported in place of the finding.
+  if (!is_good) ERR_clear_error();
   // Only the peer's own certificate needs a revocation list. Those of CAs are rejected if a list names them.
   if (!is_good && X509_STORE_CTX_get_error_depth(check) > 0 && lacks_revocation_list(X509_STORE_CTX_get_error(check))) {
     X509_STORE_CTX_set_error(check, X509_V_OK);

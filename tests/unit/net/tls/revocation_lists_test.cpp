@@ -108,6 +108,7 @@ TEST_CASE_METHOD(revocation_fixture,
   const certificate broker = make({.name = "broker", .hosts = {"b1"}}, &middle);
   CHECK(rejection(with(list_of(middle, {})), broker).empty());
   CHECK(rejection(with(list_of(middle, {}) + list_of(authority(), {}, {.until = year_2002})), broker).empty());
+  CHECK(rejection(with(list_of(middle, {}) + list_of(authority(), {}, {.signer = &middle})), broker).empty());
   CHECK_THAT(rejection(with(list_of(middle, {}) + list_of(authority(), {&middle})), broker),
              Contains("\"CN=Middle CA\" was revoked"));
   CHECK_THAT(rejection(with(list_of(authority(), {})), broker), Contains("\"CN=Middle CA\" is missing"));
