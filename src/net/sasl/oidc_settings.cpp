@@ -41,6 +41,12 @@ error read_assertion_settings(const security_config& config, assertion_settings&
     return {client_errc::invalid_config,
             "sasl.oauthbearer.assertion.file: expects a file name but contains an assertion"};
   }
+  // The same for a key in base64. That of the shortest one has 92 characters.
+  const std::string& key_file = config.assertion_key_location;
+  if (key_file.starts_with('M') && key_file.size() >= 92 && key_file.find_first_of(".-_:\\") == std::string::npos) {
+    return {client_errc::invalid_config,
+            "sasl.oauthbearer.assertion.private.key.file: expects a file name but contains a key"};
+  }
   if (!config.assertion_file.empty()) {
     if (has_key)
       add_warning(warning, "sasl.oauthbearer.assertion.file is set, so the private key for assertions is ignored");

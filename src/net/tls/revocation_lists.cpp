@@ -21,8 +21,9 @@ namespace kafka::net {
 
 namespace {
 
-/// Takes ownership of `list`. False if it is null.
-bool add_revocation_list(X509_STORE& store, X509_CRL* list) {
+/// Takes ownership of `list`. False if it is null. Sets `has_delta` if it has only the changes since another list.
+bool add_revocation_list(X509_STORE& store, X509_CRL* list, bool& has_delta) {
+  if (list && X509_CRL_get_ext_by_NID(list, NID_delta_crl, -1) >= 0) has_delta = true;
   const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> owned(list, &X509_CRL_free);
   if (list && X509_STORE_add_crl(&store, list) != 1) throw std::bad_alloc();
   return list != nullptr;
@@ -30,21 +31,27 @@ bool add_revocation_list(X509_STORE& store, X509_CRL* list) {
 
 /// Adds the number of lists in the file, which may be 0, to `count`.
 error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t& count) {
+  // OpenSSL may use a delta list in place of the full one, and accept what only that one revokes.
+  bool has_delta = false;
+  const auto check_delta = [&] {
+    return has_delta ? unusable(file, "delta revocation lists are not supported: use full lists only") : error();
+  };
   ERR_clear_error();
   if (!is_pem(file.bytes.reveal())) {
     const owned_bio der = reading(file.bytes.reveal());
-    while (add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr))) ++count;
+    while (add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr), has_delta)) ++count;
     ERR_clear_error();
-    return {};
+    return check_delta();
   }
   const secret lines = with_line_feeds(file.bytes.reveal());
   const owned_bio pem = reading(lines.reveal());
   // Without a callback, OpenSSL would ask on the terminal if a header claims that the list is encrypted.
   const auto no_password = [](char*, int, int, void*) { return -1; };
-  while (add_revocation_list(store, PEM_read_bio_X509_CRL(pem.get(), nullptr, no_password, nullptr))) ++count;
+  while (add_revocation_list(store, PEM_read_bio_X509_CRL(pem.get(), nullptr, no_password, nullptr), has_delta))
+    ++count;
   const bool is_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
   const std::string reason = take_openssl_reason();
-  return is_end ? error() : unusable(file, "a revocation list cannot be read: " + reason);
+  return is_end ? check_delta() : unusable(file, "a revocation list cannot be read: " + reason);
 }
 
 }  // namespace

@@ -116,6 +116,8 @@ TEST_CASE("incomplete or conflicting assertion settings are rejected without rep
              Contains("expects a file name") && !Contains("hunter2"));
   CHECK_THAT(complaint_about(provider + "assertion.private.key.file=-----BEGIN PRIVATE KEY-----hunter2"),
              Contains("expects a file name") && !Contains("hunter2"));
+  CHECK_THAT(complaint_about(provider + "assertion.private.key.file=MIIEhunter2" + std::string(100, 'A')),
+             Contains("expects a file name") && !Contains("hunter2"));
   CHECK_THAT(complaint_about(provider + "assertion.algorithm=HS256"), Contains("is not one of RS256, ES256"));
   CHECK_THAT(complaint_about(provider + "assertion.claim.exp.seconds=0"), Contains("1 ... 2147483647"));
 }

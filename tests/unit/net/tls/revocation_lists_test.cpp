@@ -32,6 +32,7 @@ struct list_request {
   bool is_der = false;
   /// Signs the list in place of its issuer.
   const certificate* signer = nullptr;
+  bool is_delta = false;
 };
 
 net::identity parsed(const certificate& made) {
@@ -54,6 +55,11 @@ std::string list_of(const certificate& issuer, std::initializer_list<const certi
     X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(parsed(*each).chain.front().get()));
     X509_REVOKED_set_revocationDate(entry, time(year_2001).get());
     X509_CRL_add0_revoked(list.get(), entry);
+  }
+  if (request.is_delta) {
+    const std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)> base(ASN1_INTEGER_new(), &ASN1_INTEGER_free);
+    ASN1_INTEGER_set(base.get(), 1);
+    X509_CRL_add1_ext_i2d(list.get(), NID_delta_crl, base.get(), 1, 0);
   }
   REQUIRE(X509_CRL_sign(list.get(), parsed(request.signer ? *request.signer : issuer).key.get(), EVP_sha256()) > 0);
   const net::owned_bio out = net::writing();
@@ -145,6 +151,8 @@ TEST_CASE_METHOD(revocation_fixture, "a file without a readable revocation list 
   CHECK_THAT(why_not(files.at("absent")), Contains("No such file"));
   CHECK_THAT(why_not(files.write("empty", "")), Contains("no revocation list was found"));
   CHECK_THAT(why_not(files.write("ca", authority().chain_pem)), Contains("no revocation list was found"));
+  CHECK_THAT(why_not(files.write("delta", list + list_of(authority(), {}, {.is_delta = true}))),
+             Contains("delta revocation lists are not supported"));
   CHECK_THAT(why_not(files.write("cut", list + list.substr(0, 100))), Contains("a revocation list cannot be read"));
 }
 
