@@ -72,7 +72,10 @@ std::string shown_value(const std::vector<property>& properties, const property&
       names_servers || each.key.ends_with("socks5.proxy") || each.key.ends_with("broker.address.map");
   const std::size_t scheme = names_addresses ? 0 : each.value.find("://");
   const bool names_user = scheme != std::string::npos && each.value.find('@', scheme) != std::string::npos;
-  const bool is_key = each.value.find("-----BEGIN ") != std::string::npos;
+  // A JWT or a key in base64 may have been pasted in place of a file name.
+  const bool is_pasted = each.key.find(".assertion.") != std::string::npos &&
+                         (each.value.starts_with("eyJ") || each.value.starts_with("MI"));
+  const bool is_key = is_pasted || each.value.find("-----BEGIN ") != std::string::npos;
   return (!names_servers && is_secret_property(each.key)) || names_user || is_key ? hidden_text : each.value;
 }
 

@@ -86,7 +86,8 @@ class Profiles(CliTest):
         self.save("login", "security.protocol=SASL_SSL\nsasl.username=alice\n# sasl.password=hunter1\n"
                            "sasl.password=hunter2\nsasl.pasword=hunter3\nssl.key.password=${env:KEY_PASSWORD}\n"
                            "basic.auth.user.info=a:hunter4\nHUNTER5\nhunter6\nssl.keystore.password=${hunter:7}\n"
-                           "sasl.oauthbearer.token.endpoint.url=https://a:hunter8@b/c\n")
+                           "sasl.oauthbearer.token.endpoint.url=https://a:hunter8@b/c\nsocks5.proxy=a:hunter9@b:1\n"
+                           "sasl.oauthbearer.assertion.file=eyJhunter\nsasl.oauthbearer.assertion.private.key.file=MIIhunter\n")
         out = self.out("profile", "show", "login").decode()
         self.assertNotIn("hunter", out.lower())
         self.assertEqual(out.splitlines()[:5],
