@@ -284,6 +284,26 @@ TEST_CASE("a commit includes the record of a thread that is blocked in send") {
   REQUIRE(cluster.records("missing", 0).size() == 1);
 }
 
+TEST_CASE("a commit includes all records of a blocked send, with or without on_send") {
+  fake_cluster cluster({.auto_create_topics = false});
+  producer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "id"};
+  if (GENERATE(false, true)) config.on_send = [](const message&, header_list&) { return record_observer(); };
+  producer sender(config);
+  sender.init_transactions();
+  sender.begin();
+  const std::vector<message> three(3, message{.topic = "missing", .value = "v", .partition = 0});
+  const std::future<void> asked = arrival_of(cluster, api_key::metadata, "missing");
+  std::future<void> sent = std::async(std::launch::async, [&] { sender.send(three); });
+  asked.wait();
+  error why;
+  sender.commit(why, 50ms);
+  CHECK(why.retriable());
+  cluster.create_topic("missing");
+  sender.commit();
+  CHECK_NOTHROW(sent.get());
+  CHECK(cluster.records("missing", 0).size() == 3);
+}
+
 TEST_CASE("a flush waits for a thread that is blocked in send, and purge and abort release that thread") {
   const bool aborts = GENERATE(false, true);
   fake_cluster cluster({.auto_create_topics = false});

@@ -252,6 +252,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   // Records that wait (producer_engine_waiting.cpp)
   std::uint64_t enqueue_as_is(const message& record, delivery_callback&& done, std::size_t waiting_bytes_max);
+  /// From add_blocked until remove_blocked, flushes and commits wait for the sender. False: it may not block.
+  [[nodiscard]] bool add_blocked(blocked_sender& sender, error& failure);
+  void remove_blocked(blocked_sender& sender, const error& why);
   /// Waits and tries again until all records are appended. `last`: the result of the first attempt.
   bool append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done, bool urgent,
                        taken last, std::uint64_t seen, error& failure);

@@ -24,12 +24,30 @@ hooked_record producer_engine::apply_hook(const message& record, delivery_callba
 }
 
 bool producer_engine::append_hooked(std::span<const message> records, delivery_callback* done, error& failure) {
-  for (const message& record : records) {
-    hooked_record hooked = apply_hook(record, done);
-    hooked.send_with(failure, [&] { (void)append({&hooked.record, 1}, &hooked.done, false, failure); });
-    if (failure) return false;
+  // Once blocked, the call stays so until its last record, so that a commit includes all of them.
+  blocked_sender sender;
+  bool is_blocked = false;
+  const auto send = [&](hooked_record& hooked) {
+    const std::span<const message> one(&hooked.record, 1);
+    const std::uint64_t seen = view_version();
+    const taken first = is_blocked ? append_admitted(one, &hooked.done, false, failure, never)
+                                   : try_append(one, &hooked.done, false, failure);
+    if (first.status == engine_status::accepted || first.status == engine_status::failed) return;
+    is_blocked = is_blocked || add_blocked(sender, failure);
+    if (is_blocked) (void)append_blocking(sender, one, &hooked.done, false, first, seen, failure);
+  };
+  try {
+    for (const message& record : records) {
+      hooked_record hooked = apply_hook(record, done);
+      hooked.send_with(failure, [&] { send(hooked); });
+      if (failure) break;
+    }
+  } catch (...) {
+    if (is_blocked) remove_blocked(sender, {client_errc::invalid_argument, "a send ended with an exception"});
+    throw;
   }
-  return true;
+  if (is_blocked) remove_blocked(sender, failure);
+  return !failure;
 }
 
 engine_status producer_engine::check_before_hook(const message& record, error& failure) {

@@ -26,36 +26,40 @@ bool producer_engine::append(std::span<const message> records, delivery_callback
   const taken first = try_append(records, done, urgent, failure);
   if (first.status == engine_status::accepted) return true;
   if (first.status == engine_status::failed) return false;
-  if (runtime_->inside()) {
-    failure = {client_errc::would_deadlock, "a send from inside a callback would have to block"};
-    return false;
-  }
   blocked_sender sender;
-  {
-    const std::lock_guard lock(mutex_);
-    if (!may_append_ || transaction_failed_) {
-      failure = may_append_ ? transaction_failure_ : why_not_admitted();
-      return false;
-    }
-    sender.turn = next_turn_++;
-    blocked_.push_back(&sender);
-  }
-  const auto leave = [&](const error& why) {
-    const std::lock_guard lock(mutex_);
-    // The caller learns of the failure too late to prevent a commit that already waits for this record.
-    if (why && !may_append_) fail_transaction(why);
-    std::erase(blocked_, &sender);
-    if (!deferred_.empty()) runtime_->wake();
-  };
+  if (!add_blocked(sender, failure)) return false;
   bool is_appended = false;
   try {
     is_appended = append_blocking(sender, records, done, urgent, first, seen, failure);
   } catch (...) {
-    leave({client_errc::invalid_argument, "a send ended with an exception"});
+    remove_blocked(sender, {client_errc::invalid_argument, "a send ended with an exception"});
     throw;
   }
-  leave(is_appended ? error() : failure);
+  remove_blocked(sender, is_appended ? error() : failure);
   return is_appended;
+}
+
+bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
+  if (runtime_->inside()) {
+    failure = {client_errc::would_deadlock, "a send from inside a callback would have to block"};
+    return false;
+  }
+  const std::lock_guard lock(mutex_);
+  if (!may_append_ || transaction_failed_) {
+    failure = may_append_ ? transaction_failure_ : why_not_admitted();
+    return false;
+  }
+  sender.turn = next_turn_++;
+  blocked_.push_back(&sender);
+  return true;
+}
+
+void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
+  const std::lock_guard lock(mutex_);
+  // The caller learns of the failure too late to prevent a commit that already waits for this record.
+  if (why && !may_append_) fail_transaction(why);
+  std::erase(blocked_, &sender);
+  if (!deferred_.empty()) runtime_->wake();
 }
 
 bool producer_engine::append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done,
