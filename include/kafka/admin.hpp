@@ -332,6 +332,10 @@ class admin {
   std::vector<std::byte> request(const raw_request& what);
   std::vector<std::byte> request(const raw_request& what, error& failure);
 
+  /// The id by which the cluster identifies this client's pushed metrics; see producer::instance_id.
+  [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
+  [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
+
   /// Waits for at most `timeout` for the calls that other threads have begun, then closes the client. Returns timed_out
   /// if some were still running; these, and all later calls, fail with closed.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));

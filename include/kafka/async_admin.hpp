@@ -306,6 +306,20 @@ class admin {
     return call(client::admin_calls::request, std::forward<Token>(token), std::move(what));
   }
 
+  /// As kafka::admin::instance_id.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_instance_id(Next&& next, Rest&&... rest) {
+    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+
   /// Closes the client immediately, so that `io_context::run` can return. Pending calls fail with closed.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_close(Token&& token = {}) {
@@ -334,6 +348,8 @@ class admin {
     return initiate<Result>(std::forward<Token>(token), engine_, begin, std::forward<Arguments>(arguments)...);
   }
   static void start(const engine_ptr&, any_result_handler, std::shared_ptr<client::admin_operation>);
+  static void start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr&, plain_handler, std::optional<std::chrono::milliseconds> timeout);
 
   engine_ptr engine_;

@@ -92,6 +92,19 @@ class consumer {
   [[nodiscard]] bool is_at_end(const topic_partition& partition) const { return lag_of(partition) == 0; }
   /// Any thread may call this.
   [[nodiscard]] consumer_metrics metrics() const;
+  /// As kafka::consumer::instance_id.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_instance_id(Next&& next, Rest&&... rest) {
+    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
   void pause(const std::vector<topic_partition>& partitions);
   void resume(const std::vector<topic_partition>& partitions);
   /// Call this between records during long processing. It does what a poll does for the group, but returns no records.
@@ -305,6 +318,8 @@ class consumer {
                                result_handler<std::map<topic_partition, std::int64_t>> handler,
                                const std::vector<topic_partition>& partitions, position which,
                                std::chrono::milliseconds timeout, error* failure);
+  static void start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
 

@@ -199,6 +199,19 @@ class producer {
   }
   void purge(kafka::purge what);
   [[nodiscard]] producer_metrics metrics() const;
+  /// As kafka::producer::instance_id.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_instance_id(Next&& next, Rest&&... rest) {
+    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
 
   /// As kafka::producer::close: delivers what was sent before, then ends the producer, so that `io_context::run` can
   /// return. Records without an outcome after `timeout` fail, and the operation ends with timed_out. A terminal
@@ -296,6 +309,8 @@ class producer {
   static void start_end(const engine_ptr& engine, plain_handler handler, bool commit, std::chrono::milliseconds timeout,
                         error* failure);
   static void start_room(const engine_ptr& engine, plain_handler handler, error* failure);
+  static void start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
   static void start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,

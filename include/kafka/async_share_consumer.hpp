@@ -58,6 +58,19 @@ class share_consumer {
   /// Makes the waiting poll, or the next one, complete without records. Thread-safe, but not async-signal-safe.
   void wakeup();
   [[nodiscard]] share_metrics metrics() const;
+  /// As kafka::share_consumer::instance_id.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
+    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+  auto async_instance_id(Next&& next, Rest&&... rest) {
+    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
 
   /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
   /// acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next one.
@@ -134,6 +147,8 @@ class share_consumer {
                         error* failure);
   static void start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
                           std::chrono::milliseconds timeout, error* failure);
+  static void start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
 

@@ -84,6 +84,9 @@ struct connection_config {
   /// interactive applications. 0: each call waits until its own timeout.
   std::chrono::milliseconds bootstrap_connect_timeout = std::chrono::milliseconds(0);
   kafka::address_family address_family = kafka::address_family::any;
+  /// Pushes the client metrics that the cluster subscribes to, over a separate connection (KIP-714). Has no effect
+  /// unless the brokers have a client telemetry plugin.
+  bool push_metrics = true;
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,

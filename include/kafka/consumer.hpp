@@ -289,6 +289,9 @@ class consumer {
 
   /// Counters since the consumer was created, and its current state.
   [[nodiscard]] consumer_metrics metrics() const;
+  /// The id by which the cluster identifies this client's pushed metrics; see producer::instance_id.
+  [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
+  [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
   /// With auto_commit, commits the positions after all records returned so far. Then leaves the group, so that other
   /// members get the partitions at once, and ends the consumer. Later calls fail with closed. Returns timed_out if the

@@ -16,6 +16,7 @@
 #include <kafka/api_key.hpp>
 #include <kafka/fake_request.hpp>
 #include <kafka/fake_security.hpp>
+#include <kafka/fake_telemetry.hpp>
 #include <kafka/language.hpp>
 #include <kafka/types.hpp>
 
@@ -153,6 +154,15 @@ class fake_cluster {
                                                              std::int32_t partition) const;
   [[nodiscard]] fake_share_state share_state(std::string_view group, std::string_view topic,
                                              std::int32_t partition) const;
+
+  // --- client telemetry (KIP-714)
+
+  /// Sets the metrics subscription of all clients. Until the first call, the nodes do not list the telemetry APIs, like
+  /// brokers without a telemetry plugin; clients notice that change only when they open a connection. Requires
+  /// broker_version 3.9 or later.
+  void subscribe_to_telemetry(const fake_telemetry_subscription& subscription = {});
+  /// The pushes that the nodes have accepted or rejected, oldest first; at most recorded_requests_max.
+  [[nodiscard]] std::vector<fake_telemetry_push> telemetry_pushes() const;
 
   // --- intercepting requests
 

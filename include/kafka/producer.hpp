@@ -189,6 +189,11 @@ class producer {
   void abort(error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1));
 
   [[nodiscard]] KAFKA_SAME_CONTAINERS producer_metrics metrics() const;
+  /// The id by which the cluster identifies this client's pushed metrics (KIP-714). It never changes. Waits until a
+  /// broker has assigned it. Fails with invalid_state if connection_config::push_metrics is off, with
+  /// unsupported_version if the brokers have no client telemetry plugin, and with timed_out.
+  [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
+  [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
   std::shared_ptr<client::producer_facade> facade_;

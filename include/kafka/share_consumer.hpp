@@ -95,6 +95,9 @@ class share_consumer {
   void stop() noexcept;
 
   [[nodiscard]] share_metrics metrics() const;
+  /// The id by which the cluster identifies this client's pushed metrics; see producer::instance_id.
+  [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
+  [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
   /// Sends the acknowledgements, releases all other records, and leaves the group. Returns an error if that releases a
   /// record on its last delivery that the application has not received, or that may need to go to the dead-letter

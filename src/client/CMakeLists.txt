@@ -105,6 +105,10 @@ kafka_sources(asio_kafka_cold GROUP admin
   admin/topic_changes.cpp
   admin/topic_queries.cpp
   admin/transaction_operations.cpp)
+kafka_sources(asio_kafka_cold GROUP telemetry
+  cluster/telemetry_machine.cpp
+  cluster/telemetry_meter.cpp
+  core_telemetry.cpp)
 kafka_sources(asio_kafka_cold GROUP settings
   config/bootstrap_servers.cpp
   config/config_table.cpp

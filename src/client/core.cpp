@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "client/cluster/telemetry_machine.hpp"
 #include "client/consume/group_log.hpp"
 
 namespace kafka::client {
@@ -28,6 +29,8 @@ core::core(const core_config& config)
 core::~core() = default;
 
 void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {
+  telemetry_source_ = {
+      .is = telemetry_source::role::producer, .rack = config.client_rack, .transactional_id = config.transactional_id};
   const bool has_id = !config.transactional_id.empty();
   make_producer(config, records, pool, has_id && !config.transactions_optional);
   if (has_id && !transaction_)
@@ -51,6 +54,10 @@ void core::make_producer(const producer_config& config, accumulator& records, bu
 
 void core::add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
                         std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules) {
+  telemetry_source_ = {.is = telemetry_source::role::consumer,
+                       .rack = config.client_rack,
+                       .group_id = config.group_id,
+                       .group_instance_id = config.group_instance_id};
   fetcher_.emplace(config, std::move(budget), config_.wall_clock, config_.seed + 4, rules);
   if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), config_.seed + 6, rules);
 }
@@ -76,6 +83,7 @@ void core::take(event::admin_call_started& event, steady_time now) {
 void core::take(event::operation_cancelled& event, steady_time) {
   for (const request_id id : admin_.cancel(event.operation)) (void)router_.take_back(id);
   if (group_) group_->cancel(event.operation, [this](request_id id) { return router_.take_back(id); });
+  if (telemetry_) telemetry_->cancel(event.operation);
   std::erase_if(flushes_, [&](const flush& one) { return one.operation == event.operation; });
 }
 
@@ -222,6 +230,7 @@ void core::take(event::closed& event, steady_time now) {
   if (fetcher_) fetcher_->assign({}, metadata_, now);
   if (group_) group_->fail_all(event.why);
   if (attached_) std::exchange(attached_, nullptr)->fail_all(event.why);
+  if (telemetry_) telemetry_->close(event.why);
 }
 
 void core::learn(const std::vector<node>& brokers, bool whole_cluster) {
@@ -258,6 +267,9 @@ void core::deliver_replies(steady_time now) {
         break;
       case owner::attached:
         if (attached_) learn(attached_->on_reply(answer, metadata_, now), false);
+        break;
+      case owner::telemetry:
+        telemetry_->on_reply(answer, now, out_);
         break;
       case owner::fetcher:
         if (fetcher_) learn(fetcher_->on_reply(answer, metadata_, now), false);
@@ -304,6 +316,7 @@ void core::step_machines(steady_time now) {
   if (fetcher_) fetcher_->step(metadata_, next_request_, now, out);
   if (attached_) attached_->step({metadata_, router_.directory(), now, next_request_, out});
   admin_.step(next_request_, router_.directory(), now, out);
+  if (telemetry_) step_telemetry(out, now);
   if (!closed_) step_metadata(out, now);
   for (outgoing& request : out) router_.submit(std::move(request), now);
   out.clear();
@@ -442,6 +455,7 @@ void core::collect(steady_time now) {
     out_.outages.push_back(std::move(one));
   }
   if (had_group_news || leaving_group_) collect_group();
+  if (telemetry_) measure(had_group_news, now);
   append(out_.calls, admin_.take_completed());
   std::erase_if(flushes_, [&](const flush& one) {
     const bool over = records_->oldest_batch_id() >= one.before;
@@ -461,10 +475,12 @@ actions& core::next(any_event event, steady_time now) {
 
 actions& core::next(connection_id connection, net::connection_event& what, steady_time now) {
   router_.take(connection, what, now);
+  if (!telemetry_ && router_.directory().offers_telemetry()) start_telemetry(now);
   return work(now);
 }
 
 actions& core::work(steady_time now) {
+  if (only_telemetry_) return push_last(now);
   // A reply may allow the next request, and a request may fail at once. So repeat until nothing changes. Failures carry
   // a back-off, so this ends.
   do {
@@ -478,6 +494,8 @@ actions& core::work(steady_time now) {
 
 steady_time core::deadline() const {
   steady_time first = router_.deadline();
+  if (telemetry_) first = std::min(first, telemetry_->deadline());
+  if (only_telemetry_) return is_pushing_last() ? first : never;
   if (!closed_) first = std::min({first, metadata_.deadline(), router_.directory().silence_at()});
   first = std::min(first, admin_.deadline());
   if (producer_) first = std::min(first, producer_->deadline());

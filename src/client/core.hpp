@@ -19,6 +19,7 @@
 #include "client/cluster/metadata.hpp"
 #include "client/cluster/outage_reporter.hpp"
 #include "client/cluster/router.hpp"
+#include "client/cluster/telemetry_source.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/early_connections.hpp"
 #include "client/consume/fetch_machine.hpp"
@@ -29,6 +30,8 @@
 #include "client/produce/transaction.hpp"
 
 namespace kafka::client {
+
+class telemetry_machine;
 
 /// Events from the user's side and from the driver. Those of connections are net::connection_event.
 namespace event {
@@ -152,9 +155,19 @@ struct partition_stopped {
   topic_partition partition;
   std::uint64_t version = 0;
 };
-/// Everything unfinished fails with `why`, and connections are closed. Only ticks may follow.
+/// Asks for the id that the cluster has assigned to this client for telemetry; see actions::instance_ids.
+struct instance_id_wanted {
+  operation_id operation = 0;
+  steady_time deadline = never;
+};
+/// Everything unfinished fails with `why`, and connections are closed. Only ticks and last_push_wanted may follow.
 struct closed {
   error why;
+};
+/// After `closed`: sends the terminating push of telemetry, if one is due, and nothing else. While
+/// core::is_pushing_last(), the driver carries out the network_actions and reports the events of connections.
+struct last_push_wanted {
+  steady_time until = never;
 };
 }  // namespace event
 
@@ -165,7 +178,7 @@ using event_types =
            event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
            event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
            event::revocation_confirmed, event::partition_stopped, event::transaction_cancelled, event::record_rejected,
-           event::closed>;
+           event::instance_id_wanted, event::closed, event::last_push_wanted>;
 
 namespace action {
 /// The metadata of topics changed; for the threads that send. The view belongs to the core: whoever handles the action
@@ -222,6 +235,7 @@ struct actions : network_actions {
   std::vector<group_session::looked_up> look_ups;
   std::vector<completed_call> calls;
   std::vector<action::complete_flush> flushes;
+  std::vector<instance_id_result> instance_ids;
   bool left_group = false;  ///< The end of event::group_left.
 
   /// Calls the function for each list, with that list of all the given structs.
@@ -248,6 +262,7 @@ struct actions : network_actions {
     function(of.look_ups...);
     function(of.calls...);
     function(of.flushes...);
+    function(of.instance_ids...);
   }
   void clear() {
     for_each_list([](auto& list) { list.clear(); }, *this);
@@ -287,6 +302,10 @@ class core {
 
   /// Before the first event. The machine must live until the core is closed.
   void attach(attached_machine& machine) noexcept { attached_ = &machine; }
+  /// What telemetry reports about this client. An engine may complete it before the first event.
+  [[nodiscard]] telemetry_source& telemetry() noexcept { return telemetry_source_; }
+  /// See event::last_push_wanted.
+  [[nodiscard]] bool is_pushing_last() const noexcept;
 
   /// Lets records that were never sent be told apart from those that may have been written. Without this function, all
   /// that a connection was given counts as sent.
@@ -346,6 +365,8 @@ class core {
   void take(event::partitions_paused& event, steady_time now);
   void take(event::partition_stopped& event, steady_time now);
   void take(event::closed& event, steady_time now);
+  void take(event::instance_id_wanted& event, steady_time now);
+  void take(event::last_push_wanted& event, steady_time now);
 
   /// A user starts to wait for something; see broker_directory::user_called.
   void on_user_call(steady_time now);
@@ -356,6 +377,12 @@ class core {
   void step_group(std::vector<outgoing>& out, steady_time now);
   void step_metadata(std::vector<outgoing>& out, steady_time now);
   void deliver_replies(steady_time now);
+  void start_telemetry(steady_time now);
+  void step_telemetry(std::vector<outgoing>& out, steady_time now);
+  /// Gives telemetry the results of a step.
+  void measure(bool has_group_news, steady_time now);
+  /// Replaces work() after event::last_push_wanted.
+  [[nodiscard]] actions& push_last(steady_time now);
   /// Looks for problems that keep a consumer from its records.
   void look_for_outages(steady_time now);
   [[nodiscard]] outage_reporter::findings missing_topics() const;
@@ -390,6 +417,10 @@ class core {
   bool group_has_news_ = true;
   early_connections early_connections_;
   attached_machine* attached_ = nullptr;
+  telemetry_source telemetry_source_;
+  /// Null until a broker offers telemetry, or the application asks for the instance id.
+  std::unique_ptr<telemetry_machine> telemetry_;
+  bool only_telemetry_ = false;
   whole_topics whole_topics_;
   std::uint64_t whole_assignment_ = 0;
   outage_reporter outages_;

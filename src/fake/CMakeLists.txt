@@ -45,9 +45,11 @@ kafka_sources(asio_kafka_fake GROUP cluster
   handlers/offset_for_leader_epoch.cpp
   handlers/produce.cpp
   handlers/sasl.cpp
+  handlers/telemetry.cpp
   kept_configs.cpp
   log/log_cleaner.cpp
   login.cpp
+  otlp_reader.cpp
   log/partition_log.cpp
   log/partition_transactions.cpp
   log/producer_state.cpp
@@ -61,6 +63,7 @@ kafka_sources(asio_kafka_fake GROUP cluster
   tcp_server.cpp
   tcp_server_link.cpp
   tcp_server_tls.cpp
+  telemetry_receiver.cpp
   topic_creation.cpp
   topic_settings.cpp
   transaction_coordinator.cpp)

@@ -158,6 +158,8 @@ std::optional<protocol::version_range> cluster_state::announced(std::int32_t nod
   auto range = versions_.announced(key);
   const node_state* asked = find_node(node);
   if (!ours || !range || !asked) return std::nullopt;
+  const bool is_telemetry = key == api_key::get_telemetry_subscriptions || key == api_key::push_telemetry;
+  if (is_telemetry && !telemetry_.subscription()) return std::nullopt;
   range->max = std::min(range->max, ours->stable_max);
   const auto cap = asked->version_caps.find(key);
   if (cap != asked->version_caps.end()) range->max = std::min(range->max, cap->second);

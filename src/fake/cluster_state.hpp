@@ -31,6 +31,7 @@
 #include "fake/refusal.hpp"
 #include "fake/sasl_server.hpp"
 #include "fake/share/share_coordinator.hpp"
+#include "fake/telemetry_receiver.hpp"
 #include "fake/topic_settings.hpp"
 #include "fake/transaction_coordinator.hpp"
 
@@ -152,6 +153,7 @@ class cluster_state {
   [[nodiscard]] fake_security& security() noexcept { return options_.security; }
   [[nodiscard]] sasl_accounts& accounts() noexcept { return accounts_; }
   [[nodiscard]] client_quotas& quotas() noexcept { return quotas_; }
+  [[nodiscard]] telemetry_receiver& telemetry() noexcept { return telemetry_; }
   /// What was set of a broker's configuration since the start, by node id; empty id: the default of all brokers. Kept
   /// and described, without other effects.
   [[nodiscard]] std::map<std::string, config_map>& dynamic_configs() noexcept { return dynamic_configs_; }
@@ -311,6 +313,7 @@ class cluster_state {
   access_rules access_;
   sasl_accounts accounts_;
   client_quotas quotas_;
+  telemetry_receiver telemetry_;
   std::map<std::string, config_map> dynamic_configs_;
   std::map<std::pair<std::int8_t, std::string>, config_map> kept_configs_;
   broker_versions versions_;

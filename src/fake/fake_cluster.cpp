@@ -371,6 +371,21 @@ void fake_cluster::set_coordinator(std::string_view key, std::int32_t node, std:
   });
 }
 
+void fake_cluster::subscribe_to_telemetry(const fake_telemetry_subscription& subscription) {
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    if (!core.state().versions().announced(api_key::push_telemetry))
+      unknown("broker version " + core.state().options().broker_version + " has no client telemetry");
+    core.state().telemetry().subscribe(subscription);
+  });
+}
+
+std::vector<fake_telemetry_push> fake_cluster::telemetry_pushes() const {
+  return impl_->on_thread([&](fake::cluster& core, instant) {
+    const auto& pushes = core.state().telemetry().pushes();
+    return std::vector(pushes.begin(), pushes.end());
+  });
+}
+
 void fake_cluster::cap_version(api_key key, std::int16_t max, std::int32_t node) {
   impl_->on_thread([&](fake::cluster& core, instant) {
     if (node != 0) {

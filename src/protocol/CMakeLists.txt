@@ -31,6 +31,7 @@ kafka_sources(asio_kafka_cold GROUP messages
   messages/instantiate_8.cpp
   printer.cpp)
 kafka_sources(asio_kafka_cold GROUP share_messages messages/instantiate_share.cpp)
+kafka_sources(asio_kafka_cold GROUP otlp otlp.cpp)
 kafka_sources(asio_kafka_cold GROUP registry
   registry.cpp
   registry_json.cpp)

@@ -55,9 +55,6 @@ KAFKA_ABSENT(void, rd_kafka_conf_set_engine_callback_data, (rd_kafka_conf_t*, vo
 KAFKA_ABSENT(void, rd_kafka_topic_conf_set_msg_order_cmp,
              (rd_kafka_topic_conf_t*, int (*)(const rd_kafka_message_t*, const rd_kafka_message_t*)))
 KAFKA_ABSENT(int, rd_kafka_unittest, ())
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_requested_metrics,
-             (rd_kafka_mock_cluster_t*, char**, size_t))
-KAFKA_ABSENT(rd_kafka_resp_err_t, rd_kafka_mock_telemetry_set_push_interval, (rd_kafka_mock_cluster_t*, int64_t))
 KAFKA_ABSENT(rd_kafka_mock_cgrp_consumer_target_assignment_t*, rd_kafka_mock_cgrp_consumer_target_assignment_new,
              (char**, int, rd_kafka_topic_partition_list_t**))
 KAFKA_ABSENT(void, rd_kafka_mock_cgrp_consumer_target_assignment_destroy,

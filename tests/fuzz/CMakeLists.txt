@@ -9,6 +9,7 @@ set(sources http.cpp jaas.cpp json.cpp messages.cpp oauthbearer.cpp oidc.cpp pro
 if(KAFKA_HAVE_TLS)
   list(APPEND sources jks.cpp scram.cpp)
 endif()
+list(APPEND sources otlp.cpp)
 foreach(source IN LISTS sources)
   string(REPLACE ".cpp" "" name "fuzz_${source}")
   add_executable(${name} ${source})

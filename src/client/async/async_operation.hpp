@@ -179,6 +179,20 @@ void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<
   call->id = begin(done, call->stop.get_token());
 }
 
+/// The async_instance_id of all clients.
+template <class Engine>
+void start_instance_id(const std::shared_ptr<Engine>& engine, async_operation<uuid>::handler handler,
+                       std::chrono::milliseconds timeout, error* failure) {
+  start_call<uuid>(
+      engine, std::move(handler), failure,
+      [](Engine& of, operation_id id) { of.running().post(event::operation_cancelled{id}); },
+      [&](const auto& done, const std::stop_token& stop) {
+        const operation_id id = next_operation_id();
+        engine->running().ask_instance_id({id, after(timeout)}, done, stop);
+        return id;
+      });
+}
+
 /// The operation of an async_close, which the caller completes. A terminal cancellation calls `end_now(engine)`, which
 /// must end the client as its destructor does; the operation ends with operation_aborted.
 template <class Engine>

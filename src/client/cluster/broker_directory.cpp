@@ -78,6 +78,20 @@ void broker_directory::close_all(broker& entry, const char* why, network_actions
   entry.links.clear();
 }
 
+void broker_directory::close_lanes(bool of_telemetry, std::int32_t except, network_actions& out) {
+  for (auto next = lanes_.begin(); next != lanes_.end();) {
+    const auto [node_id, on] = next->second;
+    if ((on == lane::telemetry) != of_telemetry || node_id == except) {
+      ++next;
+      continue;
+    }
+    out.close.push_back({next->first, {client_errc::connection_lost, "the connection is not needed"}});
+    brokers_.at(node_id).links.erase(on);
+    changed_.insert(node_id);
+    next = lanes_.erase(next);
+  }
+}
+
 void broker_directory::update(const std::vector<node>& brokers, network_actions& out) {
   if (brokers.empty()) return;  // a broker that has just started may name none, but no cluster is without brokers
   for (auto& [id, entry] : brokers_) entry.in_metadata = false;
@@ -126,7 +140,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   if (node_id >= 0 && take_over(entry, on, on, now)) return state::ready;
   link& made = entry.links[on];
   made.id = next_connection_++;
-  entry.last_tried = now;
+  if (on != lane::telemetry) entry.last_tried = now;
   bootstrap_timeout_.begin(now);
   lanes_[made.id] = {node_id, on};
   action::open_connection open_it{made.id, entry.address.host, entry.address.port};
@@ -134,6 +148,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
     open_it.cluster_id = cluster_id_;
     open_it.node_id = node_id;
   }
+  open_it.is_telemetry = on == lane::telemetry;
   out.open.push_back(std::move(open_it));
   return state::connecting;
 }
@@ -237,6 +252,24 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
   return best->address.id;
 }
 
+std::int32_t broker_directory::choose_for_telemetry(std::int32_t current, bool has_failed,
+                                                    random_source& random) const {
+  std::int32_t chosen = -1;
+  int best = 0;
+  std::uint64_t equals = 0;
+  for (const auto& [id, entry] : brokers_) {
+    if (!entry.in_metadata || entry.offers_telemetry == false) continue;
+    const bool is_suspect = entry.failures > 0 || entry.silent || (id == current && has_failed);
+    if (id == current && !is_suspect) return id;
+    // After a failure, a broker that was never tried is as good as any: the others may all be down.
+    const int worth = is_suspect ? 1 : entry.offers_telemetry && !has_failed ? 3 : 2;
+    if (worth > best) equals = 0;
+    best = std::max(best, worth);
+    if (worth == best && random.below(++equals) == 0) chosen = id;
+  }
+  return chosen;
+}
+
 bool broker_directory::gives_names_up(const error& why, steady_time now) {
   if (why != client_errc::resolve_failed) unresolved_since_ = never;
   if (!unresolved_since_) unresolved_since_ = now;
@@ -331,6 +364,13 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
   link& open = entry.links.at(where->lane);
   open.ready = true;
   open.versions = std::move(versions);
+  ++connections_created_;
+  const bool offers = open.versions.at_least(api_key::get_telemetry_subscriptions, 0) &&
+                      open.versions.at_least(api_key::push_telemetry, 0);
+  if (std::exchange(entry.offers_telemetry, offers) != offers) {
+    offers_telemetry_ = std::any_of(brokers_.begin(), brokers_.end(),
+                                    [](const auto& one) { return one.second.offers_telemetry == true; });
+  }
   if (auto line = outages_.connected(entry.address, entry.name)) out.log.push_back(std::move(*line));
   entry.failures = 0;
   entry.retry_at = {};
@@ -353,6 +393,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   lanes_.erase(connection);
   entry.links.erase(where->lane);
   changed_.insert(where->node_id);
+  if (where->lane == lane::telemetry) return where;
   // It is normal that the peer closes an idle connection; the next use opens a new one at once. When a broker goes
   // away, all its connections end together, which counts as one failure.
   const bool idle = open.in_flight == 0 && !open.let_down;
@@ -406,6 +447,7 @@ void broker_directory::throttled(broker_lane where, steady_time now, steady_time
     open->second.paused_until = until;
     if (open->second.due != never) open->second.due = std::max(open->second.due, until);
   }
+  if (where.lane == lane::telemetry) return;
   entry.throttled_until = std::max(entry.throttled_until, until);
   changed_.insert(node_id);
   if (entry.reported_throttling != steady_time::min() && now < entry.reported_throttling + throttling_report_interval)

@@ -163,6 +163,21 @@ class broker_directory {
   /// When choose() may find a node for the lane again; `never` while a connection is open or being opened.
   [[nodiscard]] steady_time next_retry(lane on) const;
 
+  // --- telemetry. A failure or a quota on lane::telemetry does not affect the broker's other connections.
+
+  /// How many connections have become ready so far.
+  [[nodiscard]] std::uint64_t connections_created() const noexcept { return connections_created_; }
+  /// Whether any broker has listed the telemetry APIs on its latest connection.
+  [[nodiscard]] bool offers_telemetry() const noexcept { return offers_telemetry_; }
+  /// Whether brokers have rejected this client, and none has accepted it since.
+  [[nodiscard]] bool is_login_in_doubt() const noexcept { return gate_.is_in_doubt(); }
+  /// Returns `current` as long as it is usable and has not failed. Otherwise returns a random broker of the metadata,
+  /// preferably a reachable one that is known to offer telemetry. -1 if there is none.
+  [[nodiscard]] std::int32_t choose_for_telemetry(std::int32_t current, bool has_failed, random_source& random) const;
+  /// Closes the telemetry connections to all brokers but this one.
+  void close_telemetry(std::int32_t except, network_actions& out) { close_lanes(true, except, out); }
+  void close_all_but_telemetry(network_actions& out) { close_lanes(false, any_node, out); }
+
  private:
   struct broker {
     node address;
@@ -178,10 +193,12 @@ class broker_directory {
     error last_failure;
     steady_time throttled_until{};
     steady_time reported_throttling = steady_time::min();
+    std::optional<bool> offers_telemetry;  // unknown before the first connection
   };
 
   void add(const node& address, network_actions& out);
   void close_all(broker& entry, const char* why, network_actions& out);
+  void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);
   /// Gives a broker the connection of the bootstrap server at its address. False: there is none that can be used.
   bool take_over(broker& entry, lane from, lane to, steady_time now);
   [[nodiscard]] bool backing_off(const broker& entry, steady_time now) const noexcept;
@@ -201,6 +218,8 @@ class broker_directory {
   std::map<std::int32_t, broker> brokers_;
   std::map<connection_id, broker_lane> lanes_;
   connection_id next_connection_ = 1;
+  std::uint64_t connections_created_ = 0;
+  bool offers_telemetry_ = false;
   steady_time silence_at_ = never;
   steady_time unused_at_ = never;
   error last_failure_;

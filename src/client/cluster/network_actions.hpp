@@ -37,6 +37,8 @@ struct open_connection {
   std::int32_t node_id = -1;
   /// No request needs the connection yet, so it is no error if the broker cannot be reached.
   bool is_early = false;
+  /// The connection is for client telemetry, whose failures the application is not told about.
+  bool is_telemetry = false;
 };
 /// A quota keeps the broker from reading from this connection for some time. The responses to requests that were sent
 /// may come that much later (KIP-219).

@@ -101,7 +101,7 @@ bool brings_something(const protocol::consumer_group_heartbeat_response& respons
 }
 
 bool is_paced(const outgoing& request) {
-  if (request.from == owner::admin || request.from == owner::attached) return false;
+  if (request.from == owner::admin || request.from == owner::attached || request.from == owner::telemetry) return false;
   return visit(
       [](const auto& typed) {
         using type = std::remove_cvref_t<decltype(typed)>;

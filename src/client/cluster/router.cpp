@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/deadline.hpp"
+#include "client/cluster/telemetry_meter.hpp"
 
 namespace kafka::client {
 
@@ -111,6 +112,13 @@ bool router::take_back(request_id id) {
   if (found == sent_.end() || !take_back_ || !take_back_(found->second.connection, id)) return false;
   forget(found);
   return true;
+}
+
+void router::keep_only_telemetry() {
+  delayed_.clear();
+  std::erase_if(waiting_, [](const auto& one) { return one.first.lane != lane::telemetry; });
+  std::erase_if(sent_, [](const auto& one) { return one.second.from != owner::telemetry; });
+  directory_.close_all_but_telemetry(out_);
 }
 
 void router::take(connection_id connection, net::connection_event& what, steady_time now) {
@@ -219,6 +227,10 @@ void router::handle(connection_id, net::event::response& response, steady_time n
     }
     const std::chrono::milliseconds throttle(
         visit([](const auto& typed) { return throttle_of(typed); }, done.response));
+    if (meter_ && sent.from != owner::telemetry) {
+      const std::int32_t node_id = directory_.find(sent.connection).value_or(sent.where).node_id;
+      meter_->on_response(node_id, sent.key, now - sent.at, static_cast<std::int32_t>(throttle.count()));
+    }
     pause(sent.connection, directory_.find(sent.connection).value_or(sent.where), throttle, now);
   }
   finish(response.id, std::move(done));

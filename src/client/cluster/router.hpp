@@ -14,6 +14,8 @@
 
 namespace kafka::client {
 
+class telemetry_meter;
+
 /// Sends typed requests to brokers and returns typed responses. Waits for a connection, chooses the version, encodes
 /// the request, remembers its owner and decodes the response. Pure. Every submitted request gets exactly one reply, at
 /// the latest at its deadline. Requests that repeat a question without result are held back for a growing pause; see
@@ -38,6 +40,11 @@ class router {
   void take_back_with(take_back_function take_back) { take_back_ = std::move(take_back); }
   /// Whether a connection has taken the request, and it has no reply yet.
   [[nodiscard]] bool is_sent(request_id id) const { return sent_.contains(id); }
+
+  /// Reports each response to the meter from now on.
+  void measure_with(telemetry_meter& meter) noexcept { meter_ = &meter; }
+  /// For the end of a client: forgets all requests but those of telemetry, and closes their connections.
+  void keep_only_telemetry();
 
   /// Handles what a connection reports.
   void take(connection_id connection, net::connection_event& what, steady_time now);
@@ -107,6 +114,7 @@ class router {
   std::map<broker_directory::broker_lane, steady_time> muted_until_;
   std::unordered_map<request_id, sent_request> sent_;
   take_back_function take_back_;
+  telemetry_meter* meter_ = nullptr;
   network_actions& out_;
   replies replies_;
 };

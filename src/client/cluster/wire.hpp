@@ -40,7 +40,7 @@ using operation_id = std::uint64_t;
 
 /// The client has one connection per broker and lane. A broker answers the requests of a connection one at a time, so a
 /// fetch that waits half a second for records would delay every produce request behind it.
-enum class lane : std::uint8_t { control, produce, fetch, group };
+enum class lane : std::uint8_t { control, produce, fetch, group, telemetry };
 
 /// In outgoing::node: the broker that can be reached best.
 inline constexpr std::int32_t any_node = std::numeric_limits<std::int32_t>::min();
@@ -69,7 +69,7 @@ using any_request = variant_of<request_types>;
 using any_response = variant_of<response_types>;
 
 /// The machine that sent a request and gets its reply.
-enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin, attached };
+enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin, attached, telemetry };
 
 /// A request that a machine wants to send. The version is chosen once there is a connection.
 struct outgoing {

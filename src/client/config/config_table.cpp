@@ -164,6 +164,10 @@ constexpr std::array connection_rows{
                    "Sends brokers the cluster id and node id that the client expects. A different broker that reuses "
                    "an address then rejects the connection (KIP-1242).",
                    0, 0, truth},
+    connection_row{"enable.metrics.push", "push_metrics", &connection_config::push_metrics,
+                   "Pushes the client metrics that the cluster subscribes to, over a separate connection (KIP-714). "
+                   "Has no effect unless the brokers have a client telemetry plugin.",
+                   0, 0, truth},
 };
 
 using producer_row = config_row<producer_config>;

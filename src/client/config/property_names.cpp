@@ -60,7 +60,6 @@ constexpr std::array without_effect{
     memberless_property{"debug"},
     memberless_property{"default.api.timeout.ms"},
     memberless_property{"delivery.report.only.error"},
-    memberless_property{"enable.metrics.push"},
     memberless_property{"enable.partition.eof"},
     memberless_property{"enable.random.seed"},
     memberless_property{"exclude.internal.topics"},

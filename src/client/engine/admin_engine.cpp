@@ -63,6 +63,7 @@ void admin_engine::close(steady_time deadline, std::function<void(error)> done) 
 }
 
 void admin_engine::continue_closing() {
+  steady_time push_by;
   {
     const std::lock_guard lock(mutex_);
     if (closes_.empty() || is_ending_) return;
@@ -70,11 +71,12 @@ void admin_engine::continue_closing() {
       if (std::chrono::steady_clock::now() < close_deadline_) return runtime_->wake_at(close_deadline_);
       close_result_ = {client_errc::timed_out, "admin calls were still running"};
     }
+    push_by = close_deadline_;
   }
-  shut_down(closed_by_user(), nullptr);
+  shut_down(closed_by_user(), nullptr, push_by);
 }
 
-void admin_engine::shut_down(const error& why, std::function<void()> done) {
+void admin_engine::shut_down(const error& why, std::function<void()> done, steady_time push_by) {
   std::unique_lock lock(mutex_);
   closed_ = is_ending_ = true;
   if (!close_result_ && !calls_.empty()) close_result_ = why;
@@ -83,10 +85,13 @@ void admin_engine::shut_down(const error& why, std::function<void()> done) {
     if (done) done();
   };
   lock.unlock();
-  runtime_->shut_down(why, [self = shared_from_this(), why, last = std::move(last)]() mutable {
-    for (auto& [id, left] : self->calls_.take_all()) left({id, nullptr, why});
-    keeping_alive(std::move(self), std::move(last))();
-  });
+  runtime_->shut_down(
+      why,
+      [self = shared_from_this(), why, last = std::move(last)]() mutable {
+        for (auto& [id, left] : self->calls_.take_all()) left({id, nullptr, why});
+        keeping_alive(std::move(self), std::move(last))();
+      },
+      push_by);
 }
 
 }  // namespace kafka::client

@@ -41,7 +41,7 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
   /// strand at the end, with timed_out if calls were left at that time.
   void close(steady_time deadline, std::function<void(error)> done);
   /// Ends everything; unfinished calls fail with `why`. `done` is called on the strand.
-  void shut_down(const error& why, std::function<void()> done);
+  void shut_down(const error& why, std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
 

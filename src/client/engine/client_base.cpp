@@ -24,6 +24,21 @@ operation_id next_operation_id() noexcept {
   return last.fetch_add(1, std::memory_order_relaxed) + 1;
 }
 
+uuid wait_for_instance_id(runtime& running, std::chrono::milliseconds timeout, error* failure) {
+  instance_id_result result;
+  if (running.inside()) {
+    result.failure = {client_errc::would_deadlock, "instance_id was called from inside a callback"};
+  } else {
+    const auto over = std::make_shared<promised<instance_id_result>>();
+    running.ask_instance_id({next_operation_id(), after(timeout)},
+                            [over](error why, uuid id) { over->set({0, id, std::move(why)}); }, {});
+    result = over->get();
+  }
+  if (!failure && result.failure) throw result.failure;
+  if (failure) *failure = std::move(result.failure);
+  return result.id;
+}
+
 std::uint64_t random_seed() {
   std::random_device device;
   return (std::uint64_t{device()} << 32U) ^ device();

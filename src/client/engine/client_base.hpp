@@ -131,6 +131,9 @@ class promised {
   std::optional<T> value_;
 };
 
+/// The instance_id() of the blocking clients. Throws the error if `failure` is null.
+[[nodiscard]] uuid wait_for_instance_id(runtime& running, std::chrono::milliseconds timeout, error* failure);
+
 /// Milliseconds since the epoch, as in the timestamps of records.
 [[nodiscard]] inline timestamp_ms wall_clock_ms() {
   return std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch())
@@ -178,10 +181,10 @@ template <class Engine>
 /// Ends an engine and waits for the end. If the caller is inside its runtime, returns at once; the end then follows by
 /// itself.
 template <class Engine>
-void shut_down_and_wait(Engine& engine, const error& why) {
-  if (engine.running().inside()) return engine.shut_down(why, nullptr);
+void shut_down_and_wait(Engine& engine, const error& why, steady_time push_by = without_last_push) {
+  if (engine.running().inside()) return engine.shut_down(why, nullptr, push_by);
   const auto over = std::make_shared<promised<bool>>();
-  engine.shut_down(why, [over] { over->set(true); });
+  engine.shut_down(why, [over] { over->set(true); }, push_by);
   (void)over->get();
 }
 

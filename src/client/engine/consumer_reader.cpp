@@ -44,6 +44,10 @@ consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime
 void consumer_reader::start(const core_config& settings, const consumer_rules& rules) {
   auto machine = std::make_unique<core>(settings);
   machine->add_consumer(config_, budget_, assignors_of(config_), rules);
+  machine->telemetry().read = [this] {
+    const consumer_metrics all = metrics_.snapshot();
+    return application_counts{all.total.records, all.total.bytes, all.handling_time_us.sum};
+  };
   // Batches that the user's executor opens may outlive the consumer, so releasing them must not depend on it.
   budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
     if (const auto alive = running.lock()) alive->wake();
@@ -245,7 +249,7 @@ void consumer_reader::put_back(error failure) {
     fetched_.add_failure(where, state->version, std::move(failure), true);
 }
 
-void consumer_reader::shut_down(std::function<void()> done) {
+void consumer_reader::shut_down(std::function<void()> done, steady_time push_by) {
   {
     const auto guard = lock();
     close();
@@ -254,10 +258,13 @@ void consumer_reader::shut_down(std::function<void()> done) {
   if (unpacker_) unpacker_->on_opened(nullptr);
   nudge();
   wake_waiter();
-  runtime_->shut_down(end_of_use(), [self = shared_from_this(), done = std::move(done)]() mutable {
-    if (const auto left = self->locked([&] { return std::exchange(self->left_, nullptr); })) left();
-    keeping_alive(std::move(self), std::move(done))();
-  });
+  runtime_->shut_down(
+      end_of_use(),
+      [self = shared_from_this(), done = std::move(done)]() mutable {
+        if (const auto left = self->locked([&] { return std::exchange(self->left_, nullptr); })) left();
+        keeping_alive(std::move(self), std::move(done))();
+      },
+      push_by);
 }
 
 }  // namespace kafka::client

@@ -132,7 +132,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
     runtime_->call(std::move(done));
   }
   /// Ends everything; after that, polls fail with `closed`. `done` is called on the strand.
-  void shut_down(std::function<void()> done);
+  void shut_down(std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   [[nodiscard]] const consumer_config& config() const noexcept { return config_; }

@@ -145,7 +145,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void stop_accepting();
   /// Ends everything; unfinished records fail with `why` and with what kept them waiting. `done` is called on the
   /// strand.
-  void shut_down(error why, std::function<void()> done);
+  void shut_down(error why, std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   [[nodiscard]] const producer_config& config() const noexcept { return config_; }

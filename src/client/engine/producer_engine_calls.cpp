@@ -187,9 +187,9 @@ void producer_engine::close(steady_time deadline, result_callback done) {
   interrupt_blocked(producer_closed());
   after_waiting(std::move(lock), next_operation_id(), deadline, [this, deadline, done = std::move(done)](bool is_due) {
     stop_accepting();
-    flush(deadline, [this, is_due, done](error result) {
+    flush(deadline, [this, is_due, deadline, done](error result) {
       if (!is_due && result != client_errc::closed) result = still_waiting();
-      shut_down(producer_closed(), [done, result = std::move(result)] { done(result); });
+      shut_down(producer_closed(), [done, result = std::move(result)] { done(result); }, deadline);
     });
   });
 }
@@ -206,21 +206,24 @@ void producer_engine::stop_accepting() {
   report_change();
 }
 
-void producer_engine::shut_down(error why, std::function<void()> done) {
+void producer_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
   stop_accepting();
   {
     const std::lock_guard lock(mutex_);
     over_ = true;
     if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
   }
-  runtime_->shut_down(why, [self = shared_from_this(), why, done = std::move(done)]() mutable {
-    for (auto& [id, left] : self->calls_.take_all()) left(why);
-    lock_type lock(self->mutex_);
-    const auto deferred = std::exchange(self->deferred_, {});
-    lock.unlock();
-    for (const auto& [id, call] : deferred) call.then(false);
-    keeping_alive(std::move(self), std::move(done))();
-  });
+  runtime_->shut_down(
+      why,
+      [self = shared_from_this(), why, done = std::move(done)]() mutable {
+        for (auto& [id, left] : self->calls_.take_all()) left(why);
+        lock_type lock(self->mutex_);
+        const auto deferred = std::exchange(self->deferred_, {});
+        lock.unlock();
+        for (const auto& [id, call] : deferred) call.then(false);
+        keeping_alive(std::move(self), std::move(done))();
+      },
+      push_by);
 }
 
 }  // namespace kafka::client

@@ -55,6 +55,17 @@ std::shared_ptr<share_engine> share_engine::make(consumer_config config, decisio
   auto whole = std::make_unique<core>(checked_core_config(config, config.allow_auto_create_topics));
   auto made = std::make_shared<share_engine>(std::move(config), std::move(on_decided), std::move(running));
   whole->attach(made->machine_);
+  whole->telemetry() = {.is = telemetry_source::role::share_consumer,
+                        .rack = made->config_.client_rack,
+                        .group_id = made->config_.group_id,
+                        .read = [engine = made.get(), source = &whole->telemetry()] {
+                          source->member_id = engine->machine_.member_id();
+                          const share_metrics all = engine->metrics();
+                          return application_counts{
+                              .records = all.acquired,
+                              .acknowledgements = all.accepted + all.released + all.rejected + all.failed_decisions,
+                              .acknowledgement_errors = all.failed_decisions};
+                        }};
   made->runtime_->sweep(made->machine_.buffers());
   made->runtime_->start(std::move(whole), sink_of(made->weak_from_this()));
   return made;
@@ -237,11 +248,14 @@ void share_engine::leave(steady_time until, std::function<void(error)> done) {
   interrupt_loop();
 }
 
-void share_engine::shut_down(error why, std::function<void()> done) {
-  runtime_->shut_down(std::move(why), [self = shared_from_this(), done = std::move(done)]() mutable {
-    for (auto& [id, late] : self->flushes_.take_all()) late({});
-    keeping_alive(std::move(self), std::move(done))();
-  });
+void share_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
+  runtime_->shut_down(
+      std::move(why),
+      [self = shared_from_this(), done = std::move(done)]() mutable {
+        for (auto& [id, late] : self->flushes_.take_all()) late({});
+        keeping_alive(std::move(self), std::move(done))();
+      },
+      push_by);
 }
 
 // --- results

@@ -86,7 +86,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// Closes the machine. `done` is called once, on any thread; the caller keeps the engine until then, and shuts it
   /// down.
   void leave(steady_time until, std::function<void(error)> done);
-  void shut_down(error why, std::function<void()> done);
+  void shut_down(error why, std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] const consumer_config& config() const noexcept { return config_; }
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }

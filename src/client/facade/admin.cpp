@@ -42,6 +42,13 @@ std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> opera
   return std::move(over.result);
 }
 
+uuid admin::instance_id(std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, nullptr);
+}
+uuid admin::instance_id(error& failure, std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, &failure);
+}
+
 error admin::close(std::chrono::milliseconds timeout) {
   const auto over = std::make_shared<client::promised<error>>();
   const bool may_wait = !engine_->running().inside();

@@ -48,6 +48,11 @@ void admin::start(const engine_ptr& engine, any_result_handler handler,
                                             });
 }
 
+void admin::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler, std::chrono::milliseconds timeout,
+                              error* failure) {
+  client::start_instance_id(engine, std::move(handler), timeout, failure);
+}
+
 void admin::start_close(const engine_ptr& engine, plain_handler handler,
                         std::optional<std::chrono::milliseconds> timeout) {
   const auto operation = client::open_close(engine, std::move(handler), nullptr, end_admin);

@@ -131,6 +131,7 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
     engine_->catch_up([self = shared_from_this(), timeout] {
       if (self->engine_->is_closed()) return self->end({});
       const steady_time until = client::after(timeout);
+      self->until_ = until;
       self->timer_.expires_at(until);
       self->timer_.async_wait([self](const boost::system::error_code& stopped) {
         if (stopped || self->ended_) return;
@@ -151,15 +152,16 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
   void end(error result) {
     if (std::exchange(ended_, true)) return;
     timer_.cancel();
-    engine_->shut_down([self = shared_from_this(), result = std::move(result)]() mutable {
-      self->done_->complete(std::move(result));
-    });
+    engine_->shut_down(
+        [self = shared_from_this(), result = std::move(result)]() mutable { self->done_->complete(std::move(result)); },
+        until_);
     engine_.reset();
   }
 
   engine_ptr engine_;
   std::shared_ptr<async_operation<>> done_;
   asio::steady_timer timer_;
+  steady_time until_ = client::without_last_push;
   bool ended_ = false;
 };
 
@@ -353,6 +355,11 @@ void consumer::start_offsets_at(const engine_ptr& engine,
                                 std::chrono::milliseconds timeout, error* failure) {
   start_queries(engine, client::queries_for(partitions, which), {}, timeout, failure, std::move(handler),
                 client::offsets_by_partition);
+}
+
+void consumer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                 std::chrono::milliseconds timeout, error* failure) {
+  client::start_instance_id(engine, std::move(handler), timeout, failure);
 }
 
 void consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,

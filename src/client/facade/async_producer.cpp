@@ -112,6 +112,11 @@ void producer::start_flush(const engine_ptr& engine, plain_handler handler, std:
       [&](const auto& done, const std::stop_token&) { return engine->flush(client::after(timeout), done); });
 }
 
+void producer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                 std::chrono::milliseconds timeout, error* failure) {
+  client::start_instance_id(engine, std::move(handler), timeout, failure);
+}
+
 void producer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                            error* failure) {
   const auto operation = client::open_close(engine, std::move(handler), failure, end_producer);

@@ -83,12 +83,16 @@ void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::m
   const auto strand = client::strand_of(engine->running());
   const auto timer = std::make_shared<boost::asio::steady_timer>(strand, never);
   const auto outcome = std::make_shared<error>();
-  timer->async_wait([engine, timer, outcome, done = std::move(done)](const boost::system::error_code&) {
-    engine->shut_down(client_errc::closed, [done, outcome] {
-      if (done) done->complete(*outcome);
-    });
+  const steady_time until = client::after(timeout);
+  timer->async_wait([engine, timer, outcome, until, done = std::move(done)](const boost::system::error_code&) {
+    engine->shut_down(
+        client_errc::closed,
+        [done, outcome] {
+          if (done) done->complete(*outcome);
+        },
+        until);
   });
-  engine->leave(client::after(timeout), [weak = std::weak_ptr(timer), outcome](error why) {
+  engine->leave(until, [weak = std::weak_ptr(timer), outcome](error why) {
     *outcome = std::move(why);
     if (const auto waiting = weak.lock()) waiting->cancel();
   });
@@ -150,6 +154,11 @@ void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::v
           done(why, why ? std::vector<decided_range>() : caller->take_failed());
         });
       });
+}
+
+void share_consumer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
+                                       std::chrono::milliseconds timeout, error* failure) {
+  client::start_instance_id(engine, std::move(handler), timeout, failure);
 }
 
 void share_consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,

@@ -152,8 +152,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     if (is_closing_.exchange(true)) return {};  // called by a rebalance listener that the outer call has called
     const auto self = shared_from_this();
     error result;
+    const steady_time until = after(timeout);
     if (!closed_ && !engine_->running().inside()) {
-      const steady_time until = after(timeout);
       const auto caught_up = std::make_shared<promised<bool>>();
       engine_->catch_up([caught_up] { caught_up->set(true); });
       (void)caught_up->wait_until(until);
@@ -163,17 +163,17 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
         result = {client_errc::timed_out, "timed out leaving the group"};
       }
     }
-    end();
+    end(until);
     is_closing_ = false;
     return result;
   }
 
-  void end() {
+  void end(steady_time push_by = without_last_push) {
     if (ended_) return;
     closed_ = true;
     if (engine_->running().inside()) return engine_->shut_down(nullptr);
     const auto over = std::make_shared<promised<bool>>();
-    engine_->shut_down([over] { over->set(true); });
+    engine_->shut_down([over] { over->set(true); }, push_by);
     (void)over->get();
     ended_ = true;
   }
@@ -320,6 +320,12 @@ std::vector<topic_partition> consumer::partitions_of(const std::string& topic, s
 }
 consumer_metrics consumer::metrics() const {
   return facade_->engine().metrics();
+}
+uuid consumer::instance_id(std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(facade_->engine().running(), timeout, nullptr);
+}
+uuid consumer::instance_id(error& failure, std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(facade_->engine().running(), timeout, &failure);
 }
 error consumer::close(std::chrono::milliseconds timeout) {
   return facade_->close(timeout);

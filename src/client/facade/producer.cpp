@@ -93,6 +93,7 @@ class producer_facade {
   }
 
   [[nodiscard]] producer_metrics metrics() const { return engine_->metrics(); }
+  [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:
   std::shared_ptr<producer_engine> engine_;
@@ -183,6 +184,12 @@ void producer::purge(kafka::purge what) {
 }
 error producer::close(std::chrono::milliseconds timeout) {
   return facade_->close(timeout);
+}
+uuid producer::instance_id(std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(facade_->running(), timeout, nullptr);
+}
+uuid producer::instance_id(error& failure, std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(facade_->running(), timeout, &failure);
 }
 producer_metrics producer::metrics() const {
   return facade_->metrics();

@@ -77,6 +77,12 @@ void share_consumer::stop() noexcept {
 share_metrics share_consumer::metrics() const {
   return engine_->metrics();
 }
+uuid share_consumer::instance_id(std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, nullptr);
+}
+uuid share_consumer::instance_id(error& failure, std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, &failure);
+}
 
 error share_consumer::close(std::chrono::milliseconds timeout) {
   if (engine_->running().inside()) {
@@ -86,9 +92,10 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
             "close was called from inside a callback; the consumer will close after the callback returns"};
   }
   const auto over = std::make_shared<client::promised<error>>();
-  engine_->leave(client::after(timeout), [over](error why) { over->set(std::move(why)); });
+  const steady_time until = client::after(timeout);
+  engine_->leave(until, [over](error why) { over->set(std::move(why)); });
   error outcome = over->get();
-  client::shut_down_and_wait(*engine_, client_errc::closed);
+  client::shut_down_and_wait(*engine_, client_errc::closed, until);
   return outcome;
 }
 

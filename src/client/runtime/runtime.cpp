@@ -5,11 +5,13 @@
 #include <atomic>
 #include <boost/asio/dispatch.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
 #include <boost/system/system_error.hpp>
 #include <optional>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include "base/pool_sweeper.hpp"
 #include "base/process.hpp"
@@ -27,6 +29,9 @@ namespace kafka::client {
 namespace {
 
 namespace asio = boost::asio;
+
+/// A broker that does not respond to the terminating push must not use up the whole timeout of a close.
+constexpr auto last_push_wait_max = std::chrono::seconds(1);
 
 /// The driver itself. Everything except post, wake, wake_by, inside and shut_down happens on `strand_`.
 class driver final : public runtime, public net::connection_observer, public std::enable_shared_from_this<driver> {
@@ -103,30 +108,75 @@ class driver final : public runtime, public net::connection_observer, public std
     return pool_ && core_ && pool_->is_idle() && deadline() > std::chrono::steady_clock::now() + within;
   }
 
-  void shut_down(error why, std::function<void()> done) override {
-    asio::post(strand_, [self = shared_from_this(), why = std::move(why), done = std::move(done)] {
-      if (self->core_) {
+  void shut_down(error why, std::function<void()> done, steady_time push_by) override {
+    asio::post(strand_, [self = shared_from_this(), why = std::move(why), done = std::move(done), push_by] {
+      if (const auto pushing = self->last_push_.lock()) {
+        pushing->then.push_back(done);
+        return void(pushing->timer.cancel());
+      }
+      if (self->core_ && !self->is_closed_) {
         self->step(event::closed{why});
-        self->pool_.reset();
-        self->connecting_.tokens.reset();
-        self->core_.reset();
-        self->alarm_->stop();
-        self->sink_ = nullptr;
-        if (self->options_.observer) self->options_.observer->on_end();
+        self->is_closed_ = true;
+        if (self->await_last_push(push_by, done)) return;
+        self->end();
       }
       if (done) done();
     });
   }
 
+  void ask_instance_id(event::instance_id_wanted wanted, instance_id_callback done, std::stop_token stop) override {
+    call([this, wanted, done = std::move(done), stop = std::move(stop)] {
+      if (stop.stop_requested()) return done(client_errc::cancelled, {});
+      if (!pool_ || is_closed_) return done({client_errc::closed, "the client was closed"}, {});
+      id_calls_.emplace_back(wanted.operation, done);
+      begin(wanted);
+    });
+  }
+
   void on_event(net::connection_id connection, net::connection_event& what) override {
-    if (options_.observer) options_.observer->on_event(connection, what);
+    if (options_.observer && !is_closed_) options_.observer->on_event(connection, what);
     step(connection, what);
   }
 
  private:
+  /// The wait for the terminating push. The handler of its timer owns it, so that the callbacks and the engine that
+  /// they hold are released even if nobody runs the executor any more.
+  struct last_push {
+    asio::steady_timer timer;
+    std::vector<std::function<void()>> then;
+  };
+
+  /// False if there is nothing to wait for.
+  bool await_last_push(steady_time push_by, const std::function<void()>& done) {
+    const steady_time now = std::chrono::steady_clock::now();
+    if (push_by <= now) return false;
+    const steady_time until = std::min(push_by, now + last_push_wait_max);
+    step(event::last_push_wanted{until});
+    if (!core_->is_pushing_last()) return false;
+    const std::shared_ptr<last_push> pushing(new last_push{asio::steady_timer(strand_, until), {done}});
+    last_push_ = pushing;
+    pushing->timer.async_wait([self = shared_from_this(), pushing](const boost::system::error_code&) {
+      self->end();
+      for (auto& then : pushing->then) {
+        if (then) std::exchange(then, nullptr)();
+      }
+    });
+    return true;
+  }
+
+  void end() {
+    last_push_.reset();
+    pool_.reset();
+    connecting_.tokens.reset();
+    core_.reset();
+    alarm_->stop();
+    sink_ = nullptr;
+    if (options_.observer) options_.observer->on_end();
+  }
+
   /// A step that does not come from a connection. What it requests of connections is done together at its end.
   void begin(any_event event) {
-    if (!pool_) return;
+    if (!pool_ || (is_closed_ && !holds<event::tick>(event))) return;
     pool_->hold();
     step(std::move(event));
     if (pool_) pool_->release();
@@ -140,10 +190,12 @@ class driver final : public runtime, public net::connection_observer, public std
     carry_out(core_->next(std::forward<Event>(event)..., now));
     sweeper_.step(now);
     alarm_->ring_by(deadline());
+    if (!is_closed_ || core_->is_pushing_last()) return;
+    if (const auto pushing = last_push_.lock()) pushing->timer.cancel();
   }
 
   void carry_out(actions& wanted) {
-    if (options_.observer) options_.observer->on_step(wanted, *core_);
+    if (options_.observer && !is_closed_) options_.observer->on_step(wanted, *core_);
     for (const auto& [level, line] : wanted.log) {
       if (options_.log) options_.log(level, line);
     }
@@ -154,7 +206,13 @@ class driver final : public runtime, public net::connection_observer, public std
     for (const auto& [connection, by] : wanted.postpone) pool_->postpone(connection, by);
     for (auto& [connection, request] : wanted.send) pool_->send(connection, std::move(request));
     sink_due_ = never;
-    if (sink_) sink_(wanted);
+    if (sink_ && !is_closed_) sink_(wanted);
+    for (instance_id_result& result : wanted.instance_ids) {
+      const auto found = std::ranges::find(id_calls_, result.operation, &id_call::first);
+      const instance_id_callback done = std::move(found->second);
+      id_calls_.erase(found);
+      done(std::move(result.failure), result.id);
+    }
     wanted.clear();
   }
 
@@ -170,6 +228,10 @@ class driver final : public runtime, public net::connection_observer, public std
   action_sink sink_;
   std::unique_ptr<net::connection_pool> pool_;
   std::atomic<bool> wake_pending_{false};
+  using id_call = std::pair<operation_id, instance_id_callback>;
+  std::vector<id_call> id_calls_;
+  bool is_closed_ = false;  // only the terminating push remains
+  std::weak_ptr<last_push> last_push_;
 };
 
 /// The loop is shared with its thread and with every call, because what a call posts may destroy this object.
@@ -189,7 +251,7 @@ class threaded_runtime final : public runtime {
 
   ~threaded_runtime() override {
     const bool is_inside = inside();
-    driver_->shut_down({client_errc::closed}, [loop = loop_] { loop->end(); });
+    driver_->shut_down({client_errc::closed}, [loop = loop_] { loop->end(); }, without_last_push);
     driver_.reset();
     loop_->attend();
     if (is_inside) {
@@ -228,9 +290,14 @@ class threaded_runtime final : public runtime {
     driver_->wake();
     loop->attend();
   }
-  void shut_down(error why, std::function<void()> done) override {
+  void ask_instance_id(event::instance_id_wanted wanted, instance_id_callback done, std::stop_token stop) override {
     const auto loop = loop_;
-    driver_->shut_down(std::move(why), std::move(done));
+    driver_->ask_instance_id(wanted, std::move(done), std::move(stop));
+    loop->attend();
+  }
+  void shut_down(error why, std::function<void()> done, steady_time push_by) override {
+    const auto loop = loop_;
+    driver_->shut_down(std::move(why), std::move(done), push_by);
     loop->attend();
   }
   [[nodiscard]] asio::any_io_executor executor() const { return loop_->context().get_executor(); }

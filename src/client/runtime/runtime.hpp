@@ -35,6 +35,9 @@ class runtime_observer {
   virtual void on_end() = 0;
 };
 
+/// For runtime::shut_down: no time is left for a terminating push.
+inline constexpr steady_time without_last_push = steady_time::min();
+
 /// The settings of a runtime.
 struct runtime_options {
   connection_config connection;
@@ -81,8 +84,15 @@ class runtime {
     return false;
   }
   /// Ends the core with `why`, delivers what that completes, closes all connections and releases the sink. Any thread.
-  /// `done` is called on the strand at the end, even if the runtime was shut down before.
-  virtual void shut_down(error why, std::function<void()> done) = 0;
+  /// `done` is called on the strand at the end, even if the runtime was shut down before. If the client pushes metrics,
+  /// the end waits for its terminating push: for one second, until `push_by`, or until the next call of this function,
+  /// whichever comes first.
+  virtual void shut_down(error why, std::function<void()> done, steady_time push_by) = 0;
+
+  using instance_id_callback = std::function<void(error, uuid)>;
+  /// Gets the client instance id. `done` is called once, on the strand. To cancel, request a stop and then post
+  /// event::operation_cancelled. Any thread.
+  virtual void ask_instance_id(event::instance_id_wanted call, instance_id_callback done, std::stop_token stop) = 0;
 };
 
 /// A runtime with its own IO thread. Releasing the last reference ends the thread: it is joined, or detached if that

@@ -55,6 +55,7 @@ class share_machine final : public attached_machine {
   std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) override;
   [[nodiscard]] steady_time deadline() const override { return context_.deadline; }
   void fail_all(const error& why) override;
+  [[nodiscard]] const std::string& member_id() const noexcept { return context_.member_id; }
   /// The memory for decompressed batches.
   [[nodiscard]] buffer_pool& buffers() noexcept { return pool_; }
 

@@ -99,6 +99,7 @@ class broker_table::observer final : public client::runtime_observer {
   }
 
   void on_open(const client::action::open_connection& opened) {
+    if (opened.is_telemetry) return;
     broker_state& broker = table_.at(opened.host, opened.port);
     links_.emplace(opened.connection, link{.to = broker, .is_early = opened.is_early});
     ++broker.connects;

@@ -12,6 +12,7 @@ client::admin_engine& cluster_client::administration() {
   const std::lock_guard lock(making_);
   if (!administration_) {
     admin_config settings = admin_settings(*this);
+    settings.connection.push_metrics = false;  // a handle is one client instance: its producer or consumer
     // The warnings about these settings were logged in rd_kafka_new, and must not reach the application under this
     // lock.
     const auto is_made = std::make_shared<std::atomic<bool>>(false);

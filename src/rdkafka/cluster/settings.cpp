@@ -79,6 +79,7 @@ void set_common(rd_kafka_t& client, Config& config) {
   to.metadata_max_age =
       time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
                                                                             : "metadata.max.age.ms");
+  to.push_metrics = texts.flag("enable.metrics.push");
   constexpr std::int64_t least_limit = 1024;
   if (texts.is_set("receive.message.max.bytes"))
     to.response_bytes_max = static_cast<std::size_t>(std::max(texts.number("receive.message.max.bytes"), least_limit));

@@ -64,10 +64,12 @@ void consumer_context::start(consumer_config config, const kafka::client::consum
 
 void consumer_context::end() {
   const auto ended = std::make_shared<kafka::client::promised<bool>>();
-  engine_->shut_down([link = link_, ended] {
-    link->is_over = true;
-    ended->set(true);
-  });
+  engine_->shut_down(
+      [link = link_, ended] {
+        link->is_over = true;
+        ended->set(true);
+      },
+      kafka::never);
   (void)ended->get();
 }
 

@@ -56,6 +56,19 @@ rd_kafka_resp_err_t with_partition(rd_kafka_mock_cluster_t* in, const char* topi
   return out;
 }
 
+/// Like librdkafka's mock cluster, this one starts without metrics, and rejects only the requests that a test selects.
+rd_kafka_resp_err_t change_subscription(rd_kafka_mock_cluster_t* in,
+                                        const std::function<void(kafka::fake_telemetry_subscription&)>& change) {
+  with_cluster(in, [&](fake::cluster& cluster) {
+    fake::telemetry_receiver& receiver = cluster.state().telemetry();
+    auto subscription = receiver.subscription().value_or(kafka::fake_telemetry_subscription{.metrics = {}});
+    change(subscription);
+    receiver.subscribe(std::move(subscription));
+    receiver.accept_everything();
+  });
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
 void set_for_shares(rd_kafka_mock_cluster_t* in, const char* key, const std::string& value) {
   with_cluster(in, [&](fake::cluster& cluster) { cluster.state().shares().defaults()[key] = value; });
 }
@@ -356,4 +369,13 @@ void rd_kafka_mock_sharegroup_set_isolation_level(rd_kafka_mock_cluster_t* in, i
 }
 void rd_kafka_mock_sharegroup_set_auto_offset_reset(rd_kafka_mock_cluster_t* in, int reset) {
   set_for_shares(in, "share.auto.offset.reset", reset == 1 ? "earliest" : "latest");
+}
+
+rd_kafka_resp_err_t rd_kafka_mock_telemetry_set_requested_metrics(rd_kafka_mock_cluster_t* in, char** metrics,
+                                                                  size_t metrics_count) {
+  return change_subscription(in, [&](auto& wanted) { wanted.metrics.assign(metrics, metrics + metrics_count); });
+}
+
+rd_kafka_resp_err_t rd_kafka_mock_telemetry_set_push_interval(rd_kafka_mock_cluster_t* in, int64_t push_interval_ms) {
+  return change_subscription(in, [&](auto& wanted) { wanted.interval = milliseconds(push_interval_ms); });
 }

@@ -118,7 +118,7 @@ void producer::end() {
                 "Producer terminating with " + std::to_string(left) +
                     " messages still awaiting a delivery report: call flush() first");
   }
-  client::shut_down_and_wait(*engine_, {client_errc::closed, "the client was destroyed"});
+  client::shut_down_and_wait(*engine_, {client_errc::closed, "the client was destroyed"}, never);
   wait_for_engine();  // for the results of records that failed meanwhile
 }
 

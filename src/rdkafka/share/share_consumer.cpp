@@ -57,7 +57,7 @@ rd_kafka_share_s::rd_kafka_share_s(const rd_kafka_conf_t& settings)
 }
 
 rd_kafka_share_s::~rd_kafka_share_s() {
-  kafka::client::shut_down_and_wait(*engine_, kafka::client_errc::closed);
+  kafka::client::shut_down_and_wait(*engine_, kafka::client_errc::closed, kafka::never);
   engine_.reset();
   rd_kafka_destroy(client.release());
 }

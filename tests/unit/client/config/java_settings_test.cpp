@@ -112,7 +112,7 @@ constexpr setting settings[] = {
     {"buffer.memory.allocation.strategy", "p", "x", outcome::nothing},
     {"check.crcs", "c", "false", outcome::nothing},
     {"client.dns.lookup", "pca", "x", outcome::nothing},
-    {"enable.metrics.push", "pca", "true", outcome::nothing},
+    {"enable.metrics.push", "pca", "false", outcome::effect},
     {"exclude.internal.topics", "c", "false", outcome::nothing},
     {"interceptor.classes", "pc", "x", outcome::nothing},
     {"key.deserializer", "c", "x", outcome::nothing},

@@ -199,7 +199,7 @@ constexpr librdkafka_setting settings[] = {
     {"dr_msg_cb", "p", "x", outcome::refused},
     {"sticky.partitioning.linger.ms", "p", "7", outcome::nothing},
     {"client.dns.lookup", "pca", "resolve_canonical_bootstrap_servers_only", outcome::nothing},
-    {"enable.metrics.push", "pca", "false", outcome::nothing},
+    {"enable.metrics.push", "pca", "false", outcome::effect},
     {"request.required.acks", "p", "1", outcome::effect},
     {"acks", "p", "1", outcome::effect},
     {"request.timeout.ms", "p", "7", outcome::effect},

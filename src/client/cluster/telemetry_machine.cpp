@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/cluster/telemetry_machine.hpp"
+
+#include <algorithm>
+#include <span>
+#include <utility>
+
+#include "base/buffer_pool.hpp"
+#include "protocol/compression/compression.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// The defaults of brokers, for a subscription that is missing or has no valid value.
+constexpr std::chrono::milliseconds default_push_interval = std::chrono::minutes(5);
+constexpr std::size_t default_payload_max = std::size_t{1} << 20U;
+
+constexpr unsigned bit_of(compression codec) noexcept {
+  return 1U << static_cast<unsigned>(codec);
+}
+
+/// The first of the broker's codecs that this build has.
+compression choose_codec(const std::vector<std::int8_t>& accepted, unsigned rejected) noexcept {
+  for (const std::int8_t number : accepted) {
+    if (number < 0 || number > static_cast<std::int8_t>(compression::zstd)) continue;
+    const auto codec = static_cast<compression>(number);
+    if (protocol::compression_supported(codec) && (rejected & bit_of(codec)) == 0) return codec;
+  }
+  return compression::none;
+}
+
+}  // namespace
+
+telemetry_machine::telemetry_machine(const connection_config& config, const telemetry_source& source,
+                                     const std::function<timestamp_ms()>& wall_clock, std::uint64_t seed,
+                                     steady_time now)
+    : config_(config),
+      source_(source),
+      wall_clock_(wall_clock),
+      random_(seed),
+      meter_(now, wall_time_now()),
+      due_(now) {}
+
+std::chrono::milliseconds telemetry_machine::interval() const noexcept {
+  const std::chrono::milliseconds given(subscription_.push_interval_ms);
+  return given.count() > 0 ? given : default_push_interval;
+}
+
+void telemetry_machine::cancel(operation_id operation) {
+  for (waiting_call& call : waiting_) {
+    if (call.operation == operation) call.failure = client_errc::cancelled;
+  }
+}
+
+void telemetry_machine::close(const error& why) {
+  is_closed_ = true;
+  for (waiting_call& call : waiting_) call.failure = why;
+}
+
+void telemetry_machine::terminate(steady_time until) {
+  if (!subscription_.requested_metrics.empty()) terminate_by_ = until;
+  failures_ = std::min(failures_, 1U);
+}
+
+void telemetry_machine::complete_calls(const turn& core) {
+  std::erase_if(waiting_, [&](const waiting_call& call) {
+    error why = call.failure;
+    if (!why && id_.is_zero()) {
+      if (is_stopped_) {
+        why = last_failure_;
+      } else if (const error& rejected = core.brokers.why_refused(any_node, core.now)) {
+        why = rejected;
+      } else if (core.brokers.connections_created() > 0 && !core.brokers.offers_telemetry()) {
+        why = {client_errc::unsupported_version,
+               "the brokers do not support GetTelemetrySubscriptions: that requires Kafka 3.7 or later with a client "
+               "telemetry plugin in metric.reporters"};
+      } else if (core.now >= call.deadline) {
+        const error& cause = last_failure_ ? last_failure_ : core.brokers.last_failure();
+        why = {client_errc::timed_out,
+               "no broker has assigned a client instance id" + (cause ? ": " + cause.message() : std::string())};
+      } else {
+        return false;
+      }
+    }
+    core.ids.push_back({call.operation, why ? uuid() : id_, why});
+    return true;
+  });
+}
+
+bool telemetry_machine::choose_broker(const turn& core) {
+  const std::uint64_t news = core.brokers.connections_created() + core.topics.view().version;
+  // A login that brokers reject is repeated only for the application's requests.
+  if (blocked_at_ == news || core.brokers.is_login_in_doubt()) {
+    blocked_at_ = news;
+    return false;
+  }
+  const std::int32_t chosen = core.brokers.choose_for_telemetry(node_, failures_ > 0, random_);
+  blocked_at_ = chosen < 0 ? news : 0;
+  if (chosen < 0) {
+    const bool knows_none = core.topics.answered() == 0 && core.topics.asked() == 0;
+    if (knows_none && !is_closed_) core.topics.invalidate();
+    return false;
+  }
+  if (std::exchange(node_, chosen) != chosen) core.brokers.close_telemetry(chosen, core.out);
+  return true;
+}
+
+protocol::push_telemetry_request telemetry_machine::make_push(const turn& core) {
+  const std::string payload =
+      meter_.collect(source_, {subscription_.requested_metrics, subscription_.delta_temporality, bytes_max_,
+                               core.brokers.connections_created(), core.now, wall_time_now()});
+  std::span<const std::byte> bytes = std::as_bytes(std::span(payload));
+  sent_bytes_ = bytes.size();
+  sent_codec_ = choose_codec(subscription_.accepted_compression_types, rejected_codecs_);
+  buffer_pool pool(0);
+  protocol::growable_buffer compressed(pool);
+  // The broker's limit applies before and after decompression.
+  if (sent_codec_ != compression::none && !bytes.empty() &&
+      !protocol::compress(sent_codec_, protocol::compression_level_default, bytes, compressed) &&
+      compressed.size() < bytes.size()) {
+    bytes = compressed.span();
+  } else {
+    sent_codec_ = compression::none;
+  }
+  return {.client_instance_id = id_,
+          .subscription_id = subscription_.subscription_id,
+          .terminating = is_closed_,
+          .compression_type = static_cast<std::int8_t>(sent_codec_),
+          .metrics = shared_bytes::copy_of(bytes)};
+}
+
+void telemetry_machine::step(const turn& core) {
+  if (!waiting_.empty()) complete_calls(core);
+  if (core.now >= terminate_by_) is_stopped_ = true;
+  if (is_stopped_ || in_flight_ != request_kind::none) return;
+  if (is_closed_ ? !is_terminating() : core.now < due_) return;
+  if (!choose_broker(core)) {
+    is_stopped_ = is_closed_;
+    return;
+  }
+  outgoing request{.from = owner::telemetry,
+                   .id = core.next_id++,
+                   .node = node_,
+                   .lane = lane::telemetry,
+                   .request = {},
+                   .deadline = std::min(core.now + config_.request_timeout, terminate_by_)};
+  // A client that closes waits for no interval, so it can only renew a subscription that a broker has rejected.
+  if (needs_subscription_ && (!is_closed_ || waits_whole_interval_)) {
+    in_flight_ = request_kind::subscription;
+    request.request = remote(protocol::get_telemetry_subscriptions_request{.client_instance_id = id_});
+  } else {
+    in_flight_ = is_closed_ ? request_kind::last_push : request_kind::push;
+    request.request = remote(make_push(core));
+  }
+  core.requests.push_back(std::move(request));
+}
+
+void telemetry_machine::on_reply(reply& answer, steady_time now, network_actions& out) {
+  auto* const subscription = response_to<protocol::get_telemetry_subscriptions_request>(answer.response);
+  const auto* const pushed = response_to<protocol::push_telemetry_request>(answer.response);
+  if (answer.failure || !(subscription || pushed)) {
+    on_failure(answer, now);
+  } else if (const std::int16_t code = subscription ? subscription->error_code : pushed->error_code; code != 0) {
+    failures_ = 0;
+    const char* const request = subscription ? "GetTelemetrySubscriptions to " : "PushTelemetry to ";
+    on_rejection(error(static_cast<broker_errc>(code)).with_context(request + answer.broker), now, out);
+  } else {
+    failures_ = 0;
+    last_failure_ = {};
+    due_ = now + interval();
+    if (subscription) on_subscription(*subscription, now, out);
+    if (in_flight_ == request_kind::last_push) is_stopped_ = true;
+  }
+  in_flight_ = request_kind::none;
+  if (last_failure_ && !is_stopped_) out.log.push_back({log_level::debug, "telemetry: " + last_failure_.message()});
+}
+
+void telemetry_machine::on_subscription(protocol::get_telemetry_subscriptions_response& response, steady_time now,
+                                        network_actions& out) {
+  if (id_.is_zero()) {
+    id_ = response.client_instance_id;
+    if (id_.is_zero()) return;  // no push would be accepted
+    out.log.push_back({log_level::debug, "telemetry: the client instance id is " + id_.str()});
+  }
+  if (bytes_max_ == 0 || response.telemetry_max_bytes != subscription_.telemetry_max_bytes) {
+    bytes_max_ =
+        response.telemetry_max_bytes > 0 ? static_cast<std::size_t>(response.telemetry_max_bytes) : default_payload_max;
+  }
+  subscription_ = std::move(response);
+  needs_subscription_ = subscription_.requested_metrics.empty();
+  if (needs_subscription_ && is_closed_) is_stopped_ = true;
+  // Spreads the pushes of clients that start together: 0.8 to 1.2 intervals, as in librdkafka.
+  const steady_time::duration fifth = std::chrono::duration_cast<steady_time::duration>(interval()) / 5;
+  const steady_time::duration::rep fifths = std::exchange(waits_whole_interval_, false) ? 1 : 2;
+  const steady_time::duration jitter(random_.below(static_cast<std::uint64_t>((fifths * fifth).count())));
+  due_ = now + interval();
+  if (!needs_subscription_) due_ += fifth - jitter;
+}
+
+void telemetry_machine::on_rejection(const error& why, steady_time now, network_actions& out) {
+  const bool is_push = in_flight_ != request_kind::subscription;
+  if (is_push) meter_.roll_back();
+  last_failure_ = why;
+  needs_subscription_ = true;
+  due_ = now + interval();
+  waits_whole_interval_ = false;
+  if (why == broker_errc::invalid_request || why == broker_errc::invalid_record ||
+      why == broker_errc::unsupported_version) {
+    is_stopped_ = true;
+    if (!is_closed_) out.log.push_back({log_level::warning, "no longer pushing client metrics: " + why.message()});
+  } else if (in_flight_ == request_kind::last_push) {
+    is_stopped_ = true;  // the broker accepts nothing after a terminating push, even if it has rejected that
+  } else if (is_push &&
+             (why == broker_errc::unknown_subscription_id || why == broker_errc::unsupported_compression_type)) {
+    if (why == broker_errc::unsupported_compression_type) rejected_codecs_ |= bit_of(sent_codec_);
+    waits_whole_interval_ = true;
+    due_ = now;
+  } else if (is_push && why == broker_errc::telemetry_too_large) {
+    bytes_max_ = std::max<std::size_t>(sent_bytes_ / 2, 1);
+  }
+}
+
+void telemetry_machine::on_failure(const reply& answer, steady_time now) {
+  last_failure_ = answer.failure;
+  const bool is_push = in_flight_ != request_kind::subscription;
+  if (is_push && answer.outcome != write_outcome::not_written) {
+    // The broker may have exported the push. Its deltas must not be counted twice.
+    due_ = now + interval();
+    if (in_flight_ == request_kind::last_push) is_stopped_ = true;
+  } else {
+    if (is_push) meter_.roll_back();
+    const backoff pause{std::chrono::milliseconds(100), default_push_interval};
+    due_ = now + pause.wait(failures_, random_);
+  }
+  // A client that closes tries one more broker, without a pause.
+  if (++failures_ > 1 && is_closed_) is_stopped_ = true;
+}
+
+steady_time telemetry_machine::deadline() const noexcept {
+  steady_time first = is_terminating() ? terminate_by_ : never;
+  if (!is_stopped_ && !is_closed_ && in_flight_ == request_kind::none && blocked_at_ == 0) first = due_;
+  for (const waiting_call& call : waiting_) first = std::min(first, call.deadline);
+  return first;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the telemetry machine exchanges with the rest of a client.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include <kafka/error.hpp>
+#include <kafka/types.hpp>
+
+#include "client/cluster/wire.hpp"
+
+namespace kafka::client {
+
+/// What only a consumer's engine knows. The counters never decrease.
+struct application_counts {
+  std::uint64_t records = 0;
+  std::uint64_t bytes = 0;
+  /// The time between a poll that returned records and the next poll.
+  std::uint64_t handling_us = 0;
+  /// Of a share consumer, in records.
+  std::uint64_t acknowledgements = 0;
+  std::uint64_t acknowledgement_errors = 0;
+};
+
+/// The client whose metrics are pushed.
+struct telemetry_source {
+  enum class role : std::uint8_t { admin, producer, consumer, share_consumer };
+  role is = role::admin;
+  /// The resource attributes; empty ones are omitted.
+  std::string rack = {};
+  std::string transactional_id = {};
+  std::string group_id = {};
+  std::string group_instance_id = {};
+  std::string member_id = {};
+  /// Called before each push, on the strand; may also update member_id. May be null.
+  std::function<application_counts()> read = {};
+};
+
+/// The result of event::instance_id_wanted.
+struct instance_id_result {
+  operation_id operation = 0;
+  uuid id;
+  error failure;
+};
+
+}  // namespace kafka::client
