@@ -332,6 +332,7 @@ class admin {
   std::vector<std::byte> request(const raw_request& what);
   std::vector<std::byte> request(const raw_request& what, error& failure);
 
+  [[nodiscard]] admin_metrics metrics() const;
   /// The id by which the cluster identifies this client's pushed metrics; see producer::instance_id.
   [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));

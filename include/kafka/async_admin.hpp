@@ -306,6 +306,7 @@ class admin {
     return call(client::admin_calls::request, std::forward<Token>(token), std::move(what));
   }
 
+  [[nodiscard]] admin_metrics metrics() const;
   /// As kafka::admin::instance_id.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {

@@ -24,6 +24,7 @@
 #include "client/consume/early_connections.hpp"
 #include "client/consume/fetch_machine.hpp"
 #include "client/consume/group_session.hpp"
+#include "client/consume/rebalance_timer.hpp"
 #include "client/consume/whole_topics.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_machine.hpp"
@@ -231,6 +232,7 @@ struct actions : network_actions {
   std::vector<action::find_partitions> found;  ///< At most one.
   std::vector<outage> outages;
   std::vector<action::change_group> group_changes;
+  std::optional<steady_time::duration> rebalance_time;  ///< For the metrics: a rebalance has ended.
   std::vector<group::offsets::committed> commits;
   std::vector<group_session::looked_up> look_ups;
   std::vector<completed_call> calls;
@@ -266,6 +268,7 @@ struct actions : network_actions {
   }
   void clear() {
     for_each_list([](auto& list) { list.clear(); }, *this);
+    rebalance_time.reset();
     left_group = false;
   }
 };
@@ -380,7 +383,7 @@ class core {
   void start_telemetry(steady_time now);
   void step_telemetry(std::vector<outgoing>& out, steady_time now);
   /// Gives telemetry the results of a step.
-  void measure(bool has_group_news, steady_time now);
+  void measure(bool has_group_news);
   /// Replaces work() after event::last_push_wanted.
   [[nodiscard]] actions& push_last(steady_time now);
   /// Looks for problems that keep a consumer from its records.
@@ -394,7 +397,7 @@ class core {
   /// When check_stalls() needs a step of its own. An idle consumer is not woken for it.
   [[nodiscard]] steady_time stall_check_due() const;
   void collect(steady_time now);
-  void collect_group();
+  void collect_group(steady_time now);
   void learn(const std::vector<node>& brokers, bool whole_cluster);
 
   core_config config_;
@@ -430,6 +433,7 @@ class core {
   bool group_is_stalled_ = false;
   bool leaving_group_ = false;
   std::int32_t reported_generation_ = -1;
+  rebalance_timer rebalance_timer_;
   std::vector<flush> flushes_;
   request_id next_request_ = 1;
   std::uint64_t published_version_ = 1;

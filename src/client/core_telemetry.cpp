@@ -53,7 +53,7 @@ actions& core::push_last(steady_time now) {
   return out_;
 }
 
-void core::measure(bool has_group_news, steady_time now) {
+void core::measure(bool has_group_news) {
   telemetry_meter& meter = telemetry_->meter();
   for (const completed_batch& done : out_.batches) {
     const producer_batch& batch = *done.batch;
@@ -65,12 +65,9 @@ void core::measure(bool has_group_news, steady_time now) {
     meter.add(telemetry_meter::batch_size, batch.sealed_bytes.size());
   }
   if (!group_ || !has_group_news) return;
-  using standing = group::membership::standing;
+  if (out_.rebalance_time) meter.on_rebalance(*out_.rebalance_time);
   const group::membership& member = group_->membership();
-  const standing stands = member.stands();
-  const bool is_revoking = member.current_state() == group::membership::state::revoking;
-  meter.on_membership(stands == standing::joining || is_revoking, stands != standing::outside, member.assigned().size(),
-                      now);
+  meter.set_assigned_partitions(member.assigned().size());
   // The terminating push still names the member that has left.
   if (!member.member_id().empty()) telemetry_source_.member_id = member.member_id();
 }

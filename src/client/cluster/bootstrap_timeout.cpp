@@ -33,7 +33,7 @@ std::string_view advice_for(const std::error_code& code) {
 
 /// Whether an error with this code needs no advice because of `why`.
 bool is_explained_by(const error& why, const std::error_code& code) {
-  return error_parts::lacks_token(why) ||
+  return error_parts::lacks_token(why) || error_parts::remedy_of(why) == remedy::proxy ||
          (code == make_error_code(client_errc::not_kafka) && error_parts::remedy_of(why) != remedy::none);
 }
 

@@ -148,19 +148,10 @@ void telemetry_meter::on_response(std::int32_t node_id, api_key key, steady_time
   }
 }
 
-void telemetry_meter::on_membership(bool is_rebalancing, bool is_member, std::size_t partitions,
-                                    steady_time now) noexcept {
-  assigned_partitions_ = partitions;
-  if (is_rebalancing) {
-    rebalancing_since_ = std::min(rebalancing_since_, now);
-    return;
-  }
-  if (rebalancing_since_ != never && is_member) {
-    ++counts_[rebalances];
-    counts_[rebalance_us] += whole_microseconds(now - rebalancing_since_);
-    add(rebalance_latency, now - rebalancing_since_);
-  }
-  rebalancing_since_ = never;
+void telemetry_meter::on_rebalance(steady_time::duration took) noexcept {
+  ++counts_[rebalances];
+  counts_[rebalance_us] += whole_microseconds(took);
+  add(rebalance_latency, took);
 }
 
 std::string telemetry_meter::collect(const telemetry_source& source, const request& wanted) {

@@ -54,8 +54,8 @@ class telemetry_meter {
   void add(counter which, std::uint64_t amount) noexcept { counts_[which] += amount; }
   void add(sample which, std::uint64_t value) noexcept { samples_[which].add(value); }
   void add(sample which, steady_time::duration time) noexcept;
-  /// The state of the group member after a step. A rebalance that ends outside the group is not counted.
-  void on_membership(bool is_rebalancing, bool is_member, std::size_t partitions, steady_time now) noexcept;
+  void on_rebalance(steady_time::duration took) noexcept;
+  void set_assigned_partitions(std::size_t count) noexcept { assigned_partitions_ = count; }
 
   struct request {
     /// Prefixes of metric names; `*` stands for all.
@@ -87,7 +87,6 @@ class telemetry_meter {
   checkpoint reported_before_;
   std::array<summary, sample_count> samples_{};
   std::map<std::int32_t, summary> node_latencies_;
-  steady_time rebalancing_since_ = never;
   std::size_t assigned_partitions_ = 0;
 };
 

@@ -42,6 +42,10 @@ std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> opera
   return std::move(over.result);
 }
 
+admin_metrics admin::metrics() const {
+  return engine_->metrics();
+}
+
 uuid admin::instance_id(std::chrono::milliseconds timeout) {
   return client::wait_for_instance_id(engine_->running(), timeout, nullptr);
 }
