@@ -37,6 +37,7 @@ kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases
 if(NOT KAFKA_SANITIZE)
   kafka_add_test(fake_fork SOURCES fork_test.cpp)
 endif()
+kafka_add_test(fake_telemetry SOURCES telemetry_test.cpp)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)
 

@@ -65,6 +65,9 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/Faults integration/${integration_newest}/VerifiableProducer
     integration/${integration_newest}/Security
     PROPERTIES LABELS integration TIMEOUT 900)
+  add_test(integration/${integration_newest}/Telemetry "${integration_python}" -B "${integration_tests}/telemetry_test.py"
+    "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-telemetry" ${integration_newest})
+  set_tests_properties(integration/${integration_newest}/Telemetry PROPERTIES LABELS integration TIMEOUT 600)
   # It says how soon refusals are told: nothing else may hold them up.
   set_tests_properties(integration/${integration_newest}/Security PROPERTIES RUN_SERIAL ON)
 endif()

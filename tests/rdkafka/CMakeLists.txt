@@ -44,6 +44,8 @@ kafka_add_test(rdkafka_functions TOGETHER SOURCES
     values_test.cpp
   LIBS asio_kafka_rdkafka)
 
+kafka_add_test(rdkafka_telemetry SOURCES pushed_metrics_test.cpp LIBS asio_kafka_rdkafka)
+
 # Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.
 add_library(rdkafka_test_plugin SHARED plugin.c)
 target_link_libraries(rdkafka_test_plugin PRIVATE asio_kafka_rdkafka)

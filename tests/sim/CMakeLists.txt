@@ -51,4 +51,6 @@ kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.
   share_records_test.cpp share_sim_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
 
-kafka_trust_strings(sim_client sim_core sim_parallel sim_share)
+kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
+
+kafka_trust_strings(sim_client sim_core sim_parallel sim_share sim_telemetry)

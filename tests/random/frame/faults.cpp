@@ -53,7 +53,14 @@ bool is_injected_rejection(const error& failure) {
 
 faults::faults(fake_cluster& cluster, int nodes, fault_plan plan, int calm_percent)
     : cluster_(cluster), nodes_(nodes), plan_(std::move(plan)), is_calm_(chance(calm_percent)) {
+  const bool has_telemetry = chance(30);
+  if (has_telemetry) {
+    note({"the cluster subscribes to client metrics"});
+    cluster_.subscribe_to_telemetry({.interval = one_of({500ms, 5000ms})});
+  }
   if (is_calm_) return;
+  if (has_telemetry)
+    plan_.requests.insert(plan_.requests.end(), {api_key::get_telemetry_subscriptions, api_key::push_telemetry});
   plan_.requests.push_back(api_key::metadata);
   if (!plan_.coordinated.empty()) plan_.requests.push_back(api_key::find_coordinator);
   thread_ = std::thread([this] {

@@ -49,6 +49,16 @@ class async_sender final : public sender {
   void purge(kafka::purge what) override { producer_->purge(what); }
   [[nodiscard]] producer_metrics metrics() const override { return producer_->metrics(); }
 
+  [[nodiscard]] uuid instance_id(millis timeout) override {
+    uuid out;
+    producer_->async_instance_id(timeout, [&out, done = completion()](error_code code, uuid id) {
+      out = id;
+      done(code);
+    });
+    await();
+    return out;
+  }
+
   void close(millis timeout) override {
     producer_->async_close(timeout, failure_, completion());
     await();

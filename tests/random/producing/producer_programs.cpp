@@ -93,7 +93,10 @@ class producer_program {
   }
 
  private:
-  void open() { sender_ = (is_async_ ? make_async_sender : make_blocking_sender)(config_, judge_); }
+  void open() {
+    sender_ = (is_async_ ? make_async_sender : make_blocking_sender)(config_, judge_);
+    instance_id_ = {};
+  }
 
   void end_producer() {
     judge_.allow(client_errc::closed);
@@ -135,9 +138,19 @@ class producer_program {
     if (!burst.empty()) sender_->send(burst);
   }
 
+  void ask_for_instance_id() {
+    const millis timeout = up_to(2s);
+    uuid id;
+    timed({"instance_id in ", timeout}, timeout, [&] { id = sender_->instance_id(timeout); });
+    if (!instance_id_.is_zero() && id != instance_id_)
+      broken("false-outcome", {"the instance id changes from ", instance_id_.str(), " to ", id.str()});
+    instance_id_ = id;
+  }
+
   void step(int transaction) {
     const int choice = between(0, 99);
     if (choice < 55) return send_burst(0, transaction);
+    if (choice < 57) return ask_for_instance_id();
     if (choice < 85) {
       sender_->idle(up_to(2s));
       return judge_.judge_memory([this] { return sender_->metrics(); });
@@ -246,6 +259,7 @@ class producer_program {
   std::vector<transaction_end> ends_;
   std::vector<int> with_offsets_;
   std::unique_ptr<sender> sender_;
+  uuid instance_id_;
 };
 
 }  // namespace
