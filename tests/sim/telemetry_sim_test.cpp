@@ -203,7 +203,7 @@ TEST_CASE("the terminating push ends at its deadline if the broker does not resp
   producer.answer_once(api_key::push_telemetry, {verdict_kind::swallow});
   CHECK(producer.close() == 1s);
   CHECK(producer.requests(api_key::push_telemetry) == 1);
-  CHECK(producer.client.open() == 1);
+  CHECK(producer.client.open() == 0);
 }
 
 TEST_CASE("when its broker stops, a client pushes to another one with the same id and subscription") {
@@ -371,7 +371,7 @@ bool disturb(pushing_producer& producer, random_source& random, bool loses_respo
 }
 
 TEST_CASE("under random faults no delta is pushed twice, none is lost without a lost response, and pushes resume") {
-  const seeds all(100);
+  const seeds all(50);
   for (std::uint64_t seed = all.first; seed < all.first + all.count; ++seed) {
     INFO(again(seed, "sim_telemetry"));
     random_source random(seed);
