@@ -29,7 +29,7 @@ void core::take(event::instance_id_wanted& event, steady_time now) {
 
 void core::take(event::last_push_wanted& event, steady_time) {
   only_telemetry_ = true;
-  if (telemetry_) telemetry_->terminate(event.until);
+  if (telemetry_) telemetry_->push_last(event.until);
   if (is_pushing_last()) router_.keep_only_telemetry();
 }
 

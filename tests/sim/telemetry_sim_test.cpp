@@ -263,6 +263,28 @@ TEST_CASE("a slow, throttled or broken telemetry connection delays no record and
   for (const std::string& line : producer.client.log()) CHECK(line.starts_with("telemetry: "));
 }
 
+TEST_CASE("telemetry does not repeat a rejected login until another connection succeeds") {
+  pushing_producer producer(every(1s));
+  producer.next_push();
+  producer.cluster.drop_connections(1);
+  producer.client.nudge();
+  producer.client.refuse(1, client_errc::authentication_failed);
+  const std::size_t opened = producer.client.opened();
+  producer.client.run_for(2min);
+  CHECK(producer.client.opened() == opened + 1);
+  producer.deliver(1);
+  CHECK(producer.next_push().rejected == broker_errc::none);
+}
+
+TEST_CASE("asking for the instance id opens no connection if the brokers do not list telemetry") {
+  pushing_producer producer(std::nullopt, 3);
+  const std::size_t opened = producer.client.opened();
+  producer.client.post(client::event::instance_id_wanted{1, never});
+  producer.client.run_for(1min);
+  CHECK(producer.client.results().instance_ids.at(0).failure == client_errc::unsupported_version);
+  CHECK(producer.client.opened() == opened);
+}
+
 TEST_CASE("a push interval of zero or less means five minutes") {
   pushing_producer producer(every(GENERATE(0ms, -1ms, std::chrono::milliseconds(INT32_MIN))));
   const steady_time begin = producer.client.now().steady;

@@ -21,6 +21,13 @@ constexpr auto unused_max = std::chrono::seconds(10);
 /// A broker that throttles all the time is logged this often.
 constexpr auto throttling_report_interval = std::chrono::minutes(1);
 
+/// The telemetry connection may outlast all others, and says nothing about whether the application's requests can be
+/// sent.
+constexpr auto serves_application = [](const auto& link) { return link.first != lane::telemetry; };
+constexpr auto is_ready_for_application = [](const auto& link) {
+  return link.second.ready && serves_application(link);
+};
+
 }  // namespace
 
 broker_directory::broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed)
@@ -241,7 +248,8 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
   };
   for (const auto& [id, entry] : brokers_) {
     if (id < first || (entry.links.find(on) == entry.links.end() && backing_off(entry, now))) continue;
-    if (entry.outdated || (id >= 0 && !entry.in_metadata && entry.links.empty())) continue;
+    if (entry.outdated || (id >= 0 && !entry.in_metadata && std::ranges::none_of(entry.links, serves_application)))
+      continue;
     // A broker that failed on one connection may hang on the others too.
     const auto worth = [&](const broker& one) {
       return std::tuple(one.failures > 0 || one.silent, rank(one), one.last_tried);
@@ -283,7 +291,8 @@ bool broker_directory::backing_off(const broker& entry, steady_time now) const n
 
 bool broker_directory::is_trying_again() const noexcept {
   if (!gate_.is_in_doubt()) return false;
-  return std::any_of(brokers_.begin(), brokers_.end(), [](const auto& one) { return !one.second.links.empty(); });
+  return std::any_of(brokers_.begin(), brokers_.end(),
+                     [](const auto& one) { return std::ranges::any_of(one.second.links, serves_application); });
 }
 
 const error& broker_directory::why_refused(std::int32_t node_id, steady_time now) const {
@@ -305,8 +314,7 @@ void broker_directory::on_refusal(broker& entry, refusal refused, const error& w
   entry.retry_at = now + refused_pause;
   bool others = false;
   for (const auto& [id, one] : brokers_) {
-    const bool is_ready =
-        std::any_of(one.links.begin(), one.links.end(), [](const auto& on) { return on.second.ready; });
+    const bool is_ready = std::ranges::any_of(one.links, is_ready_for_application);
     if (is_ready) return;  // a broker accepts this client, so its settings are not at fault
     others = others || (!one.refused_for && !one.outdated && (id < 0 || one.in_metadata));
   }
@@ -466,8 +474,7 @@ std::vector<broker_condition> broker_directory::take_conditions() {
     const auto found = brokers_.find(id);
     if (id < 0 || found == brokers_.end()) continue;
     const broker& entry = found->second;
-    const bool connected =
-        std::any_of(entry.links.begin(), entry.links.end(), [](const auto& one) { return one.second.ready; });
+    const bool connected = std::ranges::any_of(entry.links, is_ready_for_application);
     out.push_back({id, connected, entry.last_failure, entry.throttled_until});
   }
   return out;

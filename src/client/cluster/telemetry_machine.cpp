@@ -47,6 +47,12 @@ std::chrono::milliseconds telemetry_machine::interval() const noexcept {
   return given.count() > 0 ? given : default_push_interval;
 }
 
+void telemetry_machine::want_id(operation_id operation, steady_time deadline) {
+  waiting_.push_back({operation, deadline, {}});
+  // Brokers do not throttle a request without an id, so the caller need not wait for the end of a long backoff.
+  if (id_.is_zero()) due_ = steady_time::min();
+}
+
 void telemetry_machine::cancel(operation_id operation) {
   for (waiting_call& call : waiting_) {
     if (call.operation == operation) call.failure = client_errc::cancelled;
@@ -58,7 +64,7 @@ void telemetry_machine::close(const error& why) {
   for (waiting_call& call : waiting_) call.failure = why;
 }
 
-void telemetry_machine::terminate(steady_time until) {
+void telemetry_machine::push_last(steady_time until) {
   if (!subscription_.requested_metrics.empty()) terminate_by_ = until;
   failures_ = std::min(failures_, 1U);
 }
@@ -90,8 +96,11 @@ void telemetry_machine::complete_calls(const turn& core) {
 
 bool telemetry_machine::choose_broker(const turn& core) {
   const std::uint64_t news = core.brokers.connections_created() + core.topics.view().version;
-  // A login that brokers reject is repeated only for the application's requests.
-  if (blocked_at_ == news || core.brokers.is_login_in_doubt()) {
+  // Repeating a rejected login may lock the account, so telemetry waits until another connection has succeeded.
+  const std::uint64_t connections = core.brokers.connections_created();
+  if (last_failure_ == client_errc::authentication_failed && login_rejected_at_ == 0) login_rejected_at_ = connections;
+  const bool is_pointless = connections > 0 && (login_rejected_at_ == connections || !core.brokers.offers_telemetry());
+  if (blocked_at_ == news || is_pointless || core.brokers.is_login_in_doubt()) {
     blocked_at_ = news;
     return false;
   }
@@ -135,7 +144,8 @@ void telemetry_machine::step(const turn& core) {
   if (core.now >= terminate_by_) is_stopped_ = true;
   if (is_stopped_ || in_flight_ != request_kind::none) return;
   if (is_closed_ ? !is_terminating() : core.now < due_) return;
-  if (!choose_broker(core)) {
+  // A client that closes does not wait for a broker that it knows to be unreachable.
+  if (!choose_broker(core) || (is_closed_ && core.brokers.why_unreachable(node_))) {
     is_stopped_ = is_closed_;
     return;
   }
@@ -173,6 +183,7 @@ void telemetry_machine::on_reply(reply& answer, steady_time now, network_actions
     if (in_flight_ == request_kind::last_push) is_stopped_ = true;
   }
   in_flight_ = request_kind::none;
+  login_rejected_at_ = 0;
   if (last_failure_ && !is_stopped_) out.log.push_back({log_level::debug, "telemetry: " + last_failure_.message()});
 }
 

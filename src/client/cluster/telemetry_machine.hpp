@@ -34,13 +34,13 @@ class telemetry_machine {
   [[nodiscard]] telemetry_meter& meter() noexcept { return meter_; }
 
   /// Adds a result to `turn::ids` when the id is known or cannot be obtained, at `deadline` at the latest.
-  void want_id(operation_id operation, steady_time deadline) { waiting_.push_back({operation, deadline, {}}); }
+  void want_id(operation_id operation, steady_time deadline);
   void cancel(operation_id operation);
-  /// Fails the calls that wait for the id. Nothing is sent any more, unless terminate() follows.
+  /// Fails the calls that wait for the id. Nothing is sent any more, unless push_last() follows.
   void close(const error& why);
   /// After close(): sends the terminating push if the subscription has metrics, and gives up at `until`.
-  void terminate(steady_time until);
-  /// Whether terminate() has not finished yet.
+  void push_last(steady_time until);
+  /// Whether push_last() has not finished yet.
   [[nodiscard]] bool is_terminating() const noexcept { return terminate_by_ != never && !is_stopped_; }
 
   struct turn {
@@ -105,6 +105,8 @@ class telemetry_machine {
   bool is_stopped_ = false;
   steady_time terminate_by_ = never;
   std::vector<waiting_call> waiting_;
+  /// After a rejected login: how many connections the client had created by then. Otherwise 0.
+  std::uint64_t login_rejected_at_ = 0;
 };
 
 }  // namespace kafka::client
