@@ -97,6 +97,9 @@ struct connection_config {
   secret socks5_password = {};
   /// Called when a request ends, for metrics and traces.
   request_observer on_request = {};
+  /// Pushes the client metrics that the cluster subscribes to, over a separate connection (KIP-714). Has no effect
+  /// unless the brokers have a client telemetry plugin.
+  bool push_metrics = true;
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,

@@ -21,6 +21,13 @@ constexpr auto unused_max = std::chrono::seconds(10);
 /// A broker that throttles all the time is logged this often.
 constexpr auto throttling_report_interval = std::chrono::minutes(1);
 
+/// The telemetry connection may outlast all others, and says nothing about whether the application's requests can be
+/// sent.
+constexpr auto serves_application = [](const auto& link) { return link.first != lane::telemetry; };
+constexpr auto is_ready_for_application = [](const auto& link) {
+  return link.second.ready && serves_application(link);
+};
+
 }  // namespace
 
 broker_directory::broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed)
@@ -78,6 +85,20 @@ void broker_directory::close_all(broker& entry, const char* why, network_actions
   entry.links.clear();
 }
 
+void broker_directory::close_lanes(bool of_telemetry, std::int32_t except, network_actions& out) {
+  for (auto next = lanes_.begin(); next != lanes_.end();) {
+    const auto [node_id, on] = next->second;
+    if ((on == lane::telemetry) != of_telemetry || node_id == except) {
+      ++next;
+      continue;
+    }
+    out.close.push_back({next->first, {client_errc::connection_lost, "the connection is not needed"}});
+    brokers_.at(node_id).links.erase(on);
+    changed_.insert(node_id);
+    next = lanes_.erase(next);
+  }
+}
+
 void broker_directory::update(const std::vector<node>& brokers, network_actions& out) {
   if (brokers.empty()) return;  // a broker that has just started may name none, but no cluster is without brokers
   for (auto& [id, entry] : brokers_) entry.in_metadata = false;
@@ -126,7 +147,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   if (node_id >= 0 && take_over(entry, on, on, now)) return state::ready;
   link& made = entry.links[on];
   made.id = next_connection_++;
-  entry.last_tried = now;
+  if (on != lane::telemetry) entry.last_tried = now;
   bootstrap_timeout_.begin(now);
   lanes_[made.id] = {node_id, on};
   action::open_connection open_it{made.id, entry.address.host, entry.address.port};
@@ -134,6 +155,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
     open_it.cluster_id = cluster_id_;
     open_it.node_id = node_id;
   }
+  open_it.is_telemetry = on == lane::telemetry;
   out.open.push_back(std::move(open_it));
   return state::connecting;
 }
@@ -226,7 +248,8 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
   };
   for (const auto& [id, entry] : brokers_) {
     if (id < first || (entry.links.find(on) == entry.links.end() && backing_off(entry, now))) continue;
-    if (entry.outdated || (id >= 0 && !entry.in_metadata && entry.links.empty())) continue;
+    if (entry.outdated || (id >= 0 && !entry.in_metadata && std::ranges::none_of(entry.links, serves_application)))
+      continue;
     // A broker that failed on one connection may hang on the others too.
     const auto worth = [&](const broker& one) {
       return std::tuple(one.failures > 0 || one.silent, rank(one), one.last_tried);
@@ -235,6 +258,24 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
   }
   if (!best) return std::nullopt;
   return best->address.id;
+}
+
+std::int32_t broker_directory::choose_for_telemetry(std::int32_t current, bool has_failed,
+                                                    random_source& random) const {
+  std::int32_t chosen = -1;
+  int best = 0;
+  std::uint64_t equals = 0;
+  for (const auto& [id, entry] : brokers_) {
+    if (!entry.in_metadata || entry.offers_telemetry == false) continue;
+    const bool is_suspect = entry.failures > 0 || entry.silent || (id == current && has_failed);
+    if (id == current && !is_suspect) return id;
+    // After a failure, a broker that was never tried is as good as any: the others may all be down.
+    const int worth = is_suspect ? 1 : entry.offers_telemetry && !has_failed ? 3 : 2;
+    if (worth > best) equals = 0;
+    best = std::max(best, worth);
+    if (worth == best && random.below(++equals) == 0) chosen = id;
+  }
+  return chosen;
 }
 
 bool broker_directory::gives_names_up(const error& why, steady_time now) {
@@ -250,7 +291,8 @@ bool broker_directory::backing_off(const broker& entry, steady_time now) const n
 
 bool broker_directory::is_trying_again() const noexcept {
   if (!gate_.is_in_doubt()) return false;
-  return std::any_of(brokers_.begin(), brokers_.end(), [](const auto& one) { return !one.second.links.empty(); });
+  return std::any_of(brokers_.begin(), brokers_.end(),
+                     [](const auto& one) { return std::ranges::any_of(one.second.links, serves_application); });
 }
 
 const error& broker_directory::why_refused(std::int32_t node_id, steady_time now) const {
@@ -272,8 +314,7 @@ void broker_directory::on_refusal(broker& entry, refusal refused, const error& w
   entry.retry_at = now + refused_pause;
   bool others = false;
   for (const auto& [id, one] : brokers_) {
-    const bool is_ready =
-        std::any_of(one.links.begin(), one.links.end(), [](const auto& on) { return on.second.ready; });
+    const bool is_ready = std::ranges::any_of(one.links, is_ready_for_application);
     if (is_ready) return;  // a broker accepts this client, so its settings are not at fault
     others = others || (!one.refused_for && !one.outdated && (id < 0 || one.in_metadata));
   }
@@ -331,6 +372,13 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
   link& open = entry.links.at(where->lane);
   open.ready = true;
   open.versions = std::move(versions);
+  ++connections_created_;
+  const bool offers = open.versions.at_least(api_key::get_telemetry_subscriptions, 0) &&
+                      open.versions.at_least(api_key::push_telemetry, 0);
+  if (std::exchange(entry.offers_telemetry, offers) != offers) {
+    offers_telemetry_ = std::any_of(brokers_.begin(), brokers_.end(),
+                                    [](const auto& one) { return one.second.offers_telemetry == true; });
+  }
   if (auto line = outages_.connected(entry.address, entry.name)) out.log.push_back(std::move(*line));
   entry.failures = 0;
   entry.retry_at = {};
@@ -353,6 +401,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   lanes_.erase(connection);
   entry.links.erase(where->lane);
   changed_.insert(where->node_id);
+  if (where->lane == lane::telemetry) return where;
   // It is normal that the peer closes an idle connection; the next use opens a new one at once. When a broker goes
   // away, all its connections end together, which counts as one failure.
   const bool idle = open.in_flight == 0 && !open.let_down;
@@ -406,6 +455,7 @@ void broker_directory::throttled(broker_lane where, steady_time now, steady_time
     open->second.paused_until = until;
     if (open->second.due != never) open->second.due = std::max(open->second.due, until);
   }
+  if (where.lane == lane::telemetry) return;
   entry.throttled_until = std::max(entry.throttled_until, until);
   changed_.insert(node_id);
   if (entry.reported_throttling != steady_time::min() && now < entry.reported_throttling + throttling_report_interval)
@@ -424,8 +474,7 @@ std::vector<broker_condition> broker_directory::take_conditions() {
     const auto found = brokers_.find(id);
     if (id < 0 || found == brokers_.end()) continue;
     const broker& entry = found->second;
-    const bool connected =
-        std::any_of(entry.links.begin(), entry.links.end(), [](const auto& one) { return one.second.ready; });
+    const bool connected = std::ranges::any_of(entry.links, is_ready_for_application);
     out.push_back({id, connected, entry.last_failure, entry.throttled_until});
   }
   return out;

@@ -46,6 +46,13 @@ admin_metrics admin::metrics() const {
   return engine_->metrics();
 }
 
+uuid admin::instance_id(std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, nullptr);
+}
+uuid admin::instance_id(error& failure, std::chrono::milliseconds timeout) {
+  return client::wait_for_instance_id(engine_->running(), timeout, &failure);
+}
+
 error admin::close(std::chrono::milliseconds timeout) {
   const auto over = std::make_shared<client::promised<error>>();
   const bool may_wait = !engine_->running().inside();
