@@ -5,7 +5,7 @@
 
 set(KAFKA_PUBLIC_DEFINITIONS "")
 set(KAFKA_PUBLIC_OPTIONS "")
-set(KAFKA_SYSTEM_LIBRARIES "")
+set(KAFKA_SYSTEM_LIBRARIES ${CMAKE_DL_LIBS})  # the GSS-API library is loaded at run time
 
 if(WIN32)
   set(KAFKA_SYSTEM_LIBRARIES ws2_32 mswsock crypt32 bcrypt)

@@ -55,6 +55,31 @@ install_conda() {
   echo "$*" >"$folder/arguments"
 }
 
+# unpack_packages FOLDER PACKAGE...: only these packages of Debian, in a folder of their own. Unlike installing them, this starts no
+# service.
+unpack_packages() {
+  local root=$cache/$1 work each apt
+  shift
+  [[ ! -e $root/unpacked ]] || [[ $(<"$root/unpacked") != "$*" ]] || return 0
+  if ! command -v apt-get >/dev/null; then
+    echo "setup: apt-get was not found; install any of these manually if they are missing: $*" >&2
+    return
+  fi
+  echo "setup: unpacking $*" >&2
+  work=$(mktemp -d)
+  chmod 755 "$work"  # apt reads it as another user
+  mkdir -p "$work"/{lists/partial,cache,packages}
+  ((EUID != 0)) || chown _apt "$work/packages"
+  apt=(apt-get -qq -o Dir::State::lists="$work/lists" -o Dir::Cache="$work/cache")
+  "${apt[@]}" update >&2
+  (cd "$work/packages" && "${apt[@]}" download "$@" >&2)
+  rm -rf "$root"
+  mkdir -p "$root"
+  for each in "$work"/packages/*.deb; do dpkg-deb --extract "$each" "$root"; done
+  rm -rf "$work"
+  echo "$*" >"$root/unpacked"
+}
+
 # unpack_debian ARCHITECTURE PACKAGE...: these packages of Debian, and all that they need, in a folder of their own. The system does
 # not change: it could install them only in the same versions as its own.
 unpack_debian() {

@@ -34,8 +34,8 @@ enum class metadata_recovery : std::uint8_t { rebootstrap, none };
 enum class address_family : std::uint8_t { any, v4, v6 };
 
 /// Called by a new thread of a client, to set its name, priority or CPU affinity. `purpose` is `io`, `lookup` (of a
-/// host name; such a thread ends with its result) or `worker` (of consumer::run_parallel). Several threads may call it
-/// at once, also after the client was destroyed. Must not throw.
+/// host name; such a thread ends with its result), `kerberos` (likewise, for a ticket) or `worker` (of
+/// consumer::run_parallel). Several threads may call it at once, also after the client was destroyed. Must not throw.
 using thread_start_handler = std::function<void(std::string_view purpose)>;
 
 /// How the client connects to brokers. The same for every kind of client.
@@ -84,6 +84,9 @@ struct connection_config {
   /// interactive applications. 0: each call waits until its own timeout.
   std::chrono::milliseconds bootstrap_connect_timeout = std::chrono::milliseconds(0);
   kafka::address_family address_family = kafka::address_family::any;
+  /// Whether to replace each bootstrap server with the canonical host names of its addresses when the client starts
+  /// (KIP-235). Kerberos needs this if a bootstrap server is a DNS alias for several brokers.
+  bool canonical_bootstrap_servers = false;
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,

@@ -77,7 +77,8 @@ struct security_config {
 
   // --- SASL
 
-  /// PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, or AWS_MSK_IAM with the access keys of the environment.
+  /// PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI (Kerberos), or AWS_MSK_IAM with the access keys of the
+  /// environment. If this is empty, Kerberos settings below or in jaas_config select GSSAPI.
   std::string mechanism = {};
   std::string username = {};
   secret password = {};
@@ -116,6 +117,16 @@ struct security_config {
   /// The TLS key exchange groups, in order: OpenSSL's names, such as X25519 and P-256, separated by commas or colons.
   /// Empty: OpenSSL's default.
   std::string curves = {};
+
+  // --- Kerberos (GSSAPI)
+
+  /// The first component of the brokers' principals, as in `kafka/HOST@REALM`. Empty: `kafka`.
+  std::string kerberos_service = {};
+  /// The client's principal. Empty: the first one in the keytab, or that of the ticket cache.
+  std::string kerberos_principal = {};
+  /// A keytab file, with which the client obtains and refreshes its own tickets. Empty: the client uses the ticket
+  /// cache that `kinit` has filled.
+  std::string kerberos_keytab = {};
 };
 
 }  // namespace kafka

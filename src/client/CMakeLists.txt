@@ -135,6 +135,9 @@ kafka_sources(asio_kafka_cold GROUP drivers
   facade/transactional_processor.cpp
   loops/transactional_loop.cpp
   runtime/aws_fetch.cpp
+  runtime/canonical_names.cpp
+  runtime/kerberos_login.cpp
+  runtime/kerberos_tickets.cpp
   runtime/runtime_connections.cpp
   runtime/runtime_login.cpp
   runtime/runtime_probe.cpp

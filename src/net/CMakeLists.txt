@@ -12,10 +12,12 @@ kafka_sources(asio_kafka_cold GROUP drivers
   sasl/http_fetch.cpp)
 kafka_sources(asio_kafka_cold GROUP settings
   sasl/dates.cpp
+  sasl/gss_context.cpp
   sasl/http_answer.cpp
   sasl/http_proxy.cpp
   sasl/oidc_request.cpp
   sasl/sasl.cpp
+  sasl/sasl_gssapi.cpp
   sasl/sasl_oauthbearer.cpp
   sasl/sasl_plain.cpp
   sasl/secret_file.cpp)

@@ -5,6 +5,7 @@ kafka_sources(asio_kafka_cold GROUP system
   addresses.cpp
   file.cpp
   forks.cpp
+  gssapi.cpp
   memory.cpp
   number.cpp
   thread.cpp

@@ -59,6 +59,18 @@ host_addresses look_up_host(const std::string& host, int family) {
   return out;
 }
 
+std::string name_of_address(const std::string& address) {
+  start_sockets();
+  addrinfo hints{};
+  hints.ai_flags = AI_NUMERICHOST;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return address;
+  const std::unique_ptr<addrinfo, free_addresses> owner(found);
+  char name[NI_MAXHOST] = {};
+  const socklen_t size = static_cast<unsigned short>(found->ai_addrlen);
+  return ::getnameinfo(found->ai_addr, size, name, sizeof name, nullptr, 0, 0) == 0 ? name : address;
+}
+
 std::string_view address_bytes(const std::string& text, std::array<char, 16>& out) noexcept {
   if (::inet_pton(AF_INET, text.c_str(), out.data()) == 1) return {out.data(), 4};
   if (::inet_pton(AF_INET6, text.c_str(), out.data()) == 1) return {out.data(), 16};

@@ -25,6 +25,9 @@ struct host_addresses {
 
 /// Calls getaddrinfo, which may block for any time.
 [[nodiscard]] host_addresses look_up_host(const std::string& host, int family);
+/// The host name of a literal address, from a reverse lookup that may block for any time. Returns `address` itself if
+/// it has no name or is not a literal address.
+[[nodiscard]] std::string name_of_address(const std::string& address);
 
 /// The 4 or 16 bytes of a literal address, in network order and stored in `out`. Empty if `text` is not an address.
 [[nodiscard]] std::string_view address_bytes(const std::string& text, std::array<char, 16>& out) noexcept;

@@ -571,7 +571,7 @@ class Verifiable(ProducingTest):
         out, told = self.run_cli("verifiable-producer")
         self.assertIn(b"--repeating-keys", out)
         self.assertEqual(told, "")
-        secret = self.file(b"sasl.kerberos.keytab=secret\n")
+        secret = self.file(b"sasl.login.class=secret\n")
         for more in (("--acks", "2"), ("--nonsense",), ("--command-config", "a", "--producer.config", "b"),
                      ("--command-config", "/no/such/file"), ("--command-config", secret),
                      ("--command-config", self.file(b"linger.ms=x\n")),

@@ -223,7 +223,7 @@ class VerifiableConsumer(CliTest):
         self.assertEqual(told, "")
         for more in (("--nonsense",), ("--reset-policy", "middle"), ("--group-protocol", "x"), ("--session-timeout", "soon"),
                      ("--command-config", "a", "--consumer.config", "b"), ("--command-config", "/no/such/file"),
-                     ("--command-config", self.file("sasl.kerberos.keytab=secret\n")), ("--assignment-strategy", "x.y.Z"),
+                     ("--command-config", self.file("sasl.login.class=secret\n")), ("--assignment-strategy", "x.y.Z"),
                      ("--command-config", self.file("max.poll.records=x\n")),
                      ("--group-protocol", "consumer", "--session-timeout", "10000")):
             out, told = self.run_cli(*self.arguments("t", *more), code=1)

@@ -61,7 +61,12 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/RollingRestart integration/${integration_newest}/Following integration/${integration_newest}/Faults
     PROPERTIES COST 300 RESOURCE_LOCK nodes_b)
   set_tests_properties(integration/${integration_newest}/RollingRestart PROPERTIES TIMEOUT 900)
+  disturb(integration/${integration_newest}/Kerberos kerberos kafka-${integration_newest}-kerberos ${integration_newest} Kerberos)
+  set_tests_properties(integration/${integration_newest}/Kerberos PROPERTIES COST 200 ENVIRONMENT "${integration_kerberos_programs}")
   if(NOT "$ENV{KAFKA_TEST_CHAOS}" STREQUAL "")
+    disturb(chaos/${integration_newest}/KerberosLong kerberos kafka-${integration_newest}-kerberos-long ${integration_newest} KerberosLong)
+    set_tests_properties(chaos/${integration_newest}/KerberosLong
+      PROPERTIES LABELS chaos TIMEOUT 1800 ENVIRONMENT "${integration_kerberos_programs}")
     foreach(name IN ITEMS LeaderKilledOften NodesStoppedLong)
       disturb(chaos/${integration_newest}/${name} nodes kafka-${integration_newest}-chaos ${integration_newest} ${name})
       set_tests_properties(chaos/${integration_newest}/${name} PROPERTIES LABELS chaos TIMEOUT 1800 RUN_SERIAL ON)

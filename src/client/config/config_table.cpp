@@ -49,8 +49,11 @@ constexpr std::array<config_word, 2> recovery_words{{{"rebootstrap", static_cast
 constexpr std::array<config_word, 3> family_words{{{"any", static_cast<int>(address_family::any)},
                                                    {"v4", static_cast<int>(address_family::v4)},
                                                    {"v6", static_cast<int>(address_family::v6)}}};
+constexpr std::array<config_word, 2> lookup_words{
+    {{"use_all_dns_ips", 0}, {"resolve_canonical_bootstrap_servers_only", 1}}};
 
 // Words of other clients, and numbers to which they give another meaning.
+constexpr std::array<config_word, 2> lookup_words_of_java{{{"default", 0}, {"", 0}}};
 constexpr std::array<config_word, 5> reset_words_of_librdkafka{
     {{"smallest", static_cast<int>(consumer_config::reset::earliest)},
      {"beginning", static_cast<int>(consumer_config::reset::earliest)},
@@ -134,6 +137,10 @@ constexpr std::array connection_rows{
                    "Whether the client connects to all addresses of a broker (`any`), or only to those of IPv4 or "
                    "IPv6. DNS lookups are restricted in the same way.",
                    0, 0, family_words, librdkafka},
+    connection_row{"client.dns.lookup", "canonical_bootstrap_servers", &connection_config::canonical_bootstrap_servers,
+                   "Whether the client replaces each bootstrap server with the canonical host names of its addresses, "
+                   "as Kerberos requires for a DNS alias. It always tries all addresses of a host.",
+                   0, 0, lookup_words, "", lookup_words_of_java},
     connection_row{"", "on_thread_start", &connection_config::on_thread_start,
                    "Called at the start of each of the client's threads."},
     connection_row{"receive.message.max.bytes",

@@ -5,6 +5,7 @@
 
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
+#include "client/config/jaas.hpp"
 #include "protocol/compression/compression.hpp"
 
 namespace kafka::client {
@@ -147,10 +148,10 @@ error validate(const security_config& config) {
   if (error failure = check_rows(config)) return failure;
   const bool logs_in =
       config.protocol == security_protocol::sasl_plaintext || config.protocol == security_protocol::sasl_ssl;
-  if (logs_in && config.mechanism.empty())
+  if (logs_in && config.mechanism.empty() && !uses_kerberos(config))
     return invalid(
         "sasl.mechanism: security.protocol requires SASL authentication, so set a mechanism: PLAIN, SCRAM-SHA-256, "
-        "SCRAM-SHA-512 or OAUTHBEARER");
+        "SCRAM-SHA-512, OAUTHBEARER or GSSAPI");
   return {};
 }
 

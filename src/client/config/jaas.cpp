@@ -185,11 +185,15 @@ constexpr std::array shared_settings{
     shared_setting{"sasl.oauthbearer.scope", "scope", &security_config::scope},
     shared_setting{"https.ca.location", "ssl.truststore.location", &security_config::token_ca_location},
     shared_setting{"https.ca.pem", "ssl.truststore.certificates", &security_config::token_ca_pem},
+    shared_setting{"sasl.kerberos.service.name", "serviceName", &security_config::kerberos_service},
+    shared_setting{"sasl.kerberos.principal", "principal", &security_config::kerberos_principal},
+    shared_setting{"sasl.kerberos.keytab", "keyTab", &security_config::kerberos_keytab},
 };
 
 /// The login module of Kafka's own for a mechanism; empty if there is none.
 std::string_view module_of(std::string_view mechanism) noexcept {
   if (mechanism == "PLAIN") return "org.apache.kafka.common.security.plain.PlainLoginModule";
+  if (mechanism == "GSSAPI") return kerberos_module;
   if (mechanism.starts_with("SCRAM-")) return "org.apache.kafka.common.security.scram.ScramLoginModule";
   return mechanism == "OAUTHBEARER" ? "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule" : "";
 }
@@ -214,6 +218,14 @@ secret text_of(const jaas_entry& entry) {
 }
 
 }  // namespace
+
+bool uses_kerberos(const security_config& config) {
+  if (!config.mechanism.empty()) return config.mechanism == "GSSAPI";
+  if (jaas_entry entry; !config.jaas_config.empty())
+    return !parse_jaas(config.jaas_config.reveal(), entry) && entry.module.ends_with(kerberos_module);
+  return config.username.empty() &&
+         !(config.kerberos_service.empty() && config.kerberos_principal.empty() && config.kerberos_keytab.empty());
+}
 
 void yield_login(security_config& config, std::string_view key, std::string_view value) {
   jaas_entry entry;

@@ -13,6 +13,8 @@
 
 namespace kafka::client {
 
+inline constexpr std::string_view kerberos_module = "com.sun.security.auth.module.Krb5LoginModule";
+
 /// A login module and its options. Those of Strimzi's OAuth library (`oauth.client.id`) have the names of Kafka's own
 /// (`clientId`) if there are such.
 struct jaas_entry {
@@ -24,6 +26,9 @@ struct jaas_entry {
 /// and unquoted values that begin with a digit. Errors (invalid_config) say what is wrong and where, but never quote
 /// the text, which may be a password.
 [[nodiscard]] error parse_jaas(std::string_view text, jaas_entry& out);
+
+/// Whether the SASL mechanism is GSSAPI. It is Java's default, so Kerberos settings select it if no mechanism is set.
+[[nodiscard]] bool uses_kerberos(const security_config& config);
 
 /// Removes from `config` what contradicts a property that is set next: the same value in sasl.jaas.config, or the
 /// values that a new sasl.jaas.config has.

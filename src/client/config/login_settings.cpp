@@ -29,25 +29,25 @@ std::string_view text_of(const secret& value) noexcept {
   return value.reveal();
 }
 
-enum class login_module : std::uint8_t { none, plain, scram, oauthbearer, aws };
+enum class login_module : std::uint8_t { none, plain, scram, oauthbearer, aws, kerberos };
 
 /// Recognizes a module by the end of its name: some services document a name with their own packages in front.
 error find_module(std::string_view name, login_module& out) {
-  constexpr std::array<std::pair<std::string_view, login_module>, 4> known{{
+  constexpr std::array<std::pair<std::string_view, login_module>, 5> known{{
       {"org.apache.kafka.common.security.plain.PlainLoginModule", login_module::plain},
       {"org.apache.kafka.common.security.scram.ScramLoginModule", login_module::scram},
       {"org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule", login_module::oauthbearer},
       {"software.amazon.msk.auth.iam.IAMLoginModule", login_module::aws},
+      {kerberos_module, login_module::kerberos},
   }};
   for (const auto& [end, module] : known) {
     if (!name.ends_with(end)) continue;
     out = module;
     return {};
   }
-  if (name.ends_with("Krb5LoginModule")) return net::check_mechanism("GSSAPI").with_context("sasl.jaas.config");
   return wrong_setting("sasl.jaas.config: unsupported login module " + std::string(name) +
                        "; this client supports Kafka's PlainLoginModule, ScramLoginModule and OAuthBearerLoginModule, "
-                       "and Amazon's IAMLoginModule");
+                       "the JDK's Krb5LoginModule and Amazon's IAMLoginModule");
 }
 
 std::string_view mechanisms_of(login_module module) noexcept {
@@ -60,6 +60,8 @@ std::string_view mechanisms_of(login_module module) noexcept {
       return "OAUTHBEARER";
     case login_module::aws:
       return "AWS_MSK_IAM";
+    case login_module::kerberos:
+      return "GSSAPI";
     case login_module::none:
       break;
   }
@@ -91,6 +93,7 @@ class login_reader {
       options_ = std::move(entry.options);
     }
     if (error why = read_mechanism()) return why;
+    if (uses_kerberos(config_)) return read_kerberos(out);
     if (config_.mechanism == "AWS_MSK_IAM") return read_aws(out);
     out.mechanism = config_.mechanism;
     return out.mechanism == "OAUTHBEARER" ? read_oauthbearer(out) : read_user(out);
@@ -99,9 +102,10 @@ class login_reader {
  private:
   error read_mechanism() const {
     if (config_.mechanism.empty()) {
+      if (uses_kerberos(config_)) return {};
       return wrong_setting("sasl.mechanism is missing: use " +
                            (module_ == login_module::none
-                                ? "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"
+                                ? "PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM"
                                 : std::string(mechanisms_of(module_)) + " with this sasl.jaas.config"));
     }
     if (error why = net::check_mechanism(config_.mechanism)) return why.with_context("sasl.mechanism");
@@ -149,6 +153,47 @@ class login_reader {
     }
     if (error why = require("sasl.username", config_.username, "username", out.username)) return why;
     return require("sasl.password", config_.password, "password", out.password);
+  }
+
+  /// Krb5LoginModule ignores the case of `true`.
+  bool is_enabled(std::string_view option) const {
+    std::string value;
+    take(option, value);
+    return std::ranges::equal(value, std::string_view("true"),
+                              [](char one, char lower) { return (one | ' ') == lower; });
+  }
+
+  error read_kerberos(login_settings& out) const {
+    kerberos_settings found;
+    std::string service;
+    if (error why = merge("sasl.kerberos.service.name", config_.kerberos_service, "serviceName", service)) return why;
+    if (service.find_first_of("/@") != std::string::npos) {
+      return wrong_setting(
+          "sasl.kerberos.service.name must be only the first component of the brokers' principals, such as kafka for "
+          "kafka/HOST@REALM");
+    }
+    if (!service.empty()) found.service = std::move(service);
+    if (error why = merge("sasl.kerberos.principal", config_.kerberos_principal, "principal", found.principal))
+      return why;
+    if (error why = merge("sasl.kerberos.keytab", config_.kerberos_keytab, "keyTab", found.keytab)) return why;
+    const bool asks_for_cache = is_enabled("useTicketCache");
+    const bool asks_for_keytab = is_enabled("useKeyTab");
+    if (asks_for_cache && !asks_for_keytab) found.keytab = config_.kerberos_keytab;
+    if (asks_for_keytab && !asks_for_cache && found.keytab.empty())
+      return wrong_setting(
+          "sasl.jaas.config has useKeyTab=true, but keyTab is missing, and so is sasl.kerberos.keytab");
+    for (const std::string_view prefix : {"FILE:", "file:"}) {
+      if (found.keytab.starts_with(prefix)) found.keytab.erase(0, prefix.size());
+    }
+    found.uses_cache = asks_for_cache || found.keytab.empty();
+    if (found.uses_cache) take("ticketCache", found.cache);
+    if ((found.service + found.principal + found.keytab + found.cache).find('\0') != std::string::npos)
+      return wrong_setting(
+          "the Kerberos settings (sasl.kerberos.*, sasl.jaas.config) must not contain a NUL character");
+    out.mechanism = "GSSAPI";
+    out.username = found.principal;
+    out.kerberos = std::move(found);
+    return {};
   }
 
   /// Amazon MSK takes the same signature as a token of OAUTHBEARER, too.

@@ -39,6 +39,19 @@ struct aws_access {
   security_config tls = {};
 };
 
+/// Where the tickets for GSSAPI come from.
+struct kerberos_settings {
+  std::string service = "kafka";
+  /// Empty: that of the keytab or the cache.
+  std::string principal = {};
+  /// The path of a keytab; empty: none.
+  std::string keytab = {};
+  /// Whether to use a ticket cache. The keytab, if there is one too, is used when the cache has no valid ticket.
+  bool uses_cache = true;
+  /// The name of the ticket cache; empty: the default one.
+  std::string cache = {};
+};
+
 struct login_settings {
   /// Empty: the client does not log in to brokers, and nothing else is set. OAUTHBEARER for AWS_MSK_IAM.
   std::string mechanism = {};
@@ -49,6 +62,8 @@ struct login_settings {
   std::optional<token_file> file = {};
   /// With AWS_MSK_IAM.
   std::optional<aws_access> aws = {};
+  /// With GSSAPI.
+  std::optional<kerberos_settings> kerberos = {};
   /// A warning to log once; empty: none.
   std::string warning = {};
 };

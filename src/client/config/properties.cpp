@@ -122,6 +122,16 @@ const security_config& security_of(const Config& config) noexcept {
 /// How settings begin that have no effect beside other mechanisms than GSSAPI.
 constexpr std::string_view kerberos = "sasl.kerberos.";
 constexpr std::string_view transactional_key = "transactional.id";
+/// Earlier releases accepted any value for this property, so an invalid one causes only a warning.
+constexpr std::string_view dns_lookup_key = "client.dns.lookup";
+
+template <class Config>
+error tolerate(const Config& config, const error& failure) {
+  if constexpr (requires { config.log; }) {
+    if (failure) client::warn_of_setting(config.log, failure.cause() + "; the setting is ignored");
+  }
+  return {};
+}
 
 template <class Config>
 error set(Config& config, std::string_view name, std::string_view value) {
@@ -138,7 +148,7 @@ error set(Config& config, std::string_view name, std::string_view value) {
     if constexpr (std::is_same_v<Config, producer_config>) {
       if (!failure && name == transactional_key) config.transactions_optional = false;
     }
-    return failure;
+    return name == dns_lookup_key ? tolerate(config, failure) : failure;
   }
   if (const client::memberless_property* known = client::find_memberless(name)) {
     const std::string& mechanism = security_of(config).mechanism;
@@ -244,7 +254,7 @@ class file_settings {
     logs_in_ = !is_plain_ && said.protocol != security_protocol::ssl;
     lacks_mechanism_ = logs_in_ && client::check_login_setting(said, "sasl.mechanism");
     const bool may_log_in = logs_in_ || !(sets(properties, protocol_key) || sets(winning, protocol_key));
-    implies_kerberos_ = may_log_in && said.mechanism.empty();
+    may_use_kerberos_ = said.mechanism.empty() ? may_log_in : logs_in_ && said.mechanism == "GSSAPI";
   }
 
   [[nodiscard]] error take(const property& each) {
@@ -253,6 +263,8 @@ class file_settings {
     if (has(config_, each.key)) {
       if (loses(each.key)) return {};
       error failure = take_known(each);
+      if (each.key == dns_lookup_key) return tolerate(config_, failure);
+      if (each.key.starts_with(kerberos) && !may_use_kerberos_) return {};
       return failure || !logs_in_ ? failure
                                   : client::check_login_setting(config_.connection.security, key_of(each.key));
     }
@@ -263,7 +275,7 @@ class file_settings {
     }
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
       const bool is_of_mechanism = each.key.starts_with(kerberos)
-                                       ? !implies_kerberos_
+                                       ? !may_use_kerberos_
                                        : lacks_mechanism_ && each.key.ends_with(".callback.handler.class");
       return known->refusal.empty() || is_of_mechanism ? error() : set_from(each, config_);
     }
@@ -336,8 +348,9 @@ class file_settings {
   bool logs_in_ = false;
   /// Then Java's classes and the settings for that mechanism need no advice of their own.
   bool lacks_mechanism_ = false;
-  /// Whether the file may log in but names no mechanism: for Java, that is Kerberos.
-  bool implies_kerberos_ = false;
+  /// Whether the file selects GSSAPI, or may log in and names no mechanism. Otherwise Kerberos settings cause no
+  /// errors.
+  bool may_use_kerberos_ = false;
   const std::vector<property>& winning_;
   /// For each key, the property that was used last, under any of its names.
   std::map<std::string, const property*> said_;

@@ -54,7 +54,6 @@ constexpr std::array without_effect{
     memberless_property{"buffer.memory.allocation.strategy"},
     memberless_property{"builtin.features"},
     memberless_property{"check.crcs"},
-    memberless_property{"client.dns.lookup"},
     memberless_property{"consume.callback.max.messages"},
     memberless_property{"coordinator.query.interval.ms"},
     memberless_property{"debug"},
@@ -87,6 +86,10 @@ constexpr std::array without_effect{
     memberless_property{"queue.buffering.max.messages"},
     memberless_property{"queued.min.messages"},
     memberless_property{"reconnect.backoff.jitter.ms"},
+    memberless_property{"sasl.kerberos.kinit.*"},  // a pattern, so that is_secret_property() hides the command
+    memberless_property{"sasl.kerberos.min.time.before.relogin"},
+    memberless_property{"sasl.kerberos.ticket.renew.jitter"},
+    memberless_property{"sasl.kerberos.ticket.renew.window.factor"},
     memberless_property{"sasl.oauthbearer.allow.unverified.audience"},
     memberless_property{"sasl.oauthbearer.allow.unverified.issuer"},
     memberless_property{"sasl.oauthbearer.clock.skew.seconds"},
@@ -152,7 +155,9 @@ constexpr std::array refused_properties{
                         "2147483647"},
     memberless_property{"sasl.client.callback.handler.class", no_callback,
                         "software.amazon.msk.auth.iam.IAMClientCallbackHandler"},
-    memberless_property{"sasl.kerberos.*", "is for GSSAPI (Kerberos), which this client does not support"},
+    memberless_property{"sasl.kerberos.*",
+                        "is not a Kerberos client setting; use sasl.kerberos.service.name, sasl.kerberos.principal or "
+                        "sasl.kerberos.keytab"},
     memberless_property{"sasl.login.callback.handler.class", no_callback,
                         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler "
                         "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler "

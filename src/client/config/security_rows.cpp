@@ -94,9 +94,10 @@ constexpr std::array security_rows{
                  0,
                  {},
                  of_librdkafka},
-    security_row{"sasl.mechanism", "mechanism", &security_config::mechanism,
-                 "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM. "
-                 "Java's default, GSSAPI, is not supported."},
+    security_row{
+        "sasl.mechanism", "mechanism", &security_config::mechanism,
+        "How the client authenticates: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM. "
+        "If this is not set, Kerberos settings select GSSAPI."},
     security_row{"sasl.username",
                  "username",
                  &security_config::username,
@@ -116,6 +117,25 @@ constexpr std::array security_rows{
     security_row{
         "sasl.jaas.config", "jaas_config", &security_config::jaas_config,
         "The SASL settings in the format of Java clients: `MODULE required username=\"...\" password=\"...\";`."},
+    security_row{"sasl.kerberos.service.name", "kerberos_service", &security_config::kerberos_service,
+                 "The first component of the brokers' Kerberos principals. Empty: `kafka`."},
+    security_row{"sasl.kerberos.principal",
+                 "kerberos_principal",
+                 &security_config::kerberos_principal,
+                 "The client's Kerberos principal. Empty: the first one in the keytab, or that of the ticket cache.",
+                 0,
+                 0,
+                 {},
+                 of_librdkafka},
+    security_row{
+        "sasl.kerberos.keytab",
+        "kerberos_keytab",
+        &security_config::kerberos_keytab,
+        "The keytab file with which the client obtains Kerberos tickets. Empty: it uses the ticket cache of `kinit`.",
+        0,
+        0,
+        {},
+        of_librdkafka},
     security_row{"", "token_provider", &security_config::token_provider, "The source of tokens for OAUTHBEARER."},
     security_row{"sasl.oauthbearer.token.endpoint.url", "token_endpoint_url", &security_config::token_endpoint_url,
                  "The URL at which an OpenID provider issues tokens for OAUTHBEARER, or a file with a token: "

@@ -10,6 +10,7 @@
 
 #include "base/error_parts.hpp"
 #include "client/config/config_table.hpp"
+#include "client/config/jaas.hpp"
 
 namespace kafka {
 
@@ -48,7 +49,7 @@ bool is_loopback(std::string_view host) noexcept {
 
 /// Whether a login is configured. If it is, but is not used, security.protocol was forgotten.
 bool has_credentials(const security_config& used) noexcept {
-  return !used.mechanism.empty() || !used.username.empty() || !used.jaas_config.empty();
+  return !used.mechanism.empty() || !used.username.empty() || !used.jaas_config.empty() || uses_kerberos(used);
 }
 
 std::string count_of(std::int64_t count, const char* what) {
@@ -129,6 +130,13 @@ std::string mend_step(step failed, const node& server, const error& why, const s
       return why.retriable() ? "check whether this port uses TLS (security.protocol)"
                              : "renew the broker's certificate, or correct the system clock";
     case step::login:
+      if (uses_kerberos(used)) {
+        return why == client_errc::authentication_failed
+                   ? "check that the broker's keytab has the current key of this principal, and that the clocks of the "
+                     "broker and the KDC agree"
+                   : "retry, because brokers close the connection after a temporary Kerberos error; if it persists, "
+                     "check the broker's log";
+      }
       if (why != client_errc::authentication_failed)
         return "check that this port uses SASL (security.protocol) and that the user name and password are correct";
       if (used.mechanism == "OAUTHBEARER")
@@ -151,6 +159,12 @@ std::string mend_step(step failed, const node& server, const error& why, const s
 
 /// The advice for a login without a token.
 std::string mend_token(const error& why, const security_config& used) {
+  if (uses_kerberos(used)) {
+    // These errors have their own advice, after a semicolon and a space.
+    const std::string& advice = error_parts::fields_of(why).advice;
+    return advice.empty() ? "check krb5.conf; KRB5_TRACE=/dev/stderr shows what the Kerberos library does"
+                          : advice.substr(2);
+  }
   if (used.token_provider) return "check why security_config::token_provider returns no token";
   if (used.mechanism == "AWS_MSK_IAM") return "correct the AWS access keys, profile or role named in the error";
   constexpr std::string_view tls = "correct the token endpoint's TLS options in sasl.jaas.config";

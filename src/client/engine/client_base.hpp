@@ -37,6 +37,7 @@ template <class Config>
 [[nodiscard]] runtime_options runtime_options_of(Config& config) {
   config.log = safe_log(std::move(config.log));
   runtime_options options{config.connection, config.client_id, config.log};
+  options.bootstrap_servers = config.bootstrap_servers;
   options.connection.response_bytes_max = response_limit(config);
   return options;
 }

@@ -15,6 +15,7 @@
 #include "base/process.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
+#include "client/runtime/canonical_names.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
@@ -63,8 +64,10 @@ class driver final : public runtime, public net::connection_observer, public std
       });
     }
     asio::dispatch(strand_, [self = shared_from_this()] {
+      const net::resolve_function resolve = self->connecting_.options.resolve;
       self->pool_ = std::make_unique<net::connection_pool>(self->strand_, std::move(self->connecting_.options), *self);
       self->sweeper_.add(self->pool_->response_buffers());
+      if (self->options_.connection.canonical_bootstrap_servers) return self->look_up_bootstrap_servers(resolve);
       self->step(self->options_.observer ? self->options_.observer->on_start() : any_event(event::tick{}));
     });
   }
@@ -108,6 +111,7 @@ class driver final : public runtime, public net::connection_observer, public std
       if (self->core_) {
         self->step(event::closed{why});
         self->pool_.reset();
+        self->bootstrap_names_.reset();
         self->connecting_.tokens.reset();
         self->core_.reset();
         self->alarm_->stop();
@@ -124,6 +128,18 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
  private:
+  /// The core has no bootstrap servers until the first lookup ends, so that it never authenticates with an alias.
+  void look_up_bootstrap_servers(const net::resolve_function& resolve) {
+    bootstrap_names_ =
+        look_up_canonical_names(strand_, resolve, options_.bootstrap_servers, [this](std::vector<node> servers) {
+          step(any_event(event::login_awaited{}));
+          begin(event::bootstrap_changed{std::move(servers)});
+        });
+    step(any_event(event::bootstrap_changed{}));
+    step(any_event(event::login_awaited{
+        {client_errc::resolve_failed, "the DNS lookup of bootstrap.servers has not finished (client.dns.lookup)"}}));
+  }
+
   /// A step that does not come from a connection. What it requests of connections is done together at its end.
   void begin(any_event event) {
     if (!pool_) return;
@@ -169,6 +185,7 @@ class driver final : public runtime, public net::connection_observer, public std
   std::unique_ptr<core> core_;
   action_sink sink_;
   std::unique_ptr<net::connection_pool> pool_;
+  std::unique_ptr<net::resolver> bootstrap_names_;
   std::atomic<bool> wake_pending_{false};
 };
 

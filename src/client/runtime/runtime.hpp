@@ -41,6 +41,8 @@ struct runtime_options {
   std::string client_id;
   log_handler log;
   std::shared_ptr<runtime_observer> observer = {};
+  /// Needed only for connection_config::canonical_bootstrap_servers.
+  std::string bootstrap_servers = {};
 };
 
 /// Runs a core on Asio: moves bytes and events and supplies the time, but decides nothing. The core is accessed on one

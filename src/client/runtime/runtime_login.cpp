@@ -19,6 +19,7 @@
 #include "client/cluster/outage_log.hpp"
 #include "client/config/login_settings.hpp"
 #include "client/runtime/aws_fetch.hpp"
+#include "client/runtime/kerberos_login.hpp"
 #include "client/runtime/token_source.hpp"
 #include "net/sasl/http_fetch.hpp"
 #include "net/sasl/sasl.hpp"
@@ -51,8 +52,7 @@ std::uint64_t random_seed() {
 void answer_with(const net::credentials& who, const login_done& done) {
   net::login_attempt login;
   login.mechanism = who.mechanism;
-  // After 85 to 95 % of the login's lifetime, as in Java's clients, so that connections do not all renew it at once.
-  login.renew_at = 0.85 + 0.1 * static_cast<double>(std::random_device()() & 0xFFFFU) / 0x10000;
+  login.renew_at = random_renewal_point();
   login.expires = who.token.expires;
   const error failure = net::make_login(who, make_nonce(), login.machine);
   done(failure, std::move(login));
@@ -265,12 +265,21 @@ token_service::fetcher from_aws(const security_config& config, aws_access access
 
 }  // namespace
 
+double random_renewal_point() {
+  // 85 to 95 %, as in Java's clients.
+  return 0.85 + 0.1 * static_cast<double>(std::random_device()() & 0xFFFFU) / 0x10000;
+}
+
 login_supply make_login_supply(const security_config& config, const asio::any_io_executor& strand,
-                               const log_handler& log) {
+                               const log_handler& log, const thread_start_handler& on_thread_start) {
   login_settings settings;
   if (const error failure = read_login_settings(config, settings)) throw failure;
   if (!settings.warning.empty() && log) log(log_level::warning, settings.warning);
   if (settings.mechanism.empty()) return {};
+  if (settings.kerberos) {
+    const system::gss::library& library = kerberos_library(*settings.kerberos);
+    return make_kerberos_supply(library, std::move(*settings.kerberos), strand, log, on_thread_start);
+  }
   if (settings.mechanism == "OAUTHBEARER") {
     auto service = std::make_shared<token_service>(config, strand, log);
     if (settings.endpoint) {

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 
+#include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/log.hpp>
 #include <kafka/security.hpp>
@@ -27,14 +28,17 @@ class token_supply {
 struct login_supply {
   /// Null if the client needs no login.
   net::login_source source = {};
-  /// Null without OAUTHBEARER.
+  /// Null without OAUTHBEARER or GSSAPI.
   std::shared_ptr<token_supply> tokens = {};
 };
 
 /// The logins for the connections of one client. Used on `strand`, where all answers are delivered. Throws kafka::error
 /// for a configuration that cannot log in to any broker.
 [[nodiscard]] login_supply make_login_supply(const security_config& config, const boost::asio::any_io_executor& strand,
-                                             const log_handler& log);
+                                             const log_handler& log, const thread_start_handler& on_thread_start = {});
+/// The part of a login's lifetime after which to authenticate again. It is random, so that connections do not all do
+/// so at once.
+[[nodiscard]] double random_renewal_point();
 /// The logins with PLAIN or SCRAM. For one strand.
 [[nodiscard]] net::login_source password_login(std::string mechanism, std::string username, secret password);
 

@@ -43,20 +43,18 @@ std::string login_cause(const credentials& who, std::string_view why) {
 }
 
 error check_mechanism(std::string_view mechanism) {
-  if (mechanism == "PLAIN" || mechanism == "OAUTHBEARER") return {};
+  if (mechanism == "PLAIN" || mechanism == "OAUTHBEARER" || mechanism == "GSSAPI") return {};
   if (is_scram(mechanism)) return check_scram();
-  if (mechanism == "GSSAPI") {
-    return {client_errc::invalid_config,
-            "this client does not support Kerberos (GSSAPI): enable SCRAM-SHA-512 on the brokers as well"};
-  }
   if (mechanism == "AWS_MSK_IAM") return check_aws_login();
-  return {client_errc::invalid_config, "unknown SASL mechanism " + std::string(mechanism) +
-                                           ": choose PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or AWS_MSK_IAM"};
+  return {client_errc::invalid_config,
+          "unknown SASL mechanism " + std::string(mechanism) +
+              ": choose PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM"};
 }
 
 error make_login(const credentials& who, std::string_view nonce, std::unique_ptr<sasl_login>& out) {
   if (error why = check_mechanism(who.mechanism)) return why;
   if (who.mechanism == "OAUTHBEARER") return make_oauthbearer_login(who, out);
+  if (who.mechanism == "GSSAPI") return {client_errc::invalid_config, "GSSAPI needs a Kerberos ticket, not a password"};
   if (who.username.empty()) return {client_errc::invalid_config, who.mechanism + " needs a user name"};
   if (who.username.find('\0') != std::string::npos) {
     return {client_errc::invalid_config, "the user name must not contain a NUL character"};

@@ -61,8 +61,8 @@ class sasl_login {
 /// repeat.
 [[nodiscard]] error make_login(const credentials& who, std::string_view nonce, std::unique_ptr<sasl_login>& out);
 
-/// Whether this client supports the mechanism: no error, or the reason. For GSSAPI, the error names an alternative.
-/// AWS_MSK_IAM is a login with OAUTHBEARER, see aws_login.
+/// Whether this client supports the mechanism: no error, or the reason.
+/// AWS_MSK_IAM is a login with OAUTHBEARER, see aws_login. For GSSAPI, see sasl_gssapi.
 [[nodiscard]] error check_mechanism(std::string_view mechanism);
 
 }  // namespace kafka::net

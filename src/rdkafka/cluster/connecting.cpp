@@ -82,7 +82,8 @@ std::vector<node> connector::bootstrap_names(const node& server) {
                                              : net::resolve_family(server.host, family);
   if (found.addresses.empty()) return {server};  // its connections report that
   std::vector<node> out(found.addresses.size(), server);
-  for (std::size_t index = 0; index < out.size(); ++index) out[index].host = name_of_address(found.addresses[index]);
+  for (std::size_t index = 0; index < out.size(); ++index)
+    out[index].host = system::name_of_address(found.addresses[index]);
   return out;
 }
 
@@ -121,7 +122,8 @@ void connector::prepare(net::connection_options& options) {
   options.resolve = [self = shared_from_this(), ask = options.resolve, keeps](const std::string& name) {
     return keeps ? self->look_up(name, ask) : ask(name);
   };
-  if (!options.login || conf.texts.get("sasl.mechanisms") == "OAUTHBEARER") return;
+  const std::string mechanism = conf.texts.get("sasl.mechanisms");
+  if (!options.login || mechanism == "OAUTHBEARER" || mechanism == "GSSAPI") return;
   options.login = [&client, source = options.login, used = std::shared_ptr<const logins::account>()](
                       const net::login_request& broker, auto done) mutable {
     if (const auto now = logins_of(client).changed_account(); now != used) {

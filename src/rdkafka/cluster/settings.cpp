@@ -47,6 +47,12 @@ void set_login(rd_kafka_t& client, Config& config) {
   security_config& security = config.connection.security;
   security.protocol = security_protocol::sasl_plaintext;
   security.mechanism = texts.get("sasl.mechanisms");
+  if (security.mechanism == "GSSAPI") {
+    // librdkafka passes the keytab and the principal only to kinit, which it does not run with a relogin time of 0.
+    if (!texts.get("sasl.kerberos.keytab").empty() && texts.number("sasl.kerberos.min.time.before.relogin") != 0)
+      take({"sasl.kerberos.keytab", "sasl.kerberos.principal"});
+    return take({"sasl.kerberos.service.name"});
+  }
   if (security.mechanism != "OAUTHBEARER") return take({"sasl.username", "sasl.password"});
   if (logins_of(client).has_own_tokens()) {
     security.token_provider = [&client](const token_request&, token_answer answer) {
@@ -136,6 +142,13 @@ void check_client(rd_kafka_t& client, bool shares) {
   demand(texts.get("sasl.mechanisms") != "OAUTHBEARER" || !texts.flag("enable.sasl.oauthbearer.unsecure.jwt") ||
              !client.conf->on_token_needed,
          "`enable.sasl.oauthbearer.unsecure.jwt` cannot be combined with a token refresh callback");
+  if (texts.get("security.protocol").starts_with("sasl") && texts.get("sasl.mechanisms") == "GSSAPI" &&
+      texts.is_set("sasl.kerberos.kinit.cmd") && !texts.get("sasl.kerberos.kinit.cmd").empty() &&
+      texts.get("sasl.kerberos.keytab").empty() && texts.number("sasl.kerberos.min.time.before.relogin") != 0) {
+    client.log(
+        severity::warning, "CONFWARN",
+        "`sasl.kerberos.kinit.cmd` is not run: set `sasl.kerberos.keytab`, or run kinit outside the application");
+  }
   if (shares) return;
   check_assignors(texts);
   if (client.type != RD_KAFKA_PRODUCER) return check_consumer(texts);

@@ -23,7 +23,7 @@ using kind = property_row::kind;
 
 /// What this build can do, in librdkafka's words.
 constexpr std::string_view features =
-    "regex,plugins,sasl_plain,sasl_oauthbearer"
+    "regex,plugins,sasl_gssapi,sasl_plain,sasl_oauthbearer"
 #if KAFKA_WITH_ZLIB
     ",gzip"
 #endif

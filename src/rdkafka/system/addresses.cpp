@@ -35,15 +35,4 @@ net::resolution resolve_with(resolve_callback resolve, void* opaque, const std::
   return out;
 }
 
-std::string name_of_address(const std::string& address) {
-  addrinfo hints{};
-  hints.ai_flags = AI_NUMERICHOST;
-  addrinfo* found = nullptr;
-  if (getaddrinfo(address.c_str(), nullptr, &hints, &found) != 0) return address;
-  char name[NI_MAXHOST];
-  const bool has_name = getnameinfo(found->ai_addr, found->ai_addrlen, name, sizeof name, nullptr, 0, 0) == 0;
-  freeaddrinfo(found);
-  return has_name ? name : address;
-}
-
 }  // namespace kafka::rdkafka

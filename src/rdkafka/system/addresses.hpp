@@ -16,7 +16,4 @@ using resolve_callback = int (*)(const char* host, const char* service, const ad
 /// Asks the application for the addresses of `peer`, which is "host:port".
 [[nodiscard]] net::resolution resolve_with(resolve_callback resolve, void* opaque, const std::string& peer, int family);
 
-/// The name that a literal address has, or else the address.
-[[nodiscard]] std::string name_of_address(const std::string& address);
-
 }  // namespace kafka::rdkafka

@@ -19,6 +19,7 @@ kafka_add_test(unit_client
     runtime/runtime_loop_test.cpp
   LIBS kafka_test_simulation TOGETHER)
 kafka_add_test(unit_login SOURCES config/bootstrap_servers_test.cpp diagnosis/diagnosis_test.cpp config/jaas_test.cpp config/login_settings_test.cpp runtime/token_source_test.cpp)
+kafka_add_test(unit_kerberos SOURCES config/kerberos_settings_test.cpp runtime/kerberos_test.cpp)
 kafka_add_test(unit_schedule SOURCES consume/processed_ranges_test.cpp consume/key_schedule_test.cpp consume/offset_lookups_test.cpp loops/claimed_records_test.cpp)
 if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
   kafka_add_test(unit_fetching

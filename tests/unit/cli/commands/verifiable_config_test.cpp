@@ -75,7 +75,7 @@ TEST_CASE("a protected cluster's settings are heeded, and what is not there is r
   CHECK(reported.protocol == security_protocol::sasl_ssl);
   CHECK(reported.username == "u");
   CHECK_THROWS_WITH(make({}, "a=b\nsecurity.protocol=TLS\n"), Contains("line 2: security.protocol"));
-  CHECK_THROWS_WITH(make({}, "sasl.kerberos.keytab=secret\n"), Contains("GSSAPI") && !Contains("secret"));
+  CHECK_THROWS_WITH(make({}, "sasl.login.class=secret\n"), Contains("Java class") && !Contains("secret"));
 }
 
 TEST_CASE("what is wrong in the file is told with its place") {

@@ -125,9 +125,8 @@ TEST_CASE("missing or invalid credentials are rejected with the name of their pr
 TEST_CASE("the mechanism must match the login module, and the error for an unknown one suggests alternatives") {
   refusal_of(sasl("OAUTHBEARER", with(plain_module, "username=a password=hunter2")), "sasl.mechanism is OAUTHBEARER");
   refusal_of(sasl("PLAIN", "com.evil.JndiLoginModule required x=hunter2;"), "com.evil.JndiLoginModule");
-  refusal_of(sasl("GSSAPI", "com.sun.security.auth.module.Krb5LoginModule required;"), "SCRAM-SHA-512");
+  refusal_of(sasl("PLAIN", "com.sun.security.auth.module.Krb5LoginModule required;"), "is for GSSAPI");
   refusal_of(sasl("SCRAM-SHA-512", "software.amazon.msk.auth.iam.IAMLoginModule required;"), "is for AWS_MSK_IAM");
-  refusal_of(sasl("GSSAPI"), "sasl.mechanism");
   refusal_of(sasl("SCRAM-SHA-1"), "sasl.mechanism: unknown SASL mechanism SCRAM-SHA-1");
 }
 

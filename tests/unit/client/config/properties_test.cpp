@@ -139,8 +139,8 @@ TEST_CASE("TLS and SASL settings without a protocol are accepted, and the missin
 
 TEST_CASE("the error for a rejected property gives the reason") {
   producer_config config;
-  CHECK(set_property(config, "sasl.kerberos.service.name", "kafka").cause() ==
-        "sasl.kerberos.service.name: is for GSSAPI (Kerberos), which this client does not support");
+  CHECK(set_property(config, "sasl.login.class", "x").cause() ==
+        "sasl.login.class: is a Java class, which this client cannot load");
   CHECK_THAT(set_property(config, "sasl.login.callback.handler.class", "com.example.Login").cause(),
              Catch::Matchers::Contains("token_provider"));
   CHECK_FALSE(set_property(config, "sasl.login.callback.handler.class", ""));
@@ -250,7 +250,7 @@ TEST_CASE("a property set after loading overrides other forms of the same settin
 }
 
 TEST_CASE("all errors in a file are reported together") {
-  const scratch_file file("linger.sm=1\nacks=1\nbatch.size=big\n\nsasl.kerberos.keytab=k\n");
+  const scratch_file file("linger.sm=1\nacks=1\nbatch.size=big\n\nsasl.login.class=k\n");
   producer_config config;
   std::vector<std::string> mistakes;
   const error failure = load_properties(file.path(), config, {.mistakes = &mistakes});
@@ -258,7 +258,7 @@ TEST_CASE("all errors in a file are reported together") {
   CHECK_THAT(mistakes[1], Catch::Matchers::StartsWith("line 3: batch.size: \"big\""));
   CHECK_THAT(failure.cause(), Catch::Matchers::StartsWith(file.path() + ": line 1: linger.sm: no such property") &&
                                   Catch::Matchers::Contains("; line 3: batch.size: \"big\"") &&
-                                  Catch::Matchers::Contains("; line 5: sasl.kerberos.keytab: "));
+                                  Catch::Matchers::Contains("; line 5: sasl.login.class: "));
   CHECK(failure.message().find('\n') == std::string::npos);
   admin_config admin;
   CHECK_THAT(load_properties(file.path(), admin).cause(), Catch::Matchers::Contains("did you mean linger.ms?"));
@@ -285,18 +285,6 @@ TEST_CASE("the file that Amazon shows for IAM loads unchanged") {
       "sasl.client.callback.handler.class=software.amazon.msk.auth.iam.IAMClientCallbackHandler\n");
   CHECK_FALSE(load_properties(file.path(), admin));
   CHECK(admin.connection.security.mechanism == "AWS_MSK_IAM");
-}
-
-TEST_CASE("a Kerberos file causes one error, about its mechanism if it sets one") {
-  admin_config admin;
-  const scratch_file file("security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\nsasl.mechanism=GSSAPI\n");
-  CHECK_THAT(
-      load_properties(file.path(), admin).cause(),
-      Catch::Matchers::StartsWith(file.path() + ": line 3: sasl.mechanism: this client does not support Kerberos") &&
-          !Catch::Matchers::Contains("; line"));
-  const scratch_file implied("security.protocol=SASL_SSL\nsasl.kerberos.service.name=kafka\n");
-  CHECK_THAT(load_properties(implied.path(), admin).cause(),
-             Catch::Matchers::StartsWith(implied.path() + ": line 2: sasl.kerberos.service.name: is for GSSAPI"));
 }
 
 TEST_CASE("Kerberos settings are accepted if another mechanism or none is selected") {

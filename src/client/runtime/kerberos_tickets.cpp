@@ -1,0 +1,236 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/runtime/kerberos_tickets.hpp"
+
+#include <array>
+#include <cerrno>
+#include <cstdio>
+#include <system_error>
+#include <utility>
+
+#include "base/error_parts.hpp"
+#include "system/file.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+using net::kerberos_code;
+
+/// A broker may reject a ticket because its key has changed, which a new ticket fixes. But it may also have other
+/// reasons, so a cache is replaced for this reason only once it has this age.
+constexpr std::chrono::seconds rejected_cache_age{5};
+
+/// The library reports a keytab that it cannot read like one without the principal.
+error check_keytab(const std::string& path) {
+  const system::owned_file file = system::open_for_reading(path);
+  std::array<char, 2> version{};
+  if (!file || (std::fread(version.data(), 1, version.size(), file.get()) == 0 && std::ferror(file.get()) != 0)) {
+    const std::string reason = std::generic_category().message(errno);
+    return missing_ticket(client_errc::authentication_failed, "cannot read the keytab " + path + ": " + reason,
+                          "set sasl.kerberos.keytab, or keyTab in sasl.jaas.config, to a file that this user can read");
+  }
+  if (version[0] == 5 && (version[1] == 1 || version[1] == 2)) return {};
+  return missing_ticket(client_errc::authentication_failed, path + " is not a keytab",
+                        "export the keytab again, and copy it as a binary file");
+}
+
+const char* kerberos_advice(kerberos_code code, bool has_keytab) noexcept {
+  switch (code) {
+    case kerberos_code::client_unknown:
+      return "check the client's principal, or ask the KDC's administrator to create it";
+    case kerberos_code::client_revoked:
+      return "ask the KDC's administrator to unlock the client's principal";
+    case kerberos_code::server_unknown:
+      return "check sasl.kerberos.service.name, that bootstrap.servers and advertised.listeners have the host names of "
+             "the brokers' principals, and rdns in krb5.conf; for a DNS alias, set "
+             "client.dns.lookup=resolve_canonical_bootstrap_servers_only";
+    case kerberos_code::no_common_encryption:
+    case kerberos_code::no_permitted_ticket:
+      return "check permitted_enctypes in krb5.conf, or create keys with one of those encryption types";
+    case kerberos_code::preauthentication_failed:
+    case kerberos_code::bad_integrity:
+      return has_keytab ? "export the keytab again, because the principal's key has probably changed"
+                        : "run kinit again";
+    case kerberos_code::clock_skew:
+    case kerberos_code::ticket_not_yet_valid:
+      return "synchronize this machine's clock with that of the KDC";
+    case kerberos_code::ticket_expired:
+    case kerberos_code::ticket_not_found:
+    case kerberos_code::cache_not_found:
+      return has_keytab ? "" : "run kinit, or set sasl.kerberos.keytab";
+    case kerberos_code::realm_unknown:
+      return "add the realm and its KDC to krb5.conf, or set KRB5_CONFIG to a file that has them";
+    case kerberos_code::kdc_unreachable:
+    case kerberos_code::kdc_not_resolved:
+    case kerberos_code::service_unavailable:
+      return "check that the KDC in krb5.conf is running and reachable from here, usually on port 88";
+    default:
+      return "";
+  }
+}
+
+}  // namespace
+
+error missing_ticket(client_errc code, const std::string& problem, const std::string& advice) {
+  return error_parts::with_fields(error(code), {.problem = "getting a Kerberos ticket: " + problem,
+                                                .advice = advice.empty() ? "" : "; " + advice,
+                                                .lacks_token = true});
+}
+
+/// The library would keep such a cache, and the keys in it, until the process ends.
+struct kerberos_tickets::memory_cache {
+  explicit memory_cache(const system::gss::library& functions)
+      : library(functions), name("MEMORY:asio-kafka-" + std::to_string(reinterpret_cast<std::uintptr_t>(this))) {
+    // If this fails, so does the login, with a better error.
+    if (library.init_context(&context) != 0) context = nullptr;
+    if (context && library.cc_resolve(context, name.c_str(), &cache) != 0) cache = nullptr;
+  }
+  memory_cache(const memory_cache&) = delete;
+  memory_cache& operator=(const memory_cache&) = delete;
+  ~memory_cache() {
+    if (cache) library.cc_destroy(context, cache);
+    if (context) library.free_context(context);
+  }
+
+  const system::gss::library& library;
+  const std::string name;
+  system::gss::handle context = nullptr;
+  system::gss::handle cache = nullptr;
+  time_point obtained;
+  time_point usable_until;
+  /// Whether a broker or the KDC has rejected one of its tickets.
+  std::atomic<bool> is_rejected{false};
+};
+
+error kerberos_tickets::turn::take(const std::function<error()>& attempt) {
+  const std::uint32_t earlier_failures = failures;
+  const std::lock_guard lock(mutex);
+  if (failures != earlier_failures) return last_failure;
+  error failure = attempt();
+  if (failure) {
+    last_failure = failure;
+    ++failures;
+  }
+  return failure;
+}
+
+kerberos_tickets::kerberos_tickets(const system::gss::library& library, kerberos_settings settings,
+                                   reverse_lookup name_of)
+    : library_(library), settings_(std::move(settings)), name_of_(std::move(name_of)) {}
+
+error kerberos_tickets::start_login(const std::string& host, time_point now, net::gssapi_start& out) {
+  std::unique_lock lock(mutex_);
+  broker& known = brokers_[host];
+  lock.unlock();
+  out.client = settings_.principal;
+  return known.logins.take([&] {
+    if (settings_.uses_cache) {
+      error failure = from_cache(host, known, out);
+      if (!failure || settings_.keytab.empty()) return failure;
+    }
+    return from_keytab(host, known, now, out);
+  });
+}
+
+error kerberos_tickets::from_cache(const std::string& host, broker& known, net::gssapi_start& out) {
+  out.context = std::make_unique<net::gss_context>(library_);
+  if (const net::gss_failure failure = out.context->acquire(settings_.principal, settings_.cache, {})) {
+    return explain(failure, settings_.cache.empty() ? "default ticket cache" : "ticket cache " + settings_.cache,
+                   false);
+  }
+  const net::gss_failure failure = initiate(host, known, out);
+  return explain(failure, "service " + out.server, false);
+}
+
+error kerberos_tickets::from_keytab(const std::string& host, broker& known, time_point now, net::gssapi_start& out) {
+  if (!library_.acquire_cred_from) {
+    return missing_ticket(client_errc::authentication_failed, "the system's GSS-API library cannot use a keytab",
+                          "install MIT Kerberos, or run kinit");
+  }
+  std::shared_ptr<memory_cache> cache = usable_cache(now);
+  if (!cache) {
+    const auto fetch_unless_done = [&] {
+      cache = usable_cache(now);
+      return cache ? error() : fetch(now, cache);
+    };
+    if (error failure = fetches_.take(fetch_unless_done)) return failure;
+  }
+  out.on_rejected = [cache] { cache->is_rejected = true; };
+  out.context = std::make_unique<net::gss_context>(library_);
+  // Without the keytab, so that the library does not refresh the ticket here.
+  net::gss_failure failure = out.context->acquire(settings_.principal, cache->name, {});
+  out.server = settings_.service + "/" + host;
+  if (!failure) failure = initiate(host, known, out);
+  if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
+  return explain(failure, "service " + out.server, true);
+}
+
+/// Java uses the name of a literal address, but MIT's library does so only if `rdns` is enabled. The address goes
+/// first, since a principal may also contain that.
+net::gss_failure kerberos_tickets::initiate(const std::string& host, broker& known, net::gssapi_start& out) {
+  std::string name = known.host.empty() ? host : known.host;
+  net::gss_failure failure = out.context->initiate(settings_.service, name, out.token);
+  if (failure && !failure.is_temporary()) {
+    if (std::string other = name_of_(host); other != name) {
+      name = std::move(other);
+      failure = out.context->initiate(settings_.service, name, out.token);
+    }
+  }
+  out.server = settings_.service + "/" + name;
+  if (!failure) known.host = std::move(name);
+  return failure;
+}
+
+std::shared_ptr<kerberos_tickets::memory_cache> kerberos_tickets::usable_cache(time_point now) {
+  const std::lock_guard lock(mutex_);
+  if (!cache_ || now >= cache_->usable_until) return nullptr;
+  return cache_->is_rejected && now >= cache_->obtained + rejected_cache_age ? nullptr : cache_;
+}
+
+error kerberos_tickets::fetch(time_point now, std::shared_ptr<memory_cache>& out) {
+  if (error failure = check_keytab(settings_.keytab)) return failure;
+  auto cache = std::make_shared<memory_cache>(library_);
+  net::gss_context context(library_);
+  if (const net::gss_failure failure = context.acquire(settings_.principal, cache->name, "FILE:" + settings_.keytab)) {
+    if (failure.code != kerberos_code::cache_not_found && failure.code != kerberos_code::ticket_not_found)
+      return explain(failure, "keytab " + settings_.keytab, true);
+    return missing_ticket(
+        client_errc::authentication_failed,
+        "the keytab " + settings_.keytab + " has no key" +
+            (settings_.principal.empty() ? "" : " for " + settings_.principal),
+        "set sasl.kerberos.principal, or principal in sasl.jaas.config, to a name that klist -k shows for this file");
+  }
+  const std::chrono::milliseconds lifetime = context.lifetime();
+  cache->obtained = now;
+  cache->usable_until = now + lifetime * 9 / 10;  // the ticket must still be valid when it reaches the broker
+  out = cache;
+  const std::lock_guard lock(mutex_);
+  cache_.swap(cache);
+  refresh_at_ = now + lifetime / 2;
+  return {};
+}
+
+error kerberos_tickets::refresh(time_point now) {
+  {
+    const std::lock_guard lock(mutex_);
+    if (!cache_ || now < refresh_at_ || now >= cache_->usable_until) return {};
+    // The time of the next attempt, if this one fails.
+    refresh_at_ = now + (cache_->usable_until - cache_->obtained) / 10;
+    if (std::exchange(is_refreshing_, true)) return {};
+  }
+  std::shared_ptr<memory_cache> fresh;
+  error failure = fetches_.take([&] { return fetch(now, fresh); });
+  const std::lock_guard lock(mutex_);
+  is_refreshing_ = false;
+  return failure;
+}
+
+error kerberos_tickets::explain(const net::gss_failure& failure, const std::string& subject, bool has_keytab) const {
+  if (!failure) return {};
+  return missing_ticket(
+      failure.is_temporary() ? client_errc::connect_failed : client_errc::authentication_failed,
+      (settings_.principal.empty() ? "" : "principal " + settings_.principal + ", ") + subject + ": " + failure.text,
+      kerberos_advice(failure.code, has_keytab));
+}
+
+}  // namespace kafka::client
