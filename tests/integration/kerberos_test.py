@@ -8,7 +8,10 @@ import itertools
 import os
 import re
 import select
+import socket
+import socketserver
 import subprocess
+import threading
 import time
 import unittest
 from unittest import mock
@@ -48,6 +51,23 @@ class Producers:
         log = self.log.read_text(encoding="utf-8")
         self.test.assertEqual(code, 0, log)
         return self.test.without_secrets(log)
+
+
+class LosesFirstLogin(socketserver.StreamRequestHandler):
+    """Relays requests to the broker, but closes the connection at the first SaslAuthenticate request that the server sees."""
+
+    def handle(self):
+        def frame(stream):
+            size = stream.read(4)
+            return size + stream.read(int.from_bytes(size, "big"))
+
+        with socket.create_connection(self.server.broker) as broker, broker.makefile("rb") as responses:
+            while request := frame(self.rfile):
+                if int.from_bytes(request[4:6], "big") == 36 and not self.server.has_closed:
+                    self.server.has_closed = True
+                    return
+                broker.sendall(request)
+                self.wfile.write(frame(responses))
 
 
 class KerberosTest(ClusterTest):
@@ -274,7 +294,19 @@ class Kerberos(KerberosTest):
         producers.do("open", "one", file)
         self.assertRegex(producers.result("send", "one", "events"), "authentication.failed.*GSSAPI authentication: service other/localhost")
         producers.finish()
-        self.assertLessEqual(log.read_text(encoding="utf-8").count("Failed authentication") - before, 3)
+        self.assertIn(log.read_text(encoding="utf-8").count("Failed authentication") - before, (1, 2, 3))
+
+    def test_a_connection_that_is_lost_during_authentication_is_retried(self):
+        relay = socketserver.ThreadingTCPServer(("127.0.0.1", 0), LosesFirstLogin)
+        relay.broker, relay.has_closed = ("127.0.0.1", self.port), False
+        threading.Thread(target=relay.serve_forever).start()
+        self.addCleanup(relay.server_close)
+        self.addCleanup(relay.shutdown)
+        producers = Producers(self)
+        producers.do("open", "one", self.with_keytab(self.alice, f"bootstrap.servers=localhost:{relay.server_address[1]}"))
+        producers.do("send", "one", "events")
+        producers.finish()
+        self.assertTrue(relay.has_closed)
 
     def test_without_the_library_gssapi_names_the_package_and_other_mechanisms_work(self):
         folder = self.kdc.folder / "no-library"

@@ -65,7 +65,8 @@ struct fake_gss {
           [](status* minor, handle, std::uint32_t, const oid_set*, int, const system::gss::store* from,
              handle* credential, oid_set**, std::uint32_t* seconds) {
             const system::gss::store_entry& last = from->entries[from->count - 1];
-            const bool has_keytab = std::string_view(last.key) == "client_keytab";
+            const bool has_keytab =
+                std::string_view(last.key) == "client_keytab" && std::string_view(last.value).starts_with("FILE:");
             if (has_keytab) ++current->keytab_logins;
             return acquire(minor, has_keytab ? current->on_keytab : current->on_cache, last.value, credential, seconds);
           },

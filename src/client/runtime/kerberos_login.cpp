@@ -161,7 +161,7 @@ const system::gss::library& kerberos_library(const kerberos_settings& settings) 
   const auto load = [](bool prefers_stores) {
     system::gss::library loaded;
     const std::string problem = system::gss::load(system::gss::library_names(), prefers_stores, loaded);
-    if (!problem.empty()) throw error(client_errc::unsupported_feature, "sasl.mechanism is GSSAPI, but " + problem);
+    if (!problem.empty()) throw error(client_errc::invalid_config, "sasl.mechanism is GSSAPI, but " + problem);
     return loaded;
   };
   if (settings.keytab.empty() && settings.cache.empty()) {
@@ -170,7 +170,7 @@ const system::gss::library& kerberos_library(const kerberos_settings& settings) 
   }
   static const system::gss::library with_stores = load(true);
   if (with_stores.acquire_cred_from || (settings.uses_cache && settings.cache.empty())) return with_stores;
-  throw error(client_errc::unsupported_feature,
+  throw error(client_errc::invalid_config,
               "sasl.kerberos.keytab, and keyTab and ticketCache in sasl.jaas.config, need the GSS-API library of MIT "
               "Kerberos: install it, or remove the setting and run kinit");
 }

@@ -7,7 +7,7 @@
 
 namespace kafka::client {
 
-/// The system's GSS-API library, which the first call loads. Throws kafka::error (unsupported_feature) if there is none
+/// The system's GSS-API library, which the first call loads. Throws kafka::error (invalid_config) if there is none
 /// that supports these settings.
 [[nodiscard]] const system::gss::library& kerberos_library(const kerberos_settings& settings);
 

@@ -157,8 +157,8 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
   }
   out.on_rejected = [cache] { cache->is_rejected = true; };
   out.context = std::make_unique<net::gss_context>(library_);
-  // Without the keytab, so that the library does not refresh the ticket here.
-  net::gss_failure failure = out.context->acquire(settings_.principal, cache->name, {});
+  // Only an empty keytab keeps the library from refreshing an old ticket here. Without one, it would ask the KDC first.
+  net::gss_failure failure = out.context->acquire(settings_.principal, cache->name, "MEMORY:asio-kafka-empty");
   out.server = settings_.service + "/" + host;
   if (!failure) failure = initiate(host, known, out);
   if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
