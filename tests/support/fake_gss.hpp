@@ -68,7 +68,8 @@ struct fake_gss {
             const bool has_keytab =
                 std::string_view(last.key) == "client_keytab" && std::string_view(last.value).starts_with("FILE:");
             if (has_keytab) ++current->keytab_logins;
-            return acquire(minor, has_keytab ? current->on_keytab : current->on_cache, last.value, credential, seconds);
+            return acquire(minor, has_keytab ? current->on_keytab : current->on_cache,
+                           from->entries[has_keytab ? 1 : 0].value, credential, seconds);
           },
       .init_context = [](handle* context) { return *context = make(""), 0; },
       .free_context = [](handle context) { release(nullptr, &context); },

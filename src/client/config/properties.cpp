@@ -148,7 +148,7 @@ error set(Config& config, std::string_view name, std::string_view value) {
     if constexpr (std::is_same_v<Config, producer_config>) {
       if (!failure && name == transactional_key) config.transactions_optional = false;
     }
-    return name == dns_lookup_key ? tolerate(config, failure) : failure;
+    return failure;
   }
   if (const client::memberless_property* known = client::find_memberless(name)) {
     const std::string& mechanism = security_of(config).mechanism;
@@ -159,6 +159,12 @@ error set(Config& config, std::string_view name, std::string_view value) {
   if (client::is_foreign(name))
     return {client_errc::invalid_config, std::string(name) + ": is not a Kafka client property"};
   return unknown_property(name, of_client<Config>(), client::config_keys<Config>());
+}
+
+template <class Config>
+error set_directly(Config& config, std::string_view name, std::string_view value) {
+  const error failure = set(config, name, value);
+  return name == dns_lookup_key ? tolerate(config, failure) : failure;
 }
 
 bool any_client_has(std::string_view name) {
@@ -490,13 +496,13 @@ error load(const std::string& path, Config& config, const load_options& options)
 }  // namespace
 
 error set_property(producer_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 error set_property(consumer_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 error set_property(admin_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 
 bool has_property(const producer_config& config, std::string_view key) noexcept {

@@ -13,6 +13,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/process.hpp"
+#include "client/runtime/canonical_names.hpp"
 #include "client/runtime/kerberos_tickets.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "system/addresses.hpp"
@@ -39,9 +41,8 @@ class gss_user {
   };
 
   static users& all() {
-    // Never destroyed, because the threads may outlive static objects.
-    static users* const instance = (std::atexit(wait_for_all), new users);
-    return *instance;
+    [[maybe_unused]] static const int registered = std::atexit(wait_for_all);
+    return per_process<users>();
   }
   static void count(int change) {
     const std::lock_guard lock(all().mutex);
@@ -53,6 +54,12 @@ class gss_user {
     all().changed.wait_for(lock, std::chrono::milliseconds(200), [] { return all().count == 0; });
   }
 };
+
+/// The name becomes a part of the broker's principal, so it must resolve back to the address.
+std::string confirmed_name(const std::string& address) {
+  return system::name_of_address(address) == address ? address
+                                                     : canonical_names(address, net::resolve_by_system).front();
+}
 
 /// Hands the logins that threads have prepared to the connections. Used on the strand.
 class kerberos_service final : public token_supply, public std::enable_shared_from_this<kerberos_service> {
@@ -92,7 +99,7 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
  private:
   struct shared {
     shared(const system::gss::library& library, kerberos_settings settings)
-        : tickets(library, std::move(settings), system::name_of_address) {}
+        : tickets(library, std::move(settings), confirmed_name) {}
 
     kerberos_tickets tickets;
     connection_config threads;  // only on_thread_start is set

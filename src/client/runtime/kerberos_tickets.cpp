@@ -98,6 +98,8 @@ struct kerberos_tickets::memory_cache {
   system::gss::handle cache = nullptr;
   time_point obtained;
   time_point usable_until;
+  /// The cache that this one has replaced, whose service tickets are needed if the KDC is down. Guarded by `mutex_`.
+  std::shared_ptr<memory_cache> previous;
   /// Whether a broker or the KDC has rejected one of its tickets.
   std::atomic<bool> is_rejected{false};
 };
@@ -153,14 +155,28 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
       cache = usable_cache(now);
       return cache ? error() : fetch(now, cache);
     };
-    if (error failure = fetches_.take(fetch_unless_done)) return failure;
+    if (error failure = fetches_.take(fetch_unless_done)) {
+      // A cache that one broker has rejected may still be good for the others.
+      const std::lock_guard lock(mutex_);
+      if (!cache_ || now >= cache_->usable_until) return failure;
+      cache = cache_;
+    }
   }
-  out.on_rejected = [cache] { cache->is_rejected = true; };
-  out.context = std::make_unique<net::gss_context>(library_);
-  // Only an empty keytab keeps the library from refreshing an old ticket here. Without one, it would ask the KDC first.
-  net::gss_failure failure = out.context->acquire(settings_.principal, cache->name, "MEMORY:asio-kafka-empty");
-  out.server = settings_.service + "/" + host;
-  if (!failure) failure = initiate(host, known, out);
+  const auto start_with = [&](const std::shared_ptr<memory_cache>& from) {
+    out.context = std::make_unique<net::gss_context>(library_);
+    out.on_rejected = [from] { from->is_rejected = true; };
+    out.server = settings_.service + "/" + host;
+    // Only an empty keytab keeps the library from refreshing an old ticket here. Without one, it asks the KDC first.
+    const net::gss_failure failure = out.context->acquire(settings_.principal, from->name, "MEMORY:asio-kafka-empty");
+    return failure ? failure : initiate(host, known, out);
+  };
+  const net::gss_failure failure = start_with(cache);
+  if (failure.is_temporary()) {
+    std::unique_lock lock(mutex_);
+    const std::shared_ptr<memory_cache> previous = cache->previous;
+    lock.unlock();
+    if (previous && now < previous->usable_until && !start_with(previous)) return {};
+  }
   if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
   return explain(failure, "service " + out.server, true);
 }
@@ -176,6 +192,8 @@ net::gss_failure kerberos_tickets::initiate(const std::string& host, broker& kno
       failure = out.context->initiate(settings_.service, name, out.token);
     }
   }
+  // The library also reports a failed lookup of SRV records in this way, and the client's realm has worked before.
+  if (failure.code == kerberos_code::realm_unknown) failure.code = kerberos_code::kdc_not_resolved;
   out.server = settings_.service + "/" + name;
   if (!failure) known.host = std::move(name);
   return failure;
@@ -191,7 +209,9 @@ error kerberos_tickets::fetch(time_point now, std::shared_ptr<memory_cache>& out
   if (error failure = check_keytab(settings_.keytab)) return failure;
   auto cache = std::make_shared<memory_cache>(library_);
   net::gss_context context(library_);
-  if (const net::gss_failure failure = context.acquire(settings_.principal, cache->name, "FILE:" + settings_.keytab)) {
+  if (net::gss_failure failure = context.acquire(settings_.principal, cache->name, "FILE:" + settings_.keytab)) {
+    if (const std::lock_guard lock(mutex_); cache_ && failure.code == kerberos_code::realm_unknown)
+      failure.code = kerberos_code::kdc_not_resolved;  // as in initiate()
     if (failure.code != kerberos_code::cache_not_found && failure.code != kerberos_code::ticket_not_found)
       return explain(failure, "keytab " + settings_.keytab, true);
     return missing_ticket(
@@ -205,7 +225,8 @@ error kerberos_tickets::fetch(time_point now, std::shared_ptr<memory_cache>& out
   cache->usable_until = now + lifetime * 9 / 10;  // the ticket must still be valid when it reaches the broker
   out = cache;
   const std::lock_guard lock(mutex_);
-  cache_.swap(cache);
+  if (cache_) cache_->previous.reset();
+  cache->previous = std::exchange(cache_, cache);
   refresh_at_ = now + lifetime / 2;
   return {};
 }

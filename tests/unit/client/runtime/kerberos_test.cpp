@@ -160,6 +160,24 @@ TEST_CASE_METHOD(keytab_client, "tickets are replaced after a broker has rejecte
   CHECK(gss.keytab_logins == 2);
 }
 
+TEST_CASE_METHOD(keytab_client, "valid tickets stay in use if they cannot be replaced") {
+  std::string first_cache;
+  std::string used_cache;
+  gss.on_cache = [&](const std::string& name) { return used_cache = name, success; };
+  (void)login()->explain("invalid credentials");
+  first_cache = used_cache;
+  gss.on_keytab = failing(kerberos_code::realm_unknown);
+  CHECK_FALSE(attempt(10s));
+  CHECK(attempt(90s).retriable());
+  gss.on_keytab = {};
+  REQUIRE_FALSE(tickets.refresh(start_time + 50s));
+  gss.on_target = [&](const std::string&) {
+    return used_cache == first_cache ? success : kerberos_code::realm_unknown;
+  };
+  CHECK_FALSE(attempt(60s));
+  CHECK(attempt(90s).retriable());
+}
+
 TEST_CASE_METHOD(keytab_client, "the name of a literal address is used if the KDC has no principal with the address") {
   std::vector<std::string> asked;
   gss.on_target = [&](const std::string& name) {
