@@ -122,6 +122,16 @@ const security_config& security_of(const Config& config) noexcept {
 /// How settings begin that have no effect beside other mechanisms than GSSAPI.
 constexpr std::string_view kerberos = "sasl.kerberos.";
 constexpr std::string_view transactional_key = "transactional.id";
+/// Earlier releases accepted any value for this property, so an invalid one causes only a warning.
+constexpr std::string_view dns_lookup_key = "client.dns.lookup";
+
+template <class Config>
+error tolerate(const Config& config, const error& failure) {
+  if constexpr (requires { config.log; }) {
+    if (failure) client::warn_of_setting(config.log, failure.cause() + "; the setting is ignored");
+  }
+  return {};
+}
 
 template <class Config>
 error set(Config& config, std::string_view name, std::string_view value) {
@@ -155,6 +165,12 @@ error set(Config& config, std::string_view name, std::string_view value) {
   if (client::is_foreign(name))
     return {client_errc::invalid_config, std::string(name) + ": is not a Kafka client property"};
   return unknown_property(name, of_client<Config>(), client::config_keys<Config>());
+}
+
+template <class Config>
+error set_directly(Config& config, std::string_view name, std::string_view value) {
+  const error failure = set(config, name, value);
+  return name == dns_lookup_key ? tolerate(config, failure) : failure;
 }
 
 bool any_client_has(std::string_view name) {
@@ -252,7 +268,7 @@ class file_settings {
     logs_in_ = !is_plain_ && said.protocol != security_protocol::ssl;
     lacks_mechanism_ = logs_in_ && client::check_login_setting(said, "sasl.mechanism");
     const bool may_log_in = logs_in_ || !(sets(properties, protocol_key) || sets(winning, protocol_key));
-    implies_kerberos_ = may_log_in && said.mechanism.empty();
+    may_use_kerberos_ = said.mechanism.empty() ? may_log_in : logs_in_ && said.mechanism == "GSSAPI";
   }
 
   [[nodiscard]] error take(const property& each) {
@@ -261,6 +277,8 @@ class file_settings {
     if (has(config_, each.key)) {
       if (loses(each.key)) return {};
       error failure = take_known(each);
+      if (each.key == dns_lookup_key) return tolerate(config_, failure);
+      if (each.key.starts_with(kerberos) && !may_use_kerberos_) return {};
       return failure || !logs_in_ ? failure
                                   : client::check_login_setting(config_.connection.security, key_of(each.key));
     }
@@ -271,7 +289,7 @@ class file_settings {
     }
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
       const bool is_of_mechanism = each.key.starts_with(kerberos)
-                                       ? !implies_kerberos_
+                                       ? !may_use_kerberos_
                                        : lacks_mechanism_ && each.key.ends_with(".callback.handler.class");
       return known->refusal.empty() || is_of_mechanism ? error() : set_from(each, config_);
     }
@@ -344,8 +362,9 @@ class file_settings {
   bool logs_in_ = false;
   /// Then Java's classes and the settings for that mechanism need no advice of their own.
   bool lacks_mechanism_ = false;
-  /// Whether the file may log in but names no mechanism: for Java, that is Kerberos.
-  bool implies_kerberos_ = false;
+  /// Whether the file selects GSSAPI, or may log in and names no mechanism. Otherwise Kerberos settings cause no
+  /// errors.
+  bool may_use_kerberos_ = false;
   const std::vector<property>& winning_;
   /// For each key, the property that was used last, under any of its names.
   std::map<std::string, const property*> said_;
@@ -485,13 +504,13 @@ error load(const std::string& path, Config& config, const load_options& options)
 }  // namespace
 
 error set_property(producer_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 error set_property(consumer_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 error set_property(admin_config& config, std::string_view key, std::string_view value) {
-  return set(config, key, value);
+  return set_directly(config, key, value);
 }
 
 bool has_property(const producer_config& config, std::string_view key) noexcept {

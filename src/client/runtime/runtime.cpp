@@ -17,6 +17,7 @@
 #include "base/process.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
+#include "client/runtime/canonical_names.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
@@ -71,8 +72,12 @@ class driver final : public runtime, public net::connection_observer, public std
       });
     }
     asio::dispatch(strand_, [self = shared_from_this()] {
+      const net::resolve_function resolve = self->connecting_.options.resolve;
       self->pool_ = std::make_unique<net::connection_pool>(self->strand_, std::move(self->connecting_.options), *self);
       self->sweeper_.add(self->pool_->response_buffers());
+      const connection_config& connection = self->options_.connection;
+      if (connection.canonical_bootstrap_servers && connection.socks5_proxy.empty())
+        return self->look_up_bootstrap_servers(resolve);
       self->step(self->options_.observer ? self->options_.observer->on_start() : any_event(event::tick{}));
     });
   }
@@ -122,6 +127,7 @@ class driver final : public runtime, public net::connection_observer, public std
       if (self->core_ && !self->is_closed_) {
         self->step(event::closed{why});
         self->is_closed_ = true;
+        self->bootstrap_names_.reset();
         self->meter_.on_end(why);
         if (self->await_last_push(push_by, done)) return;
         self->end();
@@ -181,6 +187,18 @@ class driver final : public runtime, public net::connection_observer, public std
     if (options_.observer) options_.observer->on_end();
   }
 
+  /// The core has no bootstrap servers until the first lookup ends, so that it never authenticates with an alias.
+  void look_up_bootstrap_servers(const net::resolve_function& resolve) {
+    bootstrap_names_ =
+        look_up_canonical_names(strand_, resolve, options_.bootstrap_servers, [this](std::vector<node> servers) {
+          step(any_event(event::login_awaited{}));
+          begin(event::bootstrap_changed{std::move(servers)});
+        });
+    step(any_event(event::bootstrap_changed{}));
+    step(any_event(event::login_awaited{
+        {client_errc::resolve_failed, "the DNS lookup of bootstrap.servers has not finished (client.dns.lookup)"}}));
+  }
+
   /// A step that does not come from a connection. What it requests of connections is done together at its end.
   void begin(any_event event) {
     if (!pool_ || (is_closed_ && !holds<event::tick>(event))) return;
@@ -236,6 +254,7 @@ class driver final : public runtime, public net::connection_observer, public std
   std::unique_ptr<core> core_;
   action_sink sink_;
   std::unique_ptr<net::connection_pool> pool_;
+  std::unique_ptr<net::resolver> bootstrap_names_;
   std::atomic<bool> wake_pending_{false};
   using id_call = std::pair<operation_id, instance_id_callback>;
   std::vector<id_call> id_calls_;
