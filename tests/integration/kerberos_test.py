@@ -202,8 +202,10 @@ class Kerberos(KerberosTest):
         file = self.with_keytab(self.alice, *self.tls("127.0.0.1"), "client.dns.lookup=resolve_canonical_bootstrap_servers_only")
         producers.do("open", "canonical", file)
         producers.do("send", "canonical", "events")
-        producers.finish()
+        self.assertIn("thread kerberos\n", producers.finish())
         self.assert_works(file)
+        code, text = self.run_program(self.cli, "-F", file, "doctor")
+        self.assertEqual(code, 0, text)
 
     def test_two_producers_in_one_process_keep_their_own_principals(self):
         producers = Producers(self)

@@ -138,10 +138,13 @@ error set(Config& config, std::string_view name, std::string_view value) {
   // librdkafka's word for the certificates of the system
   if (value == "probe" && (name == "ssl.ca.location" || name == "https.ca.location")) value = {};
   // Java's clients select the grant by a class.
-  if (name == "sasl.oauthbearer.jwt.retriever.class" &&
-      client::letters_of(value) == "orgapachekafkacommonsecurityoauthbearerjwtbearerjwtretriever") {
-    name = "sasl.oauthbearer.grant.type";
-    value = "urn:ietf:params:oauth:grant-type:jwt-bearer";
+  if (name == "sasl.oauthbearer.jwt.retriever.class") {
+    const std::string retriever = client::letters_of(value);
+    const bool is_jwt_bearer = retriever == "orgapachekafkacommonsecurityoauthbearerjwtbearerjwtretriever";
+    if (is_jwt_bearer || retriever == "orgapachekafkacommonsecurityoauthbearerclientcredentialsjwtretriever") {
+      name = "sasl.oauthbearer.grant.type";
+      value = is_jwt_bearer ? "urn:ietf:params:oauth:grant-type:jwt-bearer" : "client_credentials";
+    }
   }
   const client::property_alias* alias = client::find_alias(name);
   error failure;

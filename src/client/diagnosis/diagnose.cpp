@@ -17,6 +17,7 @@
 #include "client/diagnosis/diagnosis.hpp"
 #include "client/diagnosis/route_advice.hpp"
 #include "client/engine/client_base.hpp"
+#include "client/runtime/canonical_names.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_probe.hpp"
 #include "net/route.hpp"
@@ -76,7 +77,8 @@ class diagnosis {
         login_(describe_login(used_.security)),
         loop_(options.stop, after(config.api_timeout)),
         supply_(make_connection_supply({config.connection, config.client_id, config.log}, loop_.executor())),
-        connecting_(supply_.options) {
+        connecting_(supply_.options),
+        bootstrap_servers_(config.bootstrap_servers) {
     if (!supply_.tokens) return;
     supply_.tokens->on_wait([this](const error& why, bool has_failed) {
       awaited_ = why;
@@ -85,6 +87,7 @@ class diagnosis {
   }
 
   bool run() {
+    if (used_.canonical_bootstrap_servers && used_.socks5_proxy.empty()) use_canonical_names();
     bool works = false;
     for (const node& server : bootstrap_) works = examine(server) || works;
     if (!works) return false;
@@ -121,6 +124,18 @@ class diagnosis {
 
   [[nodiscard]] net::route route_to(const node& server) const {
     return {connecting_.addresses, connecting_.proxy.address, server.host, server.port};
+  }
+
+  /// Keeps the configured servers if a lookup is too slow, so that examine() reports it.
+  void use_canonical_names() {
+    std::vector<node> servers;
+    std::size_t pending = bootstrap_.size();
+    const auto lookups =
+        look_up_canonical_names(loop_.executor(), connecting_.resolve, bootstrap_servers_, [&](std::vector<node> all) {
+          servers = std::move(all);
+          --pending;
+        });
+    if (loop_.until([&] { return pending == 0; }, after(used_.connect_timeout))) bootstrap_ = std::move(servers);
   }
 
   /// Checks one server, from the look-up of its name to what it knows of its cluster.
@@ -484,6 +499,7 @@ class diagnosis {
   waiting_loop loop_;
   connection_supply supply_;
   const net::connection_options& connecting_;
+  std::string bootstrap_servers_;
   /// What a login waits for.
   error awaited_;
   bool got_no_answer_ = false;

@@ -100,7 +100,8 @@ connection_supply make_connection_supply(const runtime_options& options, const b
     };
   }
   out.tls = make_tls(options.connection.security);
-  login_supply logins = make_login_supply(options.connection.security, strand, options.log);
+  login_supply logins =
+      make_login_supply(options.connection.security, strand, options.log, options.connection.on_thread_start);
   out.login = std::move(logins.source);
   if (options.log) {
     out.warn = [log = options.log](const error& why) { log(log_level::warning, why.message()); };

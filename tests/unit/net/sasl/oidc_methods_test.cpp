@@ -87,6 +87,10 @@ TEST_CASE("the settings select how the client authenticates to the token endpoin
   CHECK(client_from(provider + key +
                     "jwt.retriever.class=org.apache.kafka.common.security.oauthbearer.JwtBearerJwtRetriever")
             .method == oidc_method::jwt_bearer);
+  const std::string retriever = "jwt.retriever.class=org.apache.kafka.common.security.oauthbearer.";
+  CHECK(
+      client_from(provider + key + retriever + "JwtBearerJwtRetriever\n" + retriever + "ClientCredentialsJwtRetriever")
+          .method != oidc_method::jwt_bearer);
   CHECK_THAT(settings_from(provider + key + "assertion.file=a").warning,
              Contains("the private key for assertions is ignored"));
   CHECK_THAT(settings_from("token.endpoint.url=http://idp.test/\n" + key).warning, Contains("can read the assertions"));
