@@ -148,6 +148,8 @@ std::vector<operation> admin_operations() {
       KAFKA_ADMIN_ROW(async_abort_transactions, {hanging_transaction{t0, 1, 0, 0}}),
       KAFKA_ADMIN_ROW(async_fence_producers, names),
       KAFKA_ADMIN_ROW(async_request, raw_request{api_key::list_groups}),
+      {"admin async_instance_id",
+       [](clients& all, milliseconds limit, const any_handler& done) { all.admin.async_instance_id(limit, done); }},
       {"admin async_close",
        [](clients& all, milliseconds limit, const any_handler& done) {
          all.admin.async_list_topics(any_handler());
@@ -173,6 +175,8 @@ std::vector<operation> producer_operations() {
          all.transactional.async_flush(limit, done);
        },
        needs::transaction},
+      {"producer async_instance_id",
+       [](clients& all, milliseconds limit, const any_handler& done) { all.producer.async_instance_id(limit, done); }},
       {"producer async_close",
        [](clients& all, milliseconds limit, const any_handler& done) {
          REQUIRE(all.transactional.try_send(record));
@@ -236,6 +240,8 @@ std::vector<operation> consumer_operations() {
        .start = [](clients& all, milliseconds limit,
                    const any_handler& done) { all.consumer.async_end_offsets({t0}, limit, done); },
        .sends = {api_key::list_offsets}},
+      {"consumer async_instance_id",
+       [](clients& all, milliseconds limit, const any_handler& done) { all.consumer.async_instance_id(limit, done); }},
       {"consumer async_close",
        [](clients& all, milliseconds limit, const any_handler& done) { all.consumer.async_close(limit, done); },
        needs::membership},
@@ -254,6 +260,8 @@ std::vector<operation> consumer_operations() {
       {"share_consumer async_flush",
        [](clients& all, milliseconds limit, const any_handler& done) { all.share.async_flush(limit, done); },
        needs::acquired, at_timeout::ends},
+      {"share_consumer async_instance_id",
+       [](clients& all, milliseconds limit, const any_handler& done) { all.share.async_instance_id(limit, done); }},
       {"share_consumer async_close",
        [](clients& all, milliseconds limit, const any_handler& done) { all.share.async_close(limit, done); },
        needs::acquired, at_timeout::ends},
