@@ -112,8 +112,9 @@ class Cases:
         return server
 
     def write(self, name, text):
-        (self.folder / "new").write_text(text, encoding="utf-8")
-        return (self.folder / "new").replace(self.folder / name)
+        new = self.folder / f"new-{threading.get_ident()}"
+        new.write_text(text, encoding="utf-8")
+        return new.replace(self.folder / name)
 
     def login(self, settings):
         """`settings` are properties without the prefix sasl.oauthbearer."""
@@ -167,18 +168,20 @@ class Cases:
 
     def test_each_token_request_reads_the_assertion_file_again(self):
         path = self.write("assertion", "first.assertion.1\n")
-        self.endpoint.statuses = [503]
+        # A librdkafka handle has a second client for metadata calls, so the first two requests may be concurrent.
+        self.endpoint.statuses = [503, 503]
         self.endpoint.before_response = lambda: self.write("assertion", "second.assertion.2\n")
-        self.succeeds(self.login({"grant.type": JWT_BEARER, "assertion.file": path}))
-        self.assertEqual([self.request().form["assertion"] for _ in range(2)], ["first.assertion.1", "second.assertion.2"])
+        with self.running(self.login({"grant.type": JWT_BEARER, "assertion.file": path})):
+            first, _, third = (self.request().form["assertion"] for _ in range(3))
+        self.assertEqual((first, third), ("first.assertion.1", "second.assertion.2"))
 
     def test_a_token_is_renewed_with_the_current_key_and_a_new_id(self):
         self.write("rotated.key", (self.folder / "ec.key").read_text())
         self.endpoint.lifetime = 2
         self.endpoint.before_response = lambda: self.write("rotated.key", (self.folder / "next.key").read_text())
         with self.running(self.signing("rotated.key", {"assertion.algorithm": "ES256", "assertion.claim.jti.include": "true"})):
-            first, second = (self.verified(self.request().form["assertion"], key)[1] for key in ("ec.key", "next.key"))
-        self.assertNotEqual(first["jti"], second["jti"])
+            first, _, third = (self.request().form["assertion"] for _ in range(3))
+        self.assertNotEqual(self.verified(first, "ec.key")[1]["jti"], self.verified(third, "next.key")[1]["jti"])
 
     def test_a_rejected_assertion_is_reported_but_not_repeated(self):
         self.endpoint.statuses = [400] * 1000

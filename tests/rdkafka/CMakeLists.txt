@@ -61,7 +61,7 @@ add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)
 add_test(NAME rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/called_functions.py" $<TARGET_FILE:asio_kafka_rdkafka>
-    $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions>)
+    $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions> $<TARGET_FILE:rdkafka_telemetry>)
 add_test(NAME rdkafka/the_properties_page_matches_the_code
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/properties_test.py")
 set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
