@@ -269,6 +269,7 @@ records consumer::poll(std::chrono::milliseconds timeout) {
 records consumer::poll(std::chrono::milliseconds timeout, error& failure) {
   return facade_->poll(timeout, {}, failure);
 }
+// NOLINTBEGIN(performance-unnecessary-value-param): the public signatures take stop tokens by value
 records consumer::poll(std::chrono::milliseconds timeout, std::stop_token stop, error& failure) {
   return facade_->poll(timeout, stop, failure);
 }
@@ -394,6 +395,7 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
   }
   return out;
 }
+// NOLINTEND(performance-unnecessary-value-param)
 void consumer::run(const std::function<void(const record_view& record)>& handler, std::stop_token stop,
                    const std::function<void(const error& failure)>& on_error) {
   const auto alive = facade_->shared_from_this();
