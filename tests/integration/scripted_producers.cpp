@@ -50,4 +50,5 @@ int main() {
       std::cout << failure.what() << std::endl;
     }
   }
+  return 0;
 }
