@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <atomic>
 #include <cerrno>
 #include <climits>
 #include <csignal>
@@ -34,6 +35,12 @@ bool is_ignored(int number) {
   for (const int each : {SIGINT, SIGTERM, end_signal}) sigaddset(&set, each);
   if (!is_ignored(SIGHUP)) sigaddset(&set, SIGHUP);
   return set;
+}
+
+/// Makes `descriptor` standard output, and closes it. Async-signal-safe.
+void move_to_output(int descriptor) {
+  ::dup2(descriptor, STDOUT_FILENO);
+  ::close(descriptor);
 }
 
 std::chrono::nanoseconds time_until(std::chrono::steady_clock::time_point until) {
@@ -75,7 +82,27 @@ int wait_for_signal(signal_deadline until) {
   }
 }
 
+// On macOS, dup2 waits until no thread uses the descriptor that it replaces, and it does not interrupt a write to a
+// terminal or named pipe. So the writing thread replaces it, in the handler of the signal that has ended its write.
+std::atomic<int> next_output{-1};
+
+void replace_output(int descriptor) {
+  next_output = descriptor;
+}
+
+void on_call_signal(int /*number*/) {
+  const int before = errno;
+  if (const int descriptor = next_output.exchange(-1); descriptor >= 0) move_to_output(descriptor);
+  errno = before;
+}
+
 #else
+
+void replace_output(int descriptor) {
+  move_to_output(descriptor);
+}
+
+void on_call_signal(int /*number*/) {}
 
 void start_listening() {
   // Shells start background jobs with SIGINT ignored. If a user sends SIGINT to such a job, it must still end.
@@ -109,7 +136,7 @@ int wait_for_signal(signal_deadline until) {
 signal_listener::signal_listener() : writer_(::pthread_self()) {
   std::signal(SIGPIPE, SIG_IGN);
   struct ::sigaction ends_calls{};
-  ends_calls.sa_handler = [](int) {};  // without SA_RESTART
+  ends_calls.sa_handler = on_call_signal;  // without SA_RESTART
   ::sigaction(call_signal, &ends_calls, nullptr);
   start_listening();
 }
@@ -132,8 +159,7 @@ void signal_listener::close_output() {
   int broken[2];
   if (!open_pipe(broken)) return;
   ::close(broken[0]);
-  ::dup2(broken[1], STDOUT_FILENO);
-  ::close(broken[1]);
+  replace_output(broken[1]);
   ::pthread_kill(writer_, call_signal);
 }
 
