@@ -52,7 +52,7 @@ class Demo(unittest.TestCase):
     def test_alpine_is_told_the_missing_apk_packages(self):
         self.program("uname", "echo Linux")
         self.package_manager("apk", "info -e", ["zlib-dev"])
-        self.assert_advice("apk add g++ cmake samurai linux-headers boost-dev lz4-dev zstd-dev snappy-dev openssl-dev cli11-dev")
+        self.assert_advice("apk add g++ cmake samurai linux-headers boost-dev lz4-dev zstd-dev snappy-dev openssl-dev cli11")
 
     def test_freebsd_is_told_the_missing_packages(self):
         self.program("uname", "echo FreeBSD")
