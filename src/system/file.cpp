@@ -42,7 +42,13 @@ std::string to_text(const std::filesystem::path& path) {
 }
 
 owned_file open_for_reading(const std::string& path) {
-  return owned_file(::_wfsopen(to_path(path).c_str(), L"rbN", _SH_DENYNO));
+  const std::filesystem::path native = to_path(path);
+  // For the C runtime, an empty name is an invalid parameter, which may end the process.
+  if (*native.c_str() == L'\0') {
+    errno = ENOENT;
+    return nullptr;
+  }
+  return owned_file(::_wfsopen(native.c_str(), L"rbN", _SH_DENYNO));
 }
 
 file_version version_of_file(const std::string& path) {

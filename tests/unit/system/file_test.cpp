@@ -61,6 +61,13 @@ TEST_CASE("a file is read as bytes, and a missing file sets errno") {
   CHECK(reason == ENOENT);
 }
 
+TEST_CASE("an empty path is a missing file") {
+  const bool is_open = open_for_reading("") != nullptr;
+  const int reason = errno;
+  CHECK_FALSE(is_open);
+  CHECK(reason == ENOENT);
+}
+
 TEST_CASE("a path in UTF-8 keeps its characters") {
   const std::string name = "schl\xC3\xBCssel-\xE9\x8D\xB5.pem";
   CHECK(to_path(name) == fs::path(u8"schl\u00FCssel-\u9375.pem"));
