@@ -51,11 +51,11 @@ owned_handle start_with_streams(std::wstring line, HANDLE input, HANDLE output, 
   HANDLE inherited[3] = {input, output, errors};
   PROCESS_INFORMATION started{};
   // A new process group ignores Ctrl-C.
+  constexpr DWORD flags = CREATE_NEW_PROCESS_GROUP | CREATE_UNICODE_ENVIRONMENT | EXTENDED_STARTUPINFO_PRESENT;
   const bool is_started =
       ::UpdateProcThreadAttribute(startup.lpAttributeList, 0, PROC_THREAD_ATTRIBUTE_HANDLE_LIST, inherited,
                                   (errors ? 3 : 2) * sizeof(HANDLE), nullptr, nullptr) != 0 &&
-      ::CreateProcessW(nullptr, line.data(), nullptr, nullptr, TRUE,
-                       CREATE_NEW_PROCESS_GROUP | EXTENDED_STARTUPINFO_PRESENT, nullptr, nullptr, &startup.StartupInfo,
+      ::CreateProcessW(nullptr, line.data(), nullptr, nullptr, TRUE, flags, nullptr, nullptr, &startup.StartupInfo,
                        &started) != 0;
   const DWORD error = ::GetLastError();
   ::DeleteProcThreadAttributeList(startup.lpAttributeList);

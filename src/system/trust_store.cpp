@@ -30,8 +30,9 @@ owned_store open_store(const wchar_t* name) noexcept {
 }
 
 bool contains(const owned_store& store, const CERT_CONTEXT& certificate) noexcept {
+  constexpr DWORD encodings = X509_ASN_ENCODING | PKCS_7_ASN_ENCODING;
   const CERT_CONTEXT* const found =
-      ::CertFindCertificateInStore(store.get(), X509_ASN_ENCODING, 0, CERT_FIND_EXISTING, &certificate, nullptr);
+      ::CertFindCertificateInStore(store.get(), encodings, 0, CERT_FIND_EXISTING, &certificate, nullptr);
   if (found) ::CertFreeCertificateContext(found);
   return found != nullptr;
 }
