@@ -44,6 +44,7 @@ endif()
 if(NOT KAFKA_SMALL AND NOT MSVC)
   set(KAFKA_FAST_LEVEL -O2)  # what every record or request passes
   set(KAFKA_COLD_LEVEL -O1)  # what runs rarely, the embedded cluster and kafka-cli: it compiles more quickly than -Os
+  set(KAFKA_SMALL_LEVEL -Os)  # what runs rarely, but is linked into every program
 endif()
 
 set(KAFKA_SANITIZE "" CACHE STRING "Sanitizers for the whole build: 'address,undefined', 'thread' or 'fuzzer-no-link,...'")

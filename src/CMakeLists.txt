@@ -71,8 +71,9 @@ endfunction()
 
 set(kafka_floors system base protocol net group client)
 
-# The client has two parts: what every record or request passes is compiled for speed, the rest to be quick to build.
-foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold)
+# The client has three parts. What every record or request passes is compiled for speed. Settings, logins and telemetry are in
+# every program, so they are compiled for size. The rest is compiled to be quick to build.
+foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold asio_kafka_small)
   add_library(${part} OBJECT)
   kafka_library(${part} ${part})
   kafka_compile_together(${part})
@@ -80,8 +81,9 @@ foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold)
 endforeach()
 target_compile_options(asio_kafka_fast PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_FAST_LEVEL}>)
 target_compile_options(asio_kafka_cold PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_COLD_LEVEL}>)
+target_compile_options(asio_kafka_small PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_SMALL_LEVEL}>)
 # The fast objects come first, because the linker keeps the first copy of an inline function or template.
-set(kafka_client_objects $<TARGET_OBJECTS:asio_kafka_fast> $<TARGET_OBJECTS:asio_kafka_cold>)
+set(kafka_client_objects $<TARGET_OBJECTS:asio_kafka_fast> $<TARGET_OBJECTS:asio_kafka_cold> $<TARGET_OBJECTS:asio_kafka_small>)
 
 add_library(asio_kafka_client ${kafka_client_objects})
 add_library(asio_kafka::client ALIAS asio_kafka_client)

@@ -6,16 +6,18 @@ kafka_sources(asio_kafka_fast GROUP bytes
 # Alone, because the error category must exist once: with internal functions in its object, the shared library of the embedded
 # cluster would link a second copy.
 kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
-kafka_sources(asio_kafka_cold GROUP settings
-  address_map.cpp
+# kafka-cli may call these for every record.
+kafka_sources(asio_kafka_cold GROUP text
   base64.cpp
+  name_matcher.cpp
+  pattern_program.cpp
+  types.cpp)
+kafka_sources(asio_kafka_small GROUP settings
+  address_map.cpp
   iso_duration.cpp
   json_object.cpp
   log.cpp
   log_to_stderr.cpp
-  name_matcher.cpp
-  pattern_program.cpp
   redact.cpp
   secret.cpp
-  types.cpp
   url.cpp)

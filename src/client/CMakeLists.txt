@@ -76,8 +76,10 @@ kafka_sources(asio_kafka_fast GROUP facades
   facade/async_consumer.cpp
   facade/async_producer.cpp
   facade/consumer.cpp
+  facade/transactional_processor.cpp
   loops/consumer_loop.cpp
-  loops/consumer_workers.cpp)
+  loops/consumer_workers.cpp
+  loops/transactional_loop.cpp)
 kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
@@ -105,11 +107,11 @@ kafka_sources(asio_kafka_cold GROUP admin
   admin/topic_changes.cpp
   admin/topic_queries.cpp
   admin/transaction_operations.cpp)
-kafka_sources(asio_kafka_cold GROUP telemetry
+kafka_sources(asio_kafka_small GROUP telemetry
   cluster/telemetry_machine.cpp
   cluster/telemetry_meter.cpp
   core_telemetry.cpp)
-kafka_sources(asio_kafka_cold GROUP settings
+kafka_sources(asio_kafka_small GROUP settings
   config/bootstrap_servers.cpp
   config/config_table.cpp
   config/config_validate.cpp
@@ -130,7 +132,7 @@ kafka_sources(asio_kafka_cold GROUP settings
   config/spring_layout.cpp
   config/spring_values.cpp
   config/value_references.cpp)
-kafka_sources(asio_kafka_cold GROUP drivers
+kafka_sources(asio_kafka_small GROUP drivers
   diagnosis/diagnose.cpp
   diagnosis/diagnosis.cpp
   diagnosis/route_advice.cpp
@@ -138,8 +140,6 @@ kafka_sources(asio_kafka_cold GROUP drivers
   facade/admin.cpp
   facade/async_admin.cpp
   facade/password_salting.cpp
-  facade/transactional_processor.cpp
-  loops/transactional_loop.cpp
   runtime/aws_fetch.cpp
   runtime/canonical_names.cpp
   runtime/kerberos_login.cpp
@@ -178,4 +178,4 @@ kafka_sources(asio_kafka_cold GROUP share
   share/share_member.cpp
   share/share_session.cpp)
 
-target_compile_definitions(asio_kafka_cold PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")
+target_compile_definitions(asio_kafka_small PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

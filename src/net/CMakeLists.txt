@@ -5,7 +5,7 @@ kafka_sources(asio_kafka_fast GROUP client
   connection_pool.cpp
   inflight.cpp
   session.cpp)
-kafka_sources(asio_kafka_cold GROUP drivers
+kafka_sources(asio_kafka_small GROUP drivers
   connection_proxy.cpp
   dialer.cpp
   handshake.cpp
@@ -13,7 +13,7 @@ kafka_sources(asio_kafka_cold GROUP drivers
   route.cpp
   socks_exchange.cpp
   sasl/http_fetch.cpp)
-kafka_sources(asio_kafka_cold GROUP settings
+kafka_sources(asio_kafka_small GROUP settings
   sasl/dates.cpp
   sasl/gss_context.cpp
   sasl/http_answer.cpp
@@ -30,7 +30,7 @@ kafka_sources(asio_kafka_cold GROUP settings
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)
   kafka_sources(asio_kafka_fast GROUP client tls/tls_channel.cpp)
-  kafka_sources(asio_kafka_cold GROUP settings
+  kafka_sources(asio_kafka_small GROUP settings
     sasl/aws_answer.cpp
     sasl/aws_login.cpp
     sasl/aws_profile.cpp
@@ -53,7 +53,7 @@ if(KAFKA_HAVE_TLS)
     tls/tls_source.cpp
     tls/trusted_certificates.cpp)
 else()
-  kafka_sources(asio_kafka_cold GROUP settings
+  kafka_sources(asio_kafka_small GROUP settings
     sasl/aws_login_off.cpp
     sasl/jwt_signature_off.cpp
     sasl/sasl_scram_off.cpp

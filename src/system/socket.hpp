@@ -54,8 +54,8 @@ void close_socket(native_descriptor socket) noexcept;
 void prevent_inheritance(native_descriptor socket) noexcept;
 void prevent_sigpipe(native_descriptor socket) noexcept;
 
-/// Lets the socket bind a port that earlier connections still use, but not one on which another socket listens. Returns
-/// false if it fails.
+/// Lets the socket bind a port that earlier connections still use, but not an address on which another socket
+/// listens. Only on Linux does a listener on all addresses count as one. Returns false if it fails.
 [[nodiscard]] bool allow_rebinding(native_descriptor socket) noexcept;
 /// The result of a non-blocking connect, once the socket is writable: 0 or a value of the system category.
 [[nodiscard]] int connect_result(native_descriptor socket) noexcept;
