@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/tls/revocation_lists.hpp"
 
+#include <openssl/asn1.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
 #include <openssl/ssl.h>
@@ -29,6 +30,17 @@ bool add_revocation_list(X509_STORE& store, X509_CRL* list, bool& has_delta) {
   return list != nullptr;
 }
 
+/// Whether the bytes begin with a DER sequence that is longer than they are. Text cannot begin like that.
+bool is_truncated_der(std::string_view bytes) {
+  if (bytes.size() < 2 || bytes[0] != 0x30 || (static_cast<unsigned char>(bytes[1]) & 0xF8U) != 0x80) return false;
+  const auto* next = reinterpret_cast<const unsigned char*>(bytes.data());
+  long length = 0;
+  int tag = 0;
+  int tag_class = 0;
+  constexpr int failed = 0x80;
+  return (ASN1_get_object(&next, &length, &tag, &tag_class, static_cast<long>(bytes.size())) & failed) != 0;
+}
+
 /// Adds the number of lists in the file, which may be 0, to `count`.
 error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t& count) {
   // OpenSSL may use a delta list in place of the full one, and accept what only that one revokes.
@@ -39,9 +51,13 @@ error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t&
   ERR_clear_error();
   if (!is_pem(file.bytes.reveal())) {
     const owned_bio der = reading(file.bytes.reveal());
-    while (add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr), has_delta)) ++count;
+    std::string_view rest = file.bytes.reveal();
+    for (; add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr), has_delta); ++count)
+      rest.remove_prefix(rest.size() - BIO_ctrl_pending(der.get()));
+    // Skipping it could accept an intermediate CA that it revokes.
+    const bool is_truncated = is_truncated_der(rest);
     ERR_clear_error();
-    return check_delta();
+    return is_truncated ? unusable(file, "a revocation list cannot be read: the file is truncated") : check_delta();
   }
   const secret lines = with_line_feeds(file.bytes.reveal());
   const owned_bio pem = reading(lines.reveal());

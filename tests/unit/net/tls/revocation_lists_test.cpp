@@ -154,6 +154,8 @@ TEST_CASE_METHOD(revocation_fixture, "a file without a readable revocation list 
   CHECK_THAT(why_not(files.write("delta", list + list_of(authority(), {}, {.is_delta = true}))),
              Contains("delta revocation lists are not supported"));
   CHECK_THAT(why_not(files.write("cut", list + list.substr(0, 100))), Contains("a revocation list cannot be read"));
+  const std::string der = list_of(authority(), {&bad}, {.is_der = true});
+  CHECK_THAT(why_not(files.write("cut.der", der + der.substr(0, der.size() - 1))), Contains("the file is truncated"));
 }
 
 TEST_CASE_METHOD(revocation_fixture, "a new revocation list applies to new connections, and a broken one does not") {
