@@ -55,6 +55,12 @@ void token_source::answered(std::uint64_t number, const error& why, const bearer
                             milliseconds pause) {
   if (!is_asking_ || number != number_) return;
   is_asking_ = false;
+  if (why.concerns_file() && has_had_token_) {
+    // The file was usable before, so it is probably being replaced.
+    const error passing =
+        error_parts::with_fields({why.code(), {}, error_class::retriable}, error_parts::fields_of(why));
+    return fail(error_parts::lacking_token(passing), now, pause);
+  }
   if (why) return fail(error_parts::lacking_token(why), now, pause);
   if (token.value.empty())
     return fail({client_errc::invalid_argument, "the token provider returned an empty token"}, now);
@@ -70,6 +76,7 @@ void token_source::answered(std::uint64_t number, const error& why, const bearer
 
 void token_source::take(const bearer_token& token, instant now) {
   token_ = token;
+  has_had_token_ = true;
   failures_ = 0;
   last_failure_ = {};
   retry_at_ = {};

@@ -86,6 +86,7 @@ class token_source {
   std::uint64_t number_ = 0;  // of the last question
   steady_time answer_until_ = never;
   bool is_asking_ = false;
+  bool has_had_token_ = false;
   unsigned failures_ = 0;  // in a row
   error last_failure_;
   steady_time retry_at_{};

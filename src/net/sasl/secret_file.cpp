@@ -29,7 +29,7 @@ std::optional<secret> read_secret_file(const std::string& path) {
 error read_token_file(const std::string& path, std::chrono::system_clock::time_point now, bearer_token& out) {
   const std::string what = "the token file " + path;
   const auto token = read_secret_file(path);
-  if (!token) return {client_errc::authentication_failed, what + " cannot be read"};
+  if (!token) return error(client_errc::authentication_failed, what + " cannot be read").about_file();
   // A file that is just being written is empty, too.
   if (token->empty()) return {client_errc::authentication_failed, what + " is empty", error_class::retriable};
   if (error why = check_token(token->reveal())) return why.with_context(what);

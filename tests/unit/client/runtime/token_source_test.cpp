@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "net/sasl/secret_file.hpp"
 #include "support/catch.hpp"
 
 using namespace kafka;
@@ -259,4 +260,19 @@ TEST_CASE("a rejected refresh is retried only after a delay, and the old token s
   CHECK(all.questions.size() > before);
   all.want(2);
   CHECK(all.answers.back() == "2:old");
+}
+
+TEST_CASE("a file that cannot be read is retried only if there has been a token") {
+  bench all;
+  const bool has_worked = GENERATE(true, false);
+  if (has_worked) {
+    all.want(1);
+    all.answer({}, {.value = "first"});
+  }
+  all.want(2);
+  bearer_token unused;
+  all.answer(net::read_token_file("/nowhere/token", {}, unused));
+  REQUIRE(all.failures.size() == 1);
+  CHECK(all.failures[0].retriable() == has_worked);
+  CHECK(all.failures[0].cause().ends_with("/nowhere/token cannot be read"));
 }
