@@ -272,6 +272,7 @@ class file_settings {
     lacks_mechanism_ = logs_in_ && client::check_login_setting(said, "sasl.mechanism");
     const bool may_log_in = logs_in_ || !(sets(properties, protocol_key) || sets(winning, protocol_key));
     may_use_kerberos_ = said.mechanism.empty() ? may_log_in : logs_in_ && said.mechanism == "GSSAPI";
+    names_kerberos_ = may_log_in && said.mechanism == "GSSAPI";
   }
 
   [[nodiscard]] error take(const property& each) {
@@ -281,7 +282,7 @@ class file_settings {
       if (loses(each.key)) return {};
       error failure = take_known(each);
       if (each.key == dns_lookup_key) return tolerate(config_, failure);
-      if (each.key.starts_with(kerberos) && !may_use_kerberos_) return {};
+      if (each.key.starts_with(kerberos) && !may_use_kerberos_) return tolerate_kerberos(failure);
       return failure || !logs_in_ ? failure
                                   : client::check_login_setting(config_.connection.security, key_of(each.key));
     }
@@ -291,10 +292,10 @@ class file_settings {
       return {};
     }
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
-      const bool is_of_mechanism = each.key.starts_with(kerberos)
-                                       ? !may_use_kerberos_
-                                       : lacks_mechanism_ && each.key.ends_with(".callback.handler.class");
-      return known->refusal.empty() || is_of_mechanism ? error() : set_from(each, config_);
+      if (known->refusal.empty()) return {};
+      if (each.key.starts_with(kerberos) && !may_use_kerberos_)
+        return tolerate_kerberos({client_errc::invalid_config, each.key + ": " + std::string(known->refusal)});
+      return lacks_mechanism_ && each.key.ends_with(".callback.handler.class") ? error() : set_from(each, config_);
     }
     // A word alone may be the rest of a password, and = the padding of one in base64.
     const bool has_value = each.value.find_first_not_of('=') != std::string::npos;
@@ -308,6 +309,8 @@ class file_settings {
   }
 
  private:
+  error tolerate_kerberos(const error& failure) const { return names_kerberos_ ? tolerate(config_, failure) : error(); }
+
   /// Sets the property in `config`, which may be a copy. An error does not repeat what was read through a reference.
   error set_from(const property& each, Config& config) const {
     std::string value;
@@ -368,6 +371,8 @@ class file_settings {
   /// Whether the file selects GSSAPI, or may log in and names no mechanism. Otherwise Kerberos settings cause no
   /// errors.
   bool may_use_kerberos_ = false;
+  /// Whether GSSAPI is used once the application sets the protocol. Then those settings cause at least a warning.
+  bool names_kerberos_ = false;
   const std::vector<property>& winning_;
   /// For each key, the property that was used last, under any of its names.
   std::map<std::string, const property*> said_;

@@ -33,8 +33,12 @@ void add_warning(std::string& warning, std::string_view text) {
   warning += text;
 }
 
+bool has_assertion_key(const security_config& config) noexcept {
+  return !config.assertion_key_location.empty() || !config.assertion_key_pem.empty();
+}
+
 error read_assertion_settings(const security_config& config, assertion_settings& out, std::string& warning) {
-  const bool has_key = !config.assertion_key_location.empty() || !config.assertion_key_pem.empty();
+  const bool has_key = has_assertion_key(config);
   // An error about the file would repeat the assertion. Every JWT begins with the base64 of `{"`.
   if (config.assertion_file.starts_with("eyJ") && std::ranges::count(config.assertion_file, '.') == 2 &&
       config.assertion_file.find('/') == std::string::npos) {
@@ -84,15 +88,19 @@ oidc_method method_for(const security_config& config, const oidc_client& who) {
   if (config.grant_type == oauth_grant::jwt_bearer) return oidc_method::jwt_bearer;
   // Java's clients prefer an assertion to the secret if its file or its issuer is set.
   if (!config.assertion_file.empty() || !config.assertion_issuer.empty()) return oidc_method::client_assertion;
-  const bool has_key = !config.assertion_key_location.empty() || !config.assertion_key_pem.empty();
-  return has_key && who.client_secret.empty() ? oidc_method::client_assertion : oidc_method::client_secret;
+  return has_assertion_key(config) && who.client_secret.empty() ? oidc_method::client_assertion
+                                                                : oidc_method::client_secret;
 }
 
 }  // namespace
 
 error complete_metadata_url(const security_config& config, std::string& address) {
-  if (config.metadata_authentication != metadata_authentication::azure_imds) return {};
   const std::string query(query_in(config.metadata_authentication_config));
+  if (config.metadata_authentication != metadata_authentication::azure_imds) {
+    if (query.empty() || !address.empty()) return {};
+    return {client_errc::invalid_config,
+            "sasl.oauthbearer.config: a query needs sasl.oauthbearer.metadata.authentication.type=azure_imds"};
+  }
   if (address.empty() && query.empty()) {
     return {client_errc::invalid_config,
             "sasl.oauthbearer.config: azure_imds needs the parameters of the token request, such as "
@@ -116,6 +124,15 @@ error complete_metadata_url(const security_config& config, std::string& address)
 
 error choose_oidc_method(const security_config& config, oidc_client& who, std::string& warning) {
   who.method = method_for(config, who);
+  if (who.method != oidc_method::azure_imds && !config.metadata_authentication_config.empty()) {
+    add_warning(warning,
+                "sasl.oauthbearer.config is ignored without sasl.oauthbearer.metadata.authentication.type=azure_imds");
+  }
+  if (who.method == oidc_method::client_secret && has_assertion_key(config)) {
+    add_warning(warning,
+                "the private key for assertions is ignored: remove the client secret, or set "
+                "sasl.oauthbearer.assertion.claim.iss");
+  }
   // The metadata service has no TLS, and its requests do not leave the host.
   if (!who.url.is_secure && !who.url.is_loopback() && who.method != oidc_method::azure_imds) {
     add_warning(

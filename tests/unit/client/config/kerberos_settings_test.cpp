@@ -105,3 +105,15 @@ TEST_CASE("an invalid client.dns.lookup causes one warning and no error") {
   REQUIRE(warnings.size() == 1);
   CHECK_THAT(warnings[0], Contains("client.dns.lookup"));
 }
+
+TEST_CASE("an invalid Kerberos setting in a file for GSSAPI without a protocol causes a warning") {
+  std::vector<std::string> warnings;
+  admin_config config;
+  config.log = [&](log_level, std::string_view line) { warnings.emplace_back(line); };
+  const std::string key = GENERATE("sasl.kerberos.keytab", "sasl.kerberos.keytap");
+  const scratch_file file("sasl.mechanism=GSSAPI\nsasl.kerberos.kinit.cmd=true\n" + key +
+                          "=${env:ASIO_KAFKA_NO_SUCH_VARIABLE}\n");
+  CHECK_FALSE(load_properties(file.path(), config));
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0], Contains(key));
+}

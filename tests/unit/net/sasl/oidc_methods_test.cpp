@@ -186,6 +186,15 @@ TEST_CASE("a request for a managed identity has the default URL, the query and t
   CHECK(client_from(azure + "token.endpoint.url=http://localhost/t?a=1").url.target == "/t?a=1");
 }
 
+TEST_CASE("settings that the chosen token request does not use are reported") {
+  const std::string with_secret = provider + "client.id=a\nclient.secret=b\n";
+  CHECK(settings_from(with_secret).warning.empty());
+  CHECK_THAT(settings_from(with_secret + "config=query=a=b").warning, Contains("sasl.oauthbearer.config is ignored"));
+  CHECK_THAT(settings_from(with_secret + "assertion.private.key.file=k").warning,
+             Contains("private key for assertions is ignored"));
+  CHECK_THAT(complaint_about("config=query=a=b"), Contains("metadata.authentication.type=azure_imds"));
+}
+
 TEST_CASE("azure_imds without a usable query or URL is rejected") {
   CHECK_THAT(complaint_about(azure), Contains("sasl.oauthbearer.config: azure_imds needs the parameters"));
   CHECK_THAT(complaint_about(azure + "config=params=resource=a"), Contains("azure_imds needs the parameters"));
