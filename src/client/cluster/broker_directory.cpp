@@ -318,7 +318,9 @@ void broker_directory::on_refusal(broker& entry, refusal refused, const error& w
     if (is_ready) return;  // a broker accepts this client, so its settings are not at fault
     others = others || (!one.refused_for && !one.outdated && (id < 0 || one.in_metadata));
   }
-  if (refused == refusal::login || !others) gate_.refused(why, now);
+  // The KDC has no principal for a removed broker that is still in bootstrap.servers, but it has for the others.
+  const bool is_for_all = refused == refusal::login && error_parts::remedy_of(why) != remedy::host_name;
+  if (is_for_all || !others) gate_.refused(why, now);
 }
 
 void broker_directory::expect_answer(link& from, steady_time deadline, steady_time now) {

@@ -21,6 +21,8 @@ bool is_up_to_user(const error& why) noexcept {
 
 std::chrono::milliseconds report_delay_for(outage::subject about, const error& why) noexcept {
   if (about == outage::subject::stalled) return {};
+  // One broker has no Kerberos principal, and the next bootstrap server is being tried.
+  if (error_parts::lacks_token(why) && error_parts::remedy_of(why) == remedy::host_name) return passing;
   if (is_up_to_user(why)) return {};
   const bool changes_hands = why == broker_errc::leader_not_available || why == broker_errc::not_coordinator ||
                              why == broker_errc::coordinator_not_available ||

@@ -34,6 +34,16 @@ error check_keytab(const std::string& path) {
                         "export the keytab again, and copy it as a binary file");
 }
 
+/// For credentials that another program is probably about to replace. A retry does not count as a failure at the KDC.
+error as_retriable(const error& why) {
+  return error_parts::with_fields({why.code(), {}, error_class::retriable}, error_parts::fields_of(why));
+}
+
+bool lacks_ticket(kerberos_code code) noexcept {
+  using enum kerberos_code;
+  return code == ticket_expired || code == ticket_not_found || code == cache_not_found;
+}
+
 const char* kerberos_advice(kerberos_code code, bool has_keytab) noexcept {
   switch (code) {
     case kerberos_code::client_unknown:
@@ -52,9 +62,12 @@ const char* kerberos_advice(kerberos_code code, bool has_keytab) noexcept {
       return has_keytab ? "export the keytab again, because the principal's key has probably changed"
                         : "run kinit again";
     case kerberos_code::clock_skew:
+    case kerberos_code::clock_skew_in_reply:
     case kerberos_code::ticket_not_yet_valid:
       return "synchronize this machine's clock with that of the KDC";
     case kerberos_code::ticket_expired:
+      return has_keytab ? "synchronize this machine's clock with that of the KDC"
+                        : "run kinit, or set sasl.kerberos.keytab";
     case kerberos_code::ticket_not_found:
     case kerberos_code::cache_not_found:
       return has_keytab ? "" : "run kinit, or set sasl.kerberos.keytab";
@@ -136,12 +149,15 @@ error kerberos_tickets::start_login(const std::string& host, time_point now, net
 
 error kerberos_tickets::from_cache(const std::string& host, broker& known, net::gssapi_start& out) {
   out.context = std::make_unique<net::gss_context>(library_);
-  if (const net::gss_failure failure = out.context->acquire(settings_.principal, settings_.cache, {})) {
-    return explain(failure, settings_.cache.empty() ? "default ticket cache" : "ticket cache " + settings_.cache,
-                   false);
+  std::string subject = settings_.cache.empty() ? "default ticket cache" : "ticket cache " + settings_.cache;
+  net::gss_failure failure = out.context->acquire(settings_.principal, settings_.cache, {});
+  if (!failure) {
+    failure = initiate(host, known, out);
+    subject = "service " + out.server;
   }
-  const net::gss_failure failure = initiate(host, known, out);
-  return explain(failure, "service " + out.server, false);
+  if (!failure) has_used_cache_ = true;
+  const error why = explain(failure, subject, false);
+  return has_used_cache_ && lacks_ticket(failure.code) ? as_retriable(why) : why;
 }
 
 error kerberos_tickets::from_keytab(const std::string& host, broker& known, time_point now, net::gssapi_start& out) {
@@ -178,7 +194,10 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
     if (previous && now < previous->usable_until && !start_with(previous)) return {};
   }
   if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
-  return explain(failure, "service " + out.server, true);
+  const error why = explain(failure, "service " + out.server, true);
+  // With clock skew, a ticket expires earlier than its lifetime says. The next attempt replaces it.
+  const bool is_outdated = failure.code == kerberos_code::ticket_expired && now >= cache->obtained + rejected_cache_age;
+  return is_outdated ? as_retriable(why) : why;
 }
 
 /// Java uses the name of a literal address, but MIT's library does so only if `rdns` is enabled. The address goes
@@ -206,7 +225,10 @@ std::shared_ptr<kerberos_tickets::memory_cache> kerberos_tickets::usable_cache(t
 }
 
 error kerberos_tickets::fetch(time_point now, std::shared_ptr<memory_cache>& out) {
-  if (error failure = check_keytab(settings_.keytab)) return failure;
+  if (const error failure = check_keytab(settings_.keytab)) {
+    const std::lock_guard lock(mutex_);
+    return cache_ ? as_retriable(failure) : failure;
+  }
   auto cache = std::make_shared<memory_cache>(library_);
   net::gss_context context(library_);
   if (net::gss_failure failure = context.acquire(settings_.principal, cache->name, "FILE:" + settings_.keytab)) {
@@ -248,10 +270,14 @@ error kerberos_tickets::refresh(time_point now) {
 
 error kerberos_tickets::explain(const net::gss_failure& failure, const std::string& subject, bool has_keytab) const {
   if (!failure) return {};
-  return missing_ticket(
+  const error why = missing_ticket(
       failure.is_temporary() ? client_errc::connect_failed : client_errc::authentication_failed,
       (settings_.principal.empty() ? "" : "principal " + settings_.principal + ", ") + subject + ": " + failure.text,
       kerberos_advice(failure.code, has_keytab));
+  if (failure.code != kerberos_code::server_unknown) return why;
+  error_fields fields = error_parts::fields_of(why);
+  fields.remedy = remedy::host_name;  // other brokers may have a principal
+  return error_parts::with_fields(why, std::move(fields));
 }
 
 }  // namespace kafka::client

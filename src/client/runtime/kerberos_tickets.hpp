@@ -34,7 +34,8 @@ class kerberos_tickets {
 
   kerberos_tickets(const system::gss::library& library, kerberos_settings settings, reverse_lookup name_of);
 
-  /// Prepares a login to the broker on `host`. Errors: connect_failed if a retry may help, else authentication_failed.
+  /// Prepares a login to the broker on `host`. Errors: connect_failed if the KDC may respond later, else
+  /// authentication_failed. That is retriable if a ticket cache or keytab that has worked before is missing or expired.
   [[nodiscard]] error start_login(const std::string& host, time_point now, net::gssapi_start& out);
   /// Obtains a new ticket with the keytab if half of the current one's lifetime has passed. Otherwise, or if another
   /// thread is doing so, it returns at once.
@@ -70,6 +71,7 @@ class kerberos_tickets {
   const kerberos_settings settings_;
   const reverse_lookup name_of_;
   turn fetches_;
+  std::atomic<bool> has_used_cache_{false};
   std::mutex mutex_;  // guards what follows, and is never held during a call that blocks
   std::shared_ptr<memory_cache> cache_;
   time_point refresh_at_;

@@ -30,6 +30,7 @@ enum class kerberos_code : std::uint8_t {
   replay = 34,
   clock_skew = 37,
   ticket_not_found = 141,
+  clock_skew_in_reply = 148,
   realm_unknown = 154,
   kdc_unreachable = 156,
   cache_not_found = 195,

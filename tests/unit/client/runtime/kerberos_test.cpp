@@ -3,6 +3,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
+#include <fstream>
 #include <future>
 #include <map>
 #include <string>
@@ -178,6 +179,37 @@ TEST_CASE_METHOD(keytab_client, "valid tickets stay in use if they cannot be rep
   CHECK(attempt(90s).retriable());
 }
 
+TEST_CASE_METHOD(keytab_client, "a ticket that expires early is replaced without failing calls") {
+  REQUIRE_FALSE(attempt());
+  gss.on_target = [&](const std::string&) { return gss.keytab_logins == 1 ? kerberos_code::ticket_expired : success; };
+  CHECK(attempt(40s).retriable());
+  CHECK_FALSE(attempt(40s));
+  gss.on_target = failing(kerberos_code::ticket_expired);
+  const error failure = attempt(41s);
+  CHECK((failure && !failure.retriable()));
+}
+
+TEST_CASE_METHOD(keytab_client, "an unusable keytab is retriable only if it has worked before") {
+  const bool has_worked = GENERATE(true, false);
+  if (has_worked) REQUIRE_FALSE(attempt());
+  std::ofstream(keytab.path(), std::ios::trunc).close();
+  const error failure = attempt(200s);
+  CHECK(failure == client_errc::authentication_failed);
+  CHECK(failure.retriable() == has_worked);
+}
+
+TEST_CASE("a ticket cache without a valid ticket is retriable only if it has worked before") {
+  test::fake_gss gss;
+  client::kerberos_tickets tickets(gss.library, {}, name_of);
+  net::gssapi_start start;
+  const bool has_worked = GENERATE(true, false);
+  if (has_worked) REQUIRE_FALSE(tickets.start_login("one.example", start_time, start));
+  gss.on_cache = failing(GENERATE(kerberos_code::ticket_expired, kerberos_code::cache_not_found));
+  const error failure = tickets.start_login("one.example", start_time, start);
+  CHECK_THAT(failure.cause(), Contains("run kinit"));
+  CHECK(failure.retriable() == has_worked);
+}
+
 TEST_CASE_METHOD(keytab_client, "the name of a literal address is used if the KDC has no principal with the address") {
   std::vector<std::string> asked;
   gss.on_target = [&](const std::string& name) {
@@ -198,6 +230,8 @@ TEST_CASE_METHOD(keytab_client, "each Kerberos error has advice, and only tempor
       {kerberos_code::no_permitted_ticket, false, "permitted_enctypes"},
       {kerberos_code::preauthentication_failed, false, "export the keytab"},
       {kerberos_code::clock_skew, false, "clock"},
+      {kerberos_code::clock_skew_in_reply, false, "clock"},
+      {kerberos_code::ticket_expired, false, "clock"},
       {kerberos_code::realm_unknown, false, "KRB5_CONFIG"},
       {kerberos_code::kdc_unreachable, true, "port 88"},
       {kerberos_code::replay, true, "KRB5_TRACE"},
