@@ -293,6 +293,11 @@ class Logins(Cases, unittest.TestCase):
             }) | {"sasl.jaas.config": "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;"})
             self.assertEqual(self.verified(self.request().form["assertion"], "rsa.key")[1]["sub"], "java")
 
+    def test_doctor_warns_of_an_ignored_setting(self):
+        code, text = self.run_cli(self.signing("rsa.key", {"config": "query=a=b"}), "doctor")
+        self.assertEqual(code, 0, text)
+        self.assertIn("WARNING: sasl.oauthbearer.config is ignored", text)
+
     def test_doctor_names_the_settings_of_a_rejected_assertion_or_identity(self):
         self.endpoint.statuses = [400] * 1000
         self.assertIn("check the sasl.oauthbearer.assertion settings", self.run_cli(self.signing("rsa.key"), "doctor")[1])

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <future>
 #include <memory>
 #include <set>
 #include <string>
@@ -257,6 +258,21 @@ TEST_CASE_METHOD(hidden_cluster, "a diagnosis suggests a map that leads to each 
 
   connection.address_map = suggestion().substr(suggestion().rfind(' ') + 1);
   CHECK(examine(both));
+}
+
+TEST_CASE_METHOD(hidden_cluster, "a suggested map includes the brokers that the diagnosis had no time to check") {
+  const dead_port dead[2];
+  for (const std::int32_t node : {1, 2}) cluster.set_advertised_address(node, "127.0.0.1", dead[node - 1].port);
+  const admin_config config{.bootstrap_servers = local(cluster.port(1)), .connection = connection, .api_timeout = 2s};
+  std::promise<void> never_set;
+  const std::future<void> nothing = never_set.get_future();
+  CHECK_FALSE(diagnose(config, {}, [&](const finding& found) {
+    findings.push_back(found);
+    // Uses up the time, as an address does whose packets are dropped.
+    if (found.verdict == verdict::failed) (void)nothing.wait_for(config.api_timeout);
+  }));
+  CHECK(finding_of(diagnosis_step::tcp, verdict::skipped).subject == dead[1].address);
+  CHECK_THAT(suggestion(), Contains(" to " + dead[0].address + "=") && Contains("," + dead[1].address + "=HOST:PORT "));
 }
 
 TEST_CASE_METHOD(hidden_cluster, "a diagnosis suggests no map if one broker is down and the others are reachable") {

@@ -61,10 +61,10 @@ class stopwatch {
   steady_time last_ = std::chrono::steady_clock::now();
 };
 
-std::string describe_login(const security_config& security) {
+login_settings checked_login_settings(const security_config& security) {
   login_settings settings;
   if (const error bad = read_login_settings(security, settings)) throw bad;
-  return settings.mechanism + (settings.username.empty() ? "" : " as " + settings.username);
+  return settings;
 }
 
 class diagnosis {
@@ -74,7 +74,7 @@ class diagnosis {
         used_(config.connection),
         options_(options),
         report_(report),
-        login_(describe_login(used_.security)),
+        login_(checked_login_settings(used_.security)),
         loop_(options.stop, after(config.api_timeout)),
         supply_(make_connection_supply({config.connection, config.client_id, config.log}, loop_.executor())),
         connecting_(supply_.options),
@@ -87,6 +87,13 @@ class diagnosis {
   }
 
   bool run() {
+    if (!login_.warning.empty()) {
+      report_({.step = step::login,
+               .subject = address_of(bootstrap_.front()),
+               .verdict = verdict::warning,
+               .text = login_.warning,
+               .mend = "correct the sasl.oauthbearer settings"});
+    }
     if (used_.canonical_bootstrap_servers && used_.socks5_proxy.empty()) use_canonical_names();
     bool works = false;
     for (const node& server : bootstrap_) works = examine(server) || works;
@@ -209,14 +216,17 @@ class diagnosis {
     for (const node& broker : brokers_) {
       const net::route route = route_to(broker);
       const std::string address = address_of(broker);
-      has_usable_address = has_usable_address || (!route.is_mapped && worked_[address]);
-      if (std::find(unreachable_.begin(), unreachable_.end(), address) == unreachable_.end()) continue;
-      identify_entry_points();
-      unreachable.push_back({route.advertised});
+      const auto known = worked_.find(address);
+      const bool is_checked = known != worked_.end();
+      if (route.is_mapped) continue;
+      has_usable_address = has_usable_address || (is_checked && known->second);
+      if (is_checked && std::find(unreachable_.begin(), unreachable_.end(), address) == unreachable_.end()) continue;
+      if (is_checked) identify_entry_points();
+      unreachable.push_back({.advertised = route.advertised, .is_checked = is_checked});
       for (const entry_point& each : entry_points_) {
         if (each.broker_id != broker.id) continue;
         unreachable.back().responded_at = route_to(each.server).target;
-        has_responded_elsewhere = true;
+        has_responded_elsewhere = has_responded_elsewhere || is_checked;
         break;
       }
     }
@@ -234,7 +244,7 @@ class diagnosis {
       contact made;
       made.number = number;
       made.visit.server = server;
-      made.visit.login = login_;
+      made.visit.login = login_.mechanism + (login_.username.empty() ? "" : " as " + login_.username);
       made.connection = connect(made.visit);
       if (made.is_connected()) ask_metadata(made);
       const error why = made.visit.failed ? made.visit.failure : made.failure;
@@ -297,7 +307,9 @@ class diagnosis {
     } else if (options->login) {
       visit.done[step::login] += prepared;
     }
-    if (visit.failed == step::login) login_failed_at_ = address_of(visit.server);
+    // A broker without a Kerberos principal says nothing about the others, and locks no account.
+    const bool lacks_principal = login_.kerberos && error_parts::remedy_of(visit.failure) == remedy::host_name;
+    if (visit.failed == step::login && !lacks_principal) login_failed_at_ = address_of(visit.server);
     return made;
   }
 
@@ -495,7 +507,7 @@ class diagnosis {
   connection_config used_;
   const diagnosis_options& options_;
   const std::function<void(const finding&)>& report_;
-  std::string login_;
+  login_settings login_;
   waiting_loop loop_;
   connection_supply supply_;
   const net::connection_options& connecting_;

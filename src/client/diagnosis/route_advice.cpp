@@ -49,12 +49,13 @@ std::optional<finding> suggest_address_map(const std::string& subject, std::stri
     map.append(each.advertised.text()).append("=").append(each.responded_at ? each.responded_at->text() : "HOST:PORT");
     has_placeholder = has_placeholder || !each.responded_at;
   }
-  if (map.size() == configured_size) return std::nullopt;
+  const auto checked = std::ranges::count(brokers, true, &unreachable_broker::is_checked);
+  if (map.size() == configured_size || checked == 0) return std::nullopt;
   finding out{.step = diagnosis_step::metadata, .subject = subject, .verdict = verdict::warning};
-  out.text =
-      "this bootstrap server is reachable, but " +
-      (brokers.size() == 1 ? "1 advertised address is" : std::to_string(brokers.size()) + " advertised addresses are") +
-      " not";
+  out.text = "this bootstrap server is reachable, but " +
+             (checked == 1 ? "1 advertised address is" : std::to_string(checked) + " advertised addresses are") +
+             " not";
+  if (checked != std::ssize(brokers)) out.text += "; the map includes those that were not checked";
   out.mend = "set broker.address.map (--address-map in kafka-cli) to " + map;
   if (has_placeholder) {
     out.mend += " with a published or forwarded port of that broker for each HOST:PORT, or set socks5.proxy (--socks5)";

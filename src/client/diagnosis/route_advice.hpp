@@ -23,10 +23,12 @@ struct unreachable_broker {
   host_port advertised = {};
   /// Where the same broker responded as a bootstrap server, if it did.
   std::optional<host_port> responded_at = {};
+  /// False if the time ran out first, as it does when a firewall drops the packets for the other brokers.
+  bool is_checked = true;
 };
 
 /// Suggests a value for broker.address.map: `configured`, and an entry for each of these brokers. `subject` is a
-/// bootstrap server that works. Returns nothing if no entry can be written.
+/// bootstrap server that works. Returns nothing if no entry can be written, or if no broker was checked.
 [[nodiscard]] std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,
                                                          const std::vector<unreachable_broker>& brokers);
 
