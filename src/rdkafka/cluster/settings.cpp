@@ -12,6 +12,7 @@
 #include "client/config/config_table.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "system/file.hpp"
 
 namespace kafka::rdkafka {
 
@@ -34,6 +35,18 @@ std::int32_t count_of(const property_texts& texts, std::string_view name) {
   return static_cast<std::int32_t>(texts.number(name));
 }
 
+/// librdkafka passes the keytab and the principal only to kinit, which it does not run with a relogin time of 0.
+bool uses_keytab(const property_texts& texts) {
+  return texts.get("security.protocol").starts_with("sasl") && texts.get("sasl.mechanisms") == "GSSAPI" &&
+         !texts.get("sasl.kerberos.keytab").empty() && texts.number("sasl.kerberos.min.time.before.relogin") != 0;
+}
+
+bool lacks_keytab_file(const property_texts& texts) {
+  std::string path = texts.get("sasl.kerberos.keytab");
+  if (path.starts_with("FILE:") || path.starts_with("file:")) path.erase(0, path.find(':') + 1);
+  return uses_keytab(texts) && !kafka::system::open_for_reading(path);
+}
+
 /// TLS is not among these settings: the client's connector adds it to each connection.
 template <class Config>
 void set_login(rd_kafka_t& client, Config& config) {
@@ -48,9 +61,11 @@ void set_login(rd_kafka_t& client, Config& config) {
   security.protocol = security_protocol::sasl_plaintext;
   security.mechanism = texts.get("sasl.mechanisms");
   if (security.mechanism == "GSSAPI") {
-    // librdkafka passes the keytab and the principal only to kinit, which it does not run with a relogin time of 0.
-    if (!texts.get("sasl.kerberos.keytab").empty() && texts.number("sasl.kerberos.min.time.before.relogin") != 0)
-      take({"sasl.kerberos.keytab", "sasl.kerberos.principal"});
+    if (uses_keytab(texts)) take({"sasl.kerberos.keytab", "sasl.kerberos.principal"});
+    // librdkafka uses the ticket cache even if kinit fails. The keytab remains the second choice, as it may appear
+    // later.
+    if (lacks_keytab_file(texts))
+      security.jaas_config = secret("com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
     return take({"sasl.kerberos.service.name"});
   }
   if (security.mechanism != "OAUTHBEARER") return take({"sasl.username", "sasl.password"});
@@ -161,6 +176,11 @@ void check_client(rd_kafka_t& client, bool shares) {
     client.log(
         severity::warning, "CONFWARN",
         "`sasl.kerberos.kinit.cmd` is not run: set `sasl.kerberos.keytab`, or run kinit outside the application");
+  }
+  if (lacks_keytab_file(texts)) {
+    client.log(severity::warning, "CONFWARN",
+               "`sasl.kerberos.keytab` cannot be read, so the ticket cache is tried first: " +
+                   texts.get("sasl.kerberos.keytab"));
   }
   if (shares) return;
   check_assignors(texts);
