@@ -14,6 +14,7 @@ import subprocess
 import threading
 import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
 from kdc import REALM, Kdc, free_port
@@ -85,12 +86,16 @@ class KerberosTest(ClusterTest):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=localhost",
                         "-addext", "subjectAltName=DNS:localhost", "-keyout", key, "-out", cls.certificate], capture_output=True, check=True)
         key.write_bytes(key.read_bytes() + cls.certificate.read_bytes())
-        cls.port, cls.tls_port = free_port(), free_port()
+        cls.port, cls.tls_port, cls.second_port = free_port(), free_port(), free_port()
         jaas = f'{MODULE} useKeyTab=true storeKey=true keyTab="{broker_keytab}" principal="kafka/localhost@{REALM}";'
+        second_jaas = f'{MODULE} useKeyTab=true storeKey=true keyTab="{cls.kdc.add("kafka/second.test")}" principal="kafka/second.test@{REALM}";'
         settings = (
             "listeners=PLAINTEXT://127.0.0.1:{port},CONTROLLER://127.0.0.1:{controller_port},"
-            f"SASL_PLAINTEXT://127.0.0.1:{cls.port},SASL_SSL://127.0.0.1:{cls.tls_port}",
-            f"advertised.listeners=PLAINTEXT://127.0.0.1:{{port}},SASL_PLAINTEXT://localhost:{cls.port},SASL_SSL://localhost:{cls.tls_port}",
+            f"SASL_PLAINTEXT://127.0.0.1:{cls.port},SASL_SSL://127.0.0.1:{cls.tls_port},SECOND://127.0.0.1:{cls.second_port}",
+            f"advertised.listeners=PLAINTEXT://127.0.0.1:{{port}},SASL_PLAINTEXT://localhost:{cls.port},SASL_SSL://localhost:{cls.tls_port},"
+            f"SECOND://second.test:{cls.second_port}", f"listener.name.second.gssapi.sasl.jaas.config={second_jaas}",
+            "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,SASL_SSL:SASL_SSL,"
+            "SECOND:SASL_PLAINTEXT",
             "sasl.enabled.mechanisms=GSSAPI", "sasl.kerberos.service.name=kafka", "num.network.threads=1",
             f"listener.name.sasl_plaintext.gssapi.sasl.jaas.config={jaas}", f"listener.name.sasl_ssl.gssapi.sasl.jaas.config={jaas}",
             "listener.name.sasl_plaintext.sasl.enabled.mechanisms=GSSAPI,PLAIN",
@@ -207,6 +212,31 @@ class Kerberos(KerberosTest):
         code, text = self.run_program(self.cli, "-F", file, "doctor")
         self.assertEqual(code, 0, text)
 
+    def test_an_alias_for_two_brokers_uses_the_principal_of_each(self):
+        hosts = self.new_file("127.0.0.1 localhost\n127.0.0.2 second.test\n127.0.0.1 alias.test\n127.0.0.2 alias.test\n")
+        with_hosts = ("unshare", "--map-root-user", "--mount", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec "$@"', hosts)
+        if self.run_program(*with_hosts, "true")[0] != 0:
+            self.skipTest("mount namespaces are not available")
+        alias = (f"bootstrap.servers=alias.test:{self.port}", f"broker.address.map=second.test=127.0.0.1:{self.second_port}")
+        code, text = self.run_program(*with_hosts, self.cli, "-F", self.with_keytab(self.alice, *alias), "doctor", RESOLV_MULTI="on")
+        self.assertNotEqual(code, 0, text)
+        self.assertIn("for a DNS alias, set client.dns.lookup", text)
+        file = self.with_keytab(self.alice, *alias, "client.dns.lookup=resolve_canonical_bootstrap_servers_only")
+        code, text = self.run_program(*with_hosts, self.cli, "-F", file, "doctor", RESOLV_MULTI="on")
+        self.assertEqual(code, 0, text)
+        for host in ("localhost", "second.test"):
+            self.assertRegex(text, rf"{host}:{self.port} +login .* GSSAPI")
+
+    def test_bootstrap_servers_without_a_principal_are_skipped(self):
+        removed = "".join(f"removed{number}.test:{self.port}," for number in range(5))
+        self.assert_works(self.with_keytab(self.alice, f"bootstrap.servers={removed}localhost:{self.port}"))
+        mapped = self.with_keytab(self.alice, f"bootstrap.servers=removed.test:{self.port},localhost:{self.port}",
+                                  "broker.address.map=removed.test=127.0.0.1")
+        self.assertRegex(self.run_program(self.cli, "-F", mapped, "doctor")[1], rf"localhost:{self.port} +metadata")
+        code, text = self.run_program(self.cli, "-F", self.with_keytab(self.alice, f"bootstrap.servers={removed[:-1]}"), "topics", "list")
+        self.assertNotEqual(code, 0, text)
+        self.assertIn("topics list: authentication_failed", text)
+
     def test_two_producers_in_one_process_keep_their_own_principals(self):
         producers = Producers(self)
         for user, keytab in (("alice", self.alice), ("bob", self.bob)):
@@ -221,15 +251,26 @@ class Kerberos(KerberosTest):
     def test_a_client_reauthenticates_and_refreshes_short_tickets(self):
         self.check_ticket_refresh(ticket_seconds=9, seconds=10)
 
-    def test_kinit_revives_a_running_client_whose_ticket_has_expired(self):
+    def test_records_wait_for_kinit_after_the_ticket_has_expired(self):
         cache = self.kdc.folder / "short.cache"
         self.kdc.kinit("bob", cache, "-l", "2s")
         producers = Producers(self, KRB5CCNAME=cache)
         producers.do("open", "one", self.settings("sasl.mechanism=GSSAPI"))
-        failure = self.wait_until(lambda: producers.result("send", "one", "events").removeprefix("ok"), "the ticket's expiry")
-        self.assertRegex(failure, "expired.*run kinit")
-        self.kdc.kinit("bob", cache)
-        self.wait_until(lambda: producers.result("send", "one", "events") == "ok", "a login with the new ticket")
+
+        def has_expired():
+            return re.search("expired.*run kinit", producers.log.read_text(encoding="utf-8"))
+
+        def send_until_expired():
+            while not has_expired():
+                producers.do("send", "one", "events")
+                time.sleep(0.1)
+
+        with ThreadPoolExecutor() as pool:
+            sending = pool.submit(send_until_expired)
+            self.wait_until(lambda: has_expired() or sending.done(), "the ticket's expiry")
+            self.kdc.kinit("bob", cache)
+            sending.result()
+        producers.do("send", "one", "events")
         producers.finish()
 
     def test_an_unresponsive_kdc_delays_neither_connected_clients_nor_close_and_exit(self):
@@ -330,6 +371,9 @@ class Kerberos(KerberosTest):
         self.assertEqual(code, 0, text)
         self.assertIn("from-kcat\n", text)
         self.assertIn("`sasl.kerberos.kinit.cmd` is not run", text)
+        code, text = self.run_program(*kcat, "-X", f"sasl.kerberos.keytab={self.kdc.folder}/missing", "-L", KRB5CCNAME=cache)
+        self.assertEqual(code, 0, text)
+        self.assertIn("the ticket cache is tried first", text)
 
 
 class KerberosLong(KerberosTest):
