@@ -98,6 +98,20 @@ TEST_CASE("two clients share one description of each metric and differ by a labe
                     Contains("give each client its own client_id or labels"));
 }
 
+TEST_CASE("a rejected duplicate leaves the writer unchanged even if it has other topics") {
+  prometheus_writer writer;
+  writer.add(producer_metrics());
+  writer.add(consumer_metrics());
+  const std::string before = writer.text();
+  producer_metrics written;
+  consumer_metrics read;
+  written.topics["t"];
+  read.topics["t"];
+  CHECK_THROWS_AS(writer.add(written), error);
+  CHECK_THROWS_AS(writer.add(read), error);
+  CHECK(writer.text() == before);
+}
+
 TEST_CASE("a label name that is invalid or in use is rejected") {
   const std::string name = GENERATE("", "1st", "a-b", "__name__", "quantile", "client_id", "topic", "twice");
   CHECK_THROWS_WITH(prometheus_text(admin_metrics(), {{"twice", "1"}, {name, "2"}}), Contains("'" + name + "'"));

@@ -83,12 +83,19 @@ constexpr std::string_view throttled_help = "Whether the broker is throttling th
 
 }  // namespace
 
+// Each list begins with a value that every client of its kind has, so that prometheus_writer rejects a duplicate
+// client before it has added anything.
+
 void for_each_metric(const producer_metrics& snapshot, const metric_visitor& visit) {
   const metric_lister list(snapshot.client_id, visit);
+  list.connections(snapshot.connections,
+                   {"kafka_producer_connections_created_total", "kafka_producer_connections_closed_total",
+                    "kafka_producer_connections_failed_total", "kafka_producer_logins_failed_total"});
+
   const auto& topics = snapshot.topics;
   list.per_topic({"kafka_producer_records_delivered_total", in_records, "Records that were delivered."}, topics,
                  &produce_counts::records_delivered);
-  list.per_topic({"kafka_producer_records_failed_total", in_records, "Records of batches that failed."}, topics,
+  list.per_topic({"kafka_producer_records_failed_total", in_records, "Records that failed."}, topics,
                  &produce_counts::records_failed);
   list.per_topic({"kafka_producer_delivered_bytes_total", in_bytes, "The compressed size of delivered batches."},
                  topics, &produce_counts::bytes_delivered);
@@ -125,14 +132,14 @@ void for_each_metric(const producer_metrics& snapshot, const metric_visitor& vis
                   &broker::throttle_time_ms);
   list.per_broker({"kafka_producer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_producer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
-
-  list.connections(snapshot.connections,
-                   {"kafka_producer_connections_created_total", "kafka_producer_connections_closed_total",
-                    "kafka_producer_connections_failed_total", "kafka_producer_logins_failed_total"});
 }
 
 void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit) {
   const metric_lister list(snapshot.client_id, visit);
+  list.connections(snapshot.connections,
+                   {"kafka_consumer_connections_created_total", "kafka_consumer_connections_closed_total",
+                    "kafka_consumer_connections_failed_total", "kafka_consumer_logins_failed_total"});
+
   const auto& topics = snapshot.topics;
   list.per_topic({"kafka_consumer_records_consumed_total", in_records, "Records that polls returned."}, topics,
                  &consume_counts::records);
@@ -190,10 +197,6 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
                   &broker::throttle_time_ms);
   list.per_broker({"kafka_consumer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_consumer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
-
-  list.connections(snapshot.connections,
-                   {"kafka_consumer_connections_created_total", "kafka_consumer_connections_closed_total",
-                    "kafka_consumer_connections_failed_total", "kafka_consumer_logins_failed_total"});
 }
 
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit) {
