@@ -30,12 +30,19 @@ void traffic_meter::on_step(const network_actions& step, const broker_directory&
   }
   for (const action::open_connection& open : step.open) links_.push_back({open.connection, open.host, open.port});
   if (!on_request_) return;
+  if (const auto response = std::exchange(arrived_, std::nullopt)) {
+    const auto rejected = std::ranges::find_if(step.close, [&](const action::close_connection& close) {
+      return close.connection == response->connection && close.why != client_errc::connection_lost;
+    });
+    end_request(response->request, response->bytes, rejected == step.close.end() ? nullptr : &rejected->why);
+  }
   for (const action::send_request& send : step.send) begin_request(send, brokers);
 }
 
 void traffic_meter::on_event(connection_id connection, const net::connection_event& what) {
   if (const auto* response = std::get_if<net::event::response>(&what)) {
-    return end_request(response->id, response->body.size(), nullptr);
+    if (on_request_) arrived_ = arrived_response{connection, response->id, response->body.size()};
+    return;
   }
   if (const auto* written = std::get_if<net::event::written_out>(&what)) return end_request(written->id, 0, nullptr);
   if (const auto* failed = std::get_if<net::event::request_failed>(&what)) {

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <cstdint>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -73,6 +74,13 @@ class traffic_meter {
   std::vector<link> links_;
   /// Empty without an observer.
   std::vector<open_request> requests_;
+  /// From a response until the core's step for it, which shows whether it could be decoded.
+  struct arrived_response {
+    connection_id connection = 0;
+    request_id request = 0;
+    std::uint64_t bytes = 0;
+  };
+  std::optional<arrived_response> arrived_;
 
   mutable std::mutex mutex_;  // guards what follows; the strand alone writes, so it may read without the lock
   connection_counts counts_;

@@ -17,6 +17,7 @@ kafka_add_test(unit_client
     cluster/outage_reporter_test.cpp
     runtime/alarm_test.cpp
     runtime/runtime_loop_test.cpp
+    runtime/traffic_meter_test.cpp
   LIBS kafka_test_simulation TOGETHER)
 kafka_add_test(unit_login SOURCES config/bootstrap_servers_test.cpp diagnosis/diagnosis_test.cpp config/jaas_test.cpp config/login_settings_test.cpp runtime/token_source_test.cpp)
 kafka_add_test(unit_kerberos SOURCES config/kerberos_settings_test.cpp runtime/kerberos_test.cpp)
