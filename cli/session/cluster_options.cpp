@@ -197,7 +197,9 @@ consumer_config make_consumer_config(const cluster_options& options) {
 }
 
 admin_config make_admin_config(const cluster_options& options) {
-  return make(options, admin_config{.client_id = "kafka-cli", .api_timeout = options.timeout});
+  admin_config config{.client_id = "kafka-cli", .api_timeout = options.timeout};
+  config.connection.push_metrics = false;  // brokers would remember a new client instance for each command
+  return make(options, std::move(config));
 }
 
 }  // namespace kafka::cli

@@ -27,6 +27,14 @@ TEST_CASE("the brokers default to 127.0.0.1:9092") {
   CHECK(make_producer_config({.brokers = "b"}).bootstrap_servers == "b:9092");
 }
 
+TEST_CASE("admin clients push metrics only if a property says so") {
+  CHECK_FALSE(make_admin_config({}).connection.push_metrics);
+  CHECK(make_producer_config({}).connection.push_metrics);
+  cluster_options options;
+  options.properties = {"enable.metrics.push=true"};
+  CHECK(make_admin_config(options).connection.push_metrics);
+}
+
 TEST_CASE("brokers on the command line override the environment variable") {
   const std::string file = "cluster_options_test.properties";
   std::ofstream(file) << "bootstrap.servers=of-file:1\n";
