@@ -38,9 +38,15 @@ void put_time(std::string& out, field number, std::int64_t milliseconds) {
   put_fixed64(out, number, static_cast<std::uint64_t>(milliseconds) * 1'000'000U);
 }
 
-void put_attribute(std::string& out, field number, std::string_view key, std::string_view text) {
+void put_attribute(std::string& out, field number, std::string_view key, std::string_view text,
+                   std::int64_t integer = 0) {
   std::string value;
-  put_bytes(value, value_string, text);
+  if (text.empty()) {
+    put_tag(value, value_int, wire_type::varint);
+    put_number(value, static_cast<std::uint64_t>(integer));
+  } else {
+    put_bytes(value, value_string, text);
+  }
   std::string pair;
   put_bytes(pair, attribute_key, key);
   put_bytes(pair, attribute_value, value);
@@ -59,7 +65,7 @@ void writer::add(const point& metric) {
   if (is_sum) put_time(data, point_start_time, metric.start_ms);
   put_time(data, point_time, metric.time_ms);
   put_fixed64(data, point_double, std::bit_cast<std::uint64_t>(metric.value));
-  if (!metric.key.empty()) put_attribute(data, point_attributes, metric.key, metric.text);
+  if (!metric.key.empty()) put_attribute(data, point_attributes, metric.key, metric.text, metric.number);
   std::string series;
   put_bytes(series, series_points, data);
   if (is_sum) {

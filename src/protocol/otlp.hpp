@@ -49,6 +49,8 @@ struct point {
   /// An empty key: no attribute.
   std::string_view key = {};
   std::string_view text = {};
+  /// The value of the attribute if `text` is empty.
+  std::int64_t number = 0;
 };
 
 /// Writes the metrics of one resource.

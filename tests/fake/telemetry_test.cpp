@@ -63,6 +63,28 @@ TEST_CASE("a producer that closes pushes its metrics under its instance id") {
   CHECK(failure == client_errc::closed);
 }
 
+TEST_CASE("enqueued records that fail before they are in a batch count as failed") {
+  const subscribed_cluster cluster;
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers()});
+  const uuid id = writer.instance_id();
+  writer.send({.topic = "t"});
+  const std::string too_large(2'000'000, 'x');
+  writer.enqueue({.topic = "t", .value = too_large});
+  writer.enqueue({.topic = "not a valid name"});
+  CHECK(writer.flush());
+  writer.enqueue({.topic = "t", .partition = 9});
+  writer.purge(purge::queued);
+  (void)writer.flush();
+  const producer_metrics counted = writer.metrics();
+  CHECK(counted.total.records_failed == 3);
+  CHECK(counted.topics.at("t").records_failed == 2);
+  CHECK(counted.records_pending == 0);
+  (void)writer.close();
+  const auto metrics = cluster.last_push_of(id);
+  CHECK(metrics.at("producer.record.error.total").value == 3);
+  CHECK(metrics.at("producer.record.send.total").value == 1);
+}
+
 TEST_CASE("a group member pushes the metrics of its fetches, commits and rebalances") {
   subscribed_cluster cluster;
   cluster.append("t", 0, {{.value = "a"}, {.value = "b"}});

@@ -335,6 +335,18 @@ TEST_CASE("a push uses the first codec of the broker that the client has") {
   CHECK(producer.records_reported() == 1);
 }
 
+TEST_CASE("a push is not compressed if the client has none of the codecs of the broker") {
+  const auto codecs = GENERATE(std::vector<std::int8_t>{}, std::vector<std::int8_t>{9, -1});
+  pushing_producer producer(every(1s, {}));
+  producer.subscribe(every(1s));
+  using response = protocol::get_telemetry_subscriptions_response;
+  producer.cluster.control(get_subscriptions, [&codecs](fake::call&) {
+    return fake::verdict::edited<response>([&codecs](response& offer) { offer.accepted_compression_types = codecs; });
+  });
+  CHECK(producer.next_push().codec == compression::none);
+  CHECK(producer.records_reported() == 1);
+}
+
 TEST_CASE("a rejected codec is not used again") {
   pushing_producer producer(every(1s));
   producer.cluster.control(api_key::push_telemetry, [](fake::call& call) {

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
-#include <string_view>
+#include <utility>
 
 #include "protocol/otlp.hpp"
 
@@ -73,12 +73,16 @@ std::uint64_t whole_microseconds(steady_time::duration time) noexcept {
 class telemetry_meter::payload {
  public:
   payload(const telemetry_meter& from, const telemetry_source& source, const request& wanted)
-      : from_(from), wanted_(wanted), namespace_(namespace_of(source.is)), out_(wanted.bytes_max) {
+      : from_(from),
+        wanted_(wanted),
+        has_librdkafka_labels_(source.has_librdkafka_labels),
+        namespace_(namespace_of(source.is)),
+        out_(wanted.bytes_max) {
     out_.add_resource_attribute("client_rack", source.rack);
     out_.add_resource_attribute("transactional_id", source.transactional_id);
     out_.add_resource_attribute("group_id", source.group_id);
     out_.add_resource_attribute("group_instance_id", source.group_instance_id);
-    out_.add_resource_attribute("group_member_id", source.member_id);
+    out_.add_resource_attribute(has_librdkafka_labels_ ? "member_id" : "group_member_id", source.member_id);
   }
 
   /// How much the counter has grown per second.
@@ -87,8 +91,11 @@ class telemetry_meter::payload {
     const auto growth = static_cast<double>(from_.counts_[which] - from_.reported_.counts[which]);
     return time.count() > 0 ? growth / time.count() : 0;
   }
-  void add_gauge(const char* name, const char* suffix, double value, std::string_view node = {}) {
-    add(name, suffix, {.name = {}, .value = value, .key = node.empty() ? "" : "node_id", .text = node});
+  void add_gauge(const char* name, const char* suffix, double value, std::int32_t node_id = -1) {
+    if (node_id < 0) return add(name, suffix, {.name = {}, .value = value});
+    if (has_librdkafka_labels_)
+      return add(name, suffix, {.name = {}, .value = value, .key = "node.id", .number = node_id});
+    add(name, suffix, {.name = {}, .value = value, .key = "node_id", .text = "node-" + std::to_string(node_id)});
   }
   void add_total(const char* name, counter which, double divisor = 1) {
     const bool delta = wanted_.delta;
@@ -104,10 +111,10 @@ class telemetry_meter::payload {
     add_gauge(name, ".rate", rate_of(which));
   }
   /// Adds nothing if nothing was measured. The Java client sends NaN then.
-  void add_samples(const char* name, const summary& values, double divisor, std::string_view node = {}) {
+  void add_samples(const char* name, const summary& values, double divisor, std::int32_t node_id = -1) {
     if (values.count == 0) return;
-    add_gauge(name, ".avg", values.mean() / divisor, node);
-    add_gauge(name, ".max", static_cast<double>(values.max) / divisor, node);
+    add_gauge(name, ".avg", values.mean() / divisor, node_id);
+    add_gauge(name, ".max", static_cast<double>(values.max) / divisor, node_id);
   }
   [[nodiscard]] std::string finish() const { return out_.finish(); }
 
@@ -123,6 +130,7 @@ class telemetry_meter::payload {
 
   const telemetry_meter& from_;
   const request& wanted_;
+  bool has_librdkafka_labels_;
   const char* namespace_;
   protocol::otlp::writer out_;
   std::string name_;
@@ -156,7 +164,10 @@ void telemetry_meter::on_rebalance(steady_time::duration took) noexcept {
 
 std::string telemetry_meter::collect(const telemetry_source& source, const request& wanted) {
   counts_[connections] = wanted.connections_created;
-  if (source.read) {
+  if (source.read && source.is == client_role::producer) {
+    const std::uint64_t failures = source.read().unbatched_failures;
+    counts_[record_errors] += failures - std::exchange(counts_[unbatched_failures], failures);
+  } else if (source.read) {
     const application_counts read = source.read();
     counts_[records] = read.records;
     counts_[bytes] = read.bytes;
@@ -179,7 +190,7 @@ std::string telemetry_meter::collect(const telemetry_source& source, const reque
     out.add_total("coordinator.rebalance.latency", rebalance_us, us_per_ms);
   }
   for (const auto& [id, latencies] : node_latencies_) {
-    out.add_samples("node.request.latency", latencies, us_per_ms, "node-" + std::to_string(id));
+    out.add_samples("node.request.latency", latencies, us_per_ms, id);
   }
   reported_before_ = reported_;
   reported_ = {counts_, wanted.now, wanted.wall};

@@ -25,6 +25,7 @@ class telemetry_meter {
     connections,
     records,
     record_errors,
+    unbatched_failures,  ///< A part of record_errors.
     record_retries,
     bytes,
     fetches,

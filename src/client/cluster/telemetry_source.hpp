@@ -13,7 +13,7 @@
 
 namespace kafka::client {
 
-/// What only a consumer's engine knows. The counters never decrease.
+/// What only the engine knows. The counters never decrease.
 struct application_counts {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
@@ -22,6 +22,8 @@ struct application_counts {
   /// Of a share consumer, in records.
   std::uint64_t acknowledgements = 0;
   std::uint64_t acknowledgement_errors = 0;
+  /// Of a producer: records that failed before they were in a batch.
+  std::uint64_t unbatched_failures = 0;
 };
 
 /// The client whose metrics are pushed.
@@ -36,6 +38,8 @@ struct telemetry_source {
   std::string member_id = {};
   /// Called before each push, on the strand; may also update member_id. May be null.
   std::function<application_counts()> read = {};
+  /// `member_id` and a numeric `node.id`, instead of Java's `group_member_id` and `node_id`.
+  bool has_librdkafka_labels = false;
 };
 
 /// The result of event::instance_id_wanted.

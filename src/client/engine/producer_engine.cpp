@@ -51,6 +51,11 @@ std::shared_ptr<producer_engine> producer_engine::make(producer_config config, s
 void producer_engine::start(const core_config& settings) {
   auto machine = std::make_unique<core>(settings);
   machine->add_producer(config_, records_, pool_);
+  machine->telemetry().read = [this] {
+    producer_metrics counted;
+    metrics_.add_unbatched_failures(counted);
+    return application_counts{.unbatched_failures = counted.total.records_failed};
+  };
   machine_ = machine.get();
   runtime_->sweep(pool_);
   runtime_->start(std::move(machine), sink_of(weak_from_this()));
@@ -463,6 +468,7 @@ producer_metrics producer_engine::metrics() const {
     out.records_pending = waiting_.size();
   }
   out.records_pending += records_.appended() - out.total.records_delivered - out.total.records_failed;
+  metrics_.add_unbatched_failures(out);
   out.buffer_bytes_used = records_.buffered_bytes();
   out.buffer_bytes_max = config_.buffer_memory;
   return out;

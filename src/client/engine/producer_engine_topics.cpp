@@ -176,6 +176,7 @@ std::vector<completed_batch> producer_engine::append_run(waiting_record& run,
 }
 
 void producer_engine::fail_run(waiting_record& run, const error& why) {
+  metrics_.count_unbatched_failures(run.topic->name_, run.run->notes.size());
   end_run(run);  // first: the strand may take the notes at once
   report_run({run.run, why});
 }

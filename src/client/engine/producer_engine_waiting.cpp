@@ -158,6 +158,7 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
     add_waiting(copy);
     return copy->turn;
   }
+  metrics_.count_unbatched_failures(record.topic, 1);
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
   if (!may_append_) {
     if (!failure) failure = why_not_admitted();
@@ -227,6 +228,7 @@ void producer_engine::discard_waiting(const error& why) {
     } else if (record->run) {
       fail_run(*record, why);
     } else {
+      metrics_.count_unbatched_failures(record->kept.record.topic, 1);
       callbacks.push_back(std::move(record->done));
     }
   }
@@ -262,7 +264,9 @@ void producer_engine::append_waiting(lock_type& lock) {
     if (status != engine_status::accepted && record->removed_for) failure = record->removed_for;
     if (status == engine_status::accepted || failure) {
       waiting_.remove(record->turn);
-      if (failure) fail_records(only(std::move(record->done)), failure);
+      if (!failure) continue;
+      metrics_.count_unbatched_failures(record->kept.record.topic, 1);
+      fail_records(only(std::move(record->done)), failure);
     } else if (status == engine_status::needs_topic) {
       waiting_.set_missing(*record);
       want(record->kept.record.topic, record->until);
@@ -294,6 +298,7 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     const error why = is_missing ? topic_timed_out(record->kept.record) : buffer_timed_out();
     lock.lock();
     in_hand_.reset();
+    metrics_.count_unbatched_failures(topic, 1);
     fail_records(only(std::move(record->done)), why);
   }
   if (has_expired && !waiting_.empty()) runtime_->wake();

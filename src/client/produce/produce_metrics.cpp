@@ -69,6 +69,19 @@ producer_metrics produce_metrics::snapshot(steady_time now) const {
   return out;
 }
 
+void produce_metrics::count_unbatched_failures(std::string_view topic, std::uint64_t records) {
+  const std::lock_guard lock(mutex_);
+  unbatched_failures_[std::string(topic)] += records;
+}
+
+void produce_metrics::add_unbatched_failures(producer_metrics& to) const {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [topic, records] : unbatched_failures_) {
+    to.total.records_failed += records;
+    to.topics[topic].records_failed += records;
+  }
+}
+
 produce_observation observation_of(const completed_batch& done) noexcept {
   const producer_batch& batch = *done.batch;
   produce_observation out;

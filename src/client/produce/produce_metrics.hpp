@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <mutex>
+#include <string>
+#include <string_view>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -22,10 +26,15 @@ class produce_metrics {
   void update(std::vector<stall> now);
   [[nodiscard]] producer_metrics snapshot(steady_time now = never) const;
 
+  /// Records that failed after their call had returned, but before they were in a batch. snapshot() omits them.
+  void count_unbatched_failures(std::string_view topic, std::uint64_t records);
+  void add_unbatched_failures(producer_metrics& to) const;
+
  private:
   mutable std::mutex mutex_;
   producer_metrics counted_;
   broker_conditions brokers_;
+  std::map<std::string, std::uint64_t> unbatched_failures_;
 };
 
 /// What is reported about a batch to the user's observer.
