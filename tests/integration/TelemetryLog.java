@@ -63,7 +63,8 @@ public final class TelemetryLog implements MetricsReporter, ClientTelemetryExpor
 
     private static String labels(List<KeyValue> attributes) {
         StringBuilder text = new StringBuilder();
-        attributes.forEach(one -> text.append(one.getKey()).append('=').append(one.getValue().getStringValue()).append(' '));
+        attributes.forEach(one -> text.append(one.getKey()).append('=')
+            .append(one.getValue().hasIntValue() ? one.getValue().getIntValue() : one.getValue().getStringValue()).append(' '));
         return text.toString();
     }
 

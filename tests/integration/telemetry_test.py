@@ -111,6 +111,24 @@ class Telemetry(ClusterTest):
             "coordinator.commit.latency.avg", "coordinator.rebalance.latency.max", "coordinator.rebalance.latency.total")},
             {point.name for point in self.points()})
 
+    def test_kcat_on_this_librdkafka_pushes_its_labels_and_is_idle_after_the_last_record(self):
+        launcher = Path(self.cli).with_name("asio-kafka-run")
+        if not launcher.exists():
+            self.skipTest("librdkafka.so.1 is not built")
+        self.subscribe(PREFIX + "consumer.")
+        topic = self.create("polled")
+        self.run_cli("produce", topic, stdin=b"record\n")
+        kcat = subprocess.Popen([launcher, "kcat", "-q", "-b", self.brokers, "-X", f"client.id={self.name}", "-X",
+                                 "auto.offset.reset=earliest", "-G", "pollers", topic], stdout=subprocess.DEVNULL)
+        self.addCleanup(kcat.wait)
+        self.addCleanup(kcat.kill)
+        self.wait_until(lambda: self.total("consumer.fetch.manager.records.consumed.total") == 1, "the record is reported")
+        seen = len(self.points("consumer.poll.idle.ratio.avg"))
+        self.wait_until(lambda: any(point.value > 0.5 for point in self.points("consumer.poll.idle.ratio.avg")[seen:]),
+                        "the consumer is reported as idle")
+        labels = self.points("consumer.node.request.latency.max")[-1].labels
+        self.assertEqual((set(labels), labels["node.id"]), ({"group_id", "member_id", "node.id"}, "1"))
+
 
 if __name__ == "__main__":
     main()

@@ -56,6 +56,7 @@ class driver final : public runtime, public net::connection_observer, public std
       if (const auto alive = running.lock()) alive->begin(event::tick{});
     });
     core_ = std::move(machine);
+    if (options_.observer) options_.observer->prepare(core_->telemetry());
     core_->take_back_with([this](connection_id connection, request_id request) {
       if (!pool_ || !pool_->take_back(connection, request)) return false;
       meter_.forget(request);

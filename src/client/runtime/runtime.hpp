@@ -26,6 +26,8 @@ class runtime_observer {
   virtual ~runtime_observer() = default;
   /// May change how connections are made. Called once, by whoever makes the runtime.
   virtual void prepare(net::connection_options& options) = 0;
+  /// May change what telemetry reports. Called once, before the first event, by whoever starts the runtime.
+  virtual void prepare(telemetry_source& source) = 0;
   /// The first event for the core.
   [[nodiscard]] virtual any_event on_start() = 0;
   /// Before the core gets the event.

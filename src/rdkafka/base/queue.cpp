@@ -163,7 +163,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
     const std::size_t count = at->take_now(to, max, is_late || ends_early, other);
     if (other || (count > 0 && !ends_early)) return count;
     if (std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
-    ++at->waiting_;
+    if (++at->waiting_ == 1) at->waiting_since_ = std::chrono::steady_clock::now();
     at->wanted_ += max;
     if (max > 0) at->report_room();
     if (wait.end() == never) {
@@ -172,7 +172,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
       is_late = at->filled_.wait_until(at.lock, wait.end()) == std::cv_status::timeout;
     }
     at->wanted_ -= max;
-    --at->waiting_;
+    if (--at->waiting_ == 0) at->waited_ += std::chrono::steady_clock::now() - at->waiting_since_;
   }
 }
 
@@ -246,6 +246,12 @@ steady_time queue::last_polled(steady_time now) {
   const bool is_polled = at->waiting_ > 0 || at->polls_in_callbacks_ > 0;
   if (at->was_polled_.exchange(false) || is_polled) at->polled_at_ = std::max(at->polled_at_, now);
   return at->polled_at_;
+}
+
+steady_time::duration queue::take_waiting_time(steady_time now) {
+  const target at(*this);
+  if (at->waiting_ > 0 && now > at->waiting_since_) at->waited_ += now - std::exchange(at->waiting_since_, now);
+  return std::exchange(at->waited_, {});
 }
 
 queue::in_poll::in_poll(queue& of, int timeout_ms) {

@@ -113,6 +113,8 @@ class queue : public std::enable_shared_from_this<queue> {
 
   /// When a poll of the application was last noticed. It is noticed by the first of these calls after it, at `now`.
   [[nodiscard]] steady_time last_polled(steady_time now);
+  /// For how long calls have waited here since the previous call of this function.
+  [[nodiscard]] steady_time::duration take_waiting_time(steady_time now);
   /// The time that callbacks take inside a poll that may wait counts as polling.
   class in_poll {
    public:
@@ -179,6 +181,9 @@ class queue : public std::enable_shared_from_this<queue> {
   /// The calls that wait, and how many messages they want together.
   std::size_t waiting_ = 0, wanted_ = 0;
   steady_time polled_at_{};
+  /// The time with waiting calls. That after `waiting_since_` is not included yet.
+  steady_time::duration waited_{};
+  steady_time waiting_since_{};
   bool interrupted_ = false;
   bool is_closed_ = false;
 };

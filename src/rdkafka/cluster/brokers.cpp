@@ -25,12 +25,22 @@ std::string broker_state::name() const {
 /// Follows the connections of one runtime, on its thread.
 class broker_table::observer final : public client::runtime_observer {
  public:
-  observer(broker_table& table, step_handler on_step)
-      : table_(table), client_(table.client_), on_step_(std::move(on_step)) {}
+  observer(broker_table& table, step_handler on_step, handling_timer handling_time)
+      : table_(table), client_(table.client_), on_step_(std::move(on_step)), handling_time_(std::move(handling_time)) {}
 
   void prepare(net::connection_options& options) override {
     table_.connector_->prepare(options);
     options.session.on_written = [this](client::request_id id) { on_written(id); };
+  }
+  void prepare(client::telemetry_source& source) override {
+    source.has_librdkafka_labels = true;
+    if (!handling_time_) return;
+    // The engine is polled by the library, so its own handling time says nothing about the application.
+    source.read = [this, read = std::move(source.read)] {
+      client::application_counts out = read();
+      out.handling_us = static_cast<std::uint64_t>(handling_time_().count());
+      return out;
+    };
   }
   client::any_event on_start() override {
     thread_.emplace(client_, RD_KAFKA_THREAD_BROKER, "brokers");
@@ -230,6 +240,7 @@ class broker_table::observer final : public client::runtime_observer {
   broker_table& table_;
   rd_kafka_t& client_;
   const step_handler on_step_;
+  const handling_timer handling_time_;
   std::optional<announced_thread> thread_;
   std::map<client::connection_id, link> links_;
   notices notices_;
@@ -278,9 +289,10 @@ void broker_table::reconnect() {
   }
 }
 
-std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_options options, step_handler on_step) {
+std::shared_ptr<client::runtime> broker_table::make_runtime(client::runtime_options options, step_handler on_step,
+                                                            handling_timer handling_time) {
   const bool connects = on_step != nullptr;
-  options.observer = std::make_shared<observer>(*this, std::move(on_step));
+  options.observer = std::make_shared<observer>(*this, std::move(on_step), std::move(handling_time));
   std::shared_ptr<client::runtime> out = client::make_threaded_runtime(std::move(options));
   const std::lock_guard lock(mutex_);
   runtimes_.emplace_back(out, connects);

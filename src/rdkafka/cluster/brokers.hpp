@@ -56,8 +56,11 @@ class broker_table {
   /// Asks for metadata, which makes a connection if there is none; also to brokers that have rejected a login.
   void reconnect();
   using step_handler = std::function<void(const client::actions& step, const client::core& machine)>;
+  /// For a consumer's telemetry: how long the application has not waited for messages so far. Called on the strand.
+  using handling_timer = std::function<std::chrono::microseconds()>;
   /// A runtime whose connections count here. With `on_step`, it connects at once.
-  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step);
+  [[nodiscard]] std::shared_ptr<client::runtime> make_runtime(client::runtime_options options, step_handler on_step,
+                                                              handling_timer handling_time = nullptr);
   /// Nothing calls the application afterwards, once the runtimes have ended.
   void end();
 

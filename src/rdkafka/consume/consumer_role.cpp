@@ -33,8 +33,13 @@ void consumer_role::start() {
   config.on_partition_end = [this](const topic_partition& where, std::int64_t end) { feeder_.on_end(where, end); };
   const auto running =
       brokers_of(context_.client)
-          .make_runtime(client::runtime_options_of(config),
-                        [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
+          .make_runtime(
+              client::runtime_options_of(config),
+              [this](const client::actions& step, const client::core& machine) { on_step(step, machine); },
+              [this] {
+                const turn mine(context_);
+                return polls_.handling_time(std::chrono::steady_clock::now());
+              });
   context_.start(
       std::move(config), consumer_rules_of(context_.client.conf->texts), running, [this] { group_.advance(); },
       [this] { feeder_.feed(); });

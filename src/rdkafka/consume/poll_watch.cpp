@@ -34,6 +34,15 @@ steady_time poll_watch::check(steady_time now) {
   return now < last_look ? std::min(last_look, now + period()) : now + period();
 }
 
+std::chrono::microseconds poll_watch::handling_time(steady_time now) {
+  // Several threads may wait at once, each on its own queue.
+  steady_time::duration waited{};
+  for (const queue_ptr& one : partitions_.queues()) waited = std::max(waited, one->take_waiting_time(now));
+  const steady_time::duration elapsed = now - std::exchange(measured_at_, now);
+  if (elapsed > waited) handling_time_ += elapsed - waited;
+  return std::chrono::duration_cast<std::chrono::microseconds>(handling_time_);
+}
+
 std::chrono::milliseconds poll_watch::period() const {
   using std::chrono::milliseconds;
   const milliseconds limit = context_.engine().config().max_poll_interval;

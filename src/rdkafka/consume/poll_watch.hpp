@@ -25,11 +25,15 @@ class poll_watch {
   [[nodiscard]] std::chrono::milliseconds period() const;
   /// From the report until the next poll.
   [[nodiscard]] bool is_late() const noexcept { return is_late_; }
+  /// How long the application has not waited in a poll since the consumer was created.
+  [[nodiscard]] std::chrono::microseconds handling_time(steady_time now);
 
  private:
   consumer_context& context_;
   assignment& partitions_;
   steady_time polled_at_{};
+  steady_time::duration handling_time_{};
+  steady_time measured_at_ = std::chrono::steady_clock::now();
   bool is_needed_ = false;
   bool is_idle_ = false;
   bool is_late_ = false;
