@@ -71,7 +71,7 @@ class prometheus_writer {
 
   /// Adds the result of a client's metrics(), with `labels` on every value. Throws kafka::error (invalid_argument) for
   /// a label name that is invalid or already in use, and if another client of the same kind has been added with the
-  /// same client id and labels. The writer may then contain a part of the snapshot.
+  /// same client id and labels. The writer is then unchanged.
   template <class Snapshot>
   void add(const Snapshot& snapshot, const label_list& labels = {}) {
     for_each_metric(snapshot, [&](const metric& one) { add_metric(one, labels); });

@@ -237,7 +237,7 @@ struct request_observation {
   std::uint64_t response_bytes = 0;
   /// From when the request was queued on its connection until it ended.
   std::chrono::microseconds duration{};
-  /// Why no response arrived. Null if one did, whatever error codes it contains, or if none was expected (acks::none).
+  /// Why no valid response arrived. Null if one did, whatever error codes it has, or if none was expected (acks::none).
   const error* failure = nullptr;
 };
 

@@ -71,14 +71,19 @@ producer_metrics produce_metrics::snapshot(steady_time now) const {
 
 void produce_metrics::count_unbatched_failures(std::string_view topic, std::uint64_t records) {
   const std::lock_guard lock(mutex_);
-  unbatched_failures_[std::string(topic)] += records;
+  // These names may be arbitrary text, so beyond the limits they count only in the total, under the empty name.
+  constexpr std::size_t name_size_max = 249;
+  constexpr std::size_t names_max = 1000;
+  std::string name(topic.size() <= name_size_max ? topic : std::string_view());
+  if (unbatched_failures_.size() >= names_max && !unbatched_failures_.contains(name)) name.clear();
+  unbatched_failures_[name] += records;
 }
 
 void produce_metrics::add_unbatched_failures(producer_metrics& to) const {
   const std::lock_guard lock(mutex_);
   for (const auto& [topic, records] : unbatched_failures_) {
     to.total.records_failed += records;
-    to.topics[topic].records_failed += records;
+    if (!topic.empty()) to.topics[topic].records_failed += records;
   }
 }
 

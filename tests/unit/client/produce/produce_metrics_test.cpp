@@ -153,6 +153,17 @@ TEST_CASE_METHOD(fixture, "a batch that was never sent has waited until its end,
   REQUIRE(*seen.failure == client_errc::timed_out);
 }
 
+TEST_CASE_METHOD(fixture, "failures for any number of missing topics all count, but at most 1000 names are kept") {
+  metrics.count_unbatched_failures(std::string(250, 'x'), 1);
+  for (int topic = 0; topic != 2000; ++topic) metrics.count_unbatched_failures(std::to_string(topic), 1);
+  metrics.count_unbatched_failures("0", 1);
+  producer_metrics seen;
+  metrics.add_unbatched_failures(seen);
+  CHECK(seen.total.records_failed == 2002);
+  CHECK(seen.topics.size() == 999);
+  CHECK(seen.topics.at("0").records_failed == 2);
+}
+
 TEST_CASE_METHOD(fixture, "a snapshot is whole while others count") {
   const completed_batch one = done("a", 2);
   std::thread counting([&] {
