@@ -8,8 +8,10 @@ add_executable(random_programs
   consuming/history.cpp
   consuming/processor_program.cpp
   consuming/reader_program.cpp
+  frame/client_watch.cpp
   frame/faults.cpp
   frame/program.cpp
+  frame/program_cluster.cpp
   frame/seed.cpp
   main.cpp
   operations/async_clients.cpp

@@ -9,6 +9,7 @@
 
 #include "random/consuming/handled_records.hpp"
 #include "random/families.hpp"
+#include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 
 namespace kafka::test {
@@ -35,9 +36,10 @@ struct group_plan {
 class member {
  public:
   /// A reliable member neither fails nor dies.
-  member(int number, const fake_cluster& cluster, const history& written, handled_records& judge,
+  member(int number, const program_cluster& cluster, const history& written, handled_records& judge,
          const group_plan& plan, bool is_reliable)
       : number_(number),
+        cluster_(cluster),
         history_(written),
         judge_(judge),
         plan_(plan),
@@ -88,16 +90,19 @@ class member {
     constexpr const char* names[] = {"poll", "poll and commit", "run", "run_batches", "run_parallel"};
     note({"member ", number_, " starts with ", names[static_cast<int>(loop_)]});
     {
+      client_watch watch(cluster_, config_.connection);
       consumer client(config_);
       client.subscribe({history::topic});
       try {
-        polls() ? poll_until(stop, client) : run_until(stop, client);
+        polls() ? poll_until(stop, client, watch) : run_until(stop, client);
       } catch (const handler_failure&) {
         note({"the handler of member ", number_, " has thrown"});
       } catch (const error& failure) {
         broken("loop-ends", {"member ", number_, ": ", failure});
       }
+      watch.judge_metrics(client.metrics());
       if (closes_) timed({"member ", number_, " closes"}, 10s, [&] { raise(client.close(10s)); });
+      watch.judge_metrics(client.metrics());
     }
     note({"member ", number_, " is destroyed"});
     judge_.released(number_, history_.partitions());
@@ -133,12 +138,13 @@ class member {
         stop, on_error);
   }
 
-  void poll_until(const std::stop_token& stop, consumer& client) {
+  void poll_until(const std::stop_token& stop, consumer& client, client_watch& watch) {
     // Some members end after a few polls, in the middle of what there is to read.
     for (int left = calls_until_failure_ < 0 ? -1 : between(1, 3); !stop.stop_requested() && left != 0;) {
       error problem;
       const records found = client.poll(1s, stop, problem);
       if (problem) report(problem);
+      if (chance(20)) watch.judge_metrics(client.metrics());
       calls_until_failure_ = -1;
       for (const record_view& record : found) handle(record);
       left -= !found.empty();
@@ -150,6 +156,7 @@ class member {
   }
 
   int number_;
+  const program_cluster& cluster_;
   const history& history_;
   handled_records& judge_;
   const group_plan& plan_;
@@ -176,7 +183,7 @@ class group_program {
     for (const topic_partition& one : history_.partitions())
       history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
-    faults trouble(cluster_, options_.nodes, {requests(), history_.partitions(), {handled_records::group}}, 45);
+    faults trouble(cluster_, {requests(), history_.partitions(), {handled_records::group}}, 45);
     if (trouble.is_calm() && limits_metadata()) watch_one_member();
     const std::ptrdiff_t members_max = one_of({1, 1, 2, 3});
     for (int steps = between(4, 16); steps > 0; --steps) {
@@ -249,7 +256,7 @@ class group_program {
   }
 
   fake_cluster_options options_ = any_limits();
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   history history_{cluster_, options_.nodes, true};
   handled_records judge_{cluster_, history_};
   group_plan plan_;

@@ -7,7 +7,7 @@
 
 namespace kafka::test {
 
-history::history(fake_cluster& cluster, int nodes, bool may_truncate)
+history::history(program_cluster& cluster, int nodes, bool may_truncate)
     : cluster_(cluster),
       nodes_(nodes),
       partitions_(create_partitions(cluster, topic, one_of({1, 1, 2, 3}))),
@@ -45,7 +45,9 @@ void history::change() {
 }
 
 void history::write_transactions() {
-  producer writer({.bootstrap_servers = cluster_.bootstrap_servers(), .transactional_id = "history"});
+  producer writer({.bootstrap_servers = cluster_.bootstrap_servers(),
+                   .connection = cluster_.connection(),
+                   .transactional_id = "history"});
   writer.init_transactions();
   for (int transactions = between(1, 4); transactions > 0; --transactions) {
     const bool commits = chance(50);
@@ -75,9 +77,9 @@ std::vector<fake_record> history::visible(std::int32_t partition) const {
   return out;
 }
 
-consumer_config any_consumer(const fake_cluster& cluster, const std::string& name) {
+consumer_config any_consumer(const program_cluster& cluster, const std::string& name) {
   consumer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .client_id = name};
-  out.connection = any_connection();
+  out.connection = cluster.any_connection();
   out.fetch_wait_max = one_of({500ms, 1000ms});
   out.partition_fetch_bytes_max = one_of({400, 1 << 20, 1 << 20});
   out.prefetch_bytes_max = one_of<std::size_t>({2000, 64 << 20, 64 << 20});

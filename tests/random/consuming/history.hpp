@@ -11,7 +11,7 @@
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
 
-#include "random/frame/program.hpp"
+#include "random/frame/program_cluster.hpp"
 
 namespace kafka::test {
 
@@ -22,7 +22,7 @@ class history {
   static constexpr const char* topic = "events";
 
   /// With `may_truncate`, some histories have unclean elections. Others have transactions.
-  history(fake_cluster& cluster, int nodes, bool may_truncate);
+  history(program_cluster& cluster, int nodes, bool may_truncate);
 
   [[nodiscard]] const std::vector<topic_partition>& partitions() const { return partitions_; }
   [[nodiscard]] bool truncates() const { return truncates_; }
@@ -42,7 +42,7 @@ class history {
  private:
   [[nodiscard]] std::string any_key() const;
 
-  fake_cluster& cluster_;
+  program_cluster& cluster_;
   int nodes_;
   std::vector<topic_partition> partitions_;
   bool truncates_;
@@ -56,6 +56,6 @@ class history {
 };
 
 /// Random settings for fetching.
-[[nodiscard]] consumer_config any_consumer(const fake_cluster& cluster, const std::string& name);
+[[nodiscard]] consumer_config any_consumer(const program_cluster& cluster, const std::string& name);
 
 }  // namespace kafka::test

@@ -24,7 +24,7 @@ class processor_program {
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, between(0, 25));
     if (history_.has_transactions()) history_.write_transactions();
     faults trouble(
-        cluster_, options_.nodes,
+        cluster_,
         {{api_key::produce, api_key::end_txn, api_key::txn_offset_commit, api_key::init_producer_id, api_key::fetch,
           api_key::offset_fetch, has_new_protocol_ ? api_key::consumer_group_heartbeat : api_key::heartbeat},
          copies_,
@@ -112,7 +112,7 @@ class processor_program {
   }
 
   fake_cluster_options options_ = any_cluster();
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   history history_{cluster_, options_.nodes, false};
   std::vector<topic_partition> copies_ =
       create_partitions(cluster_, "copies", static_cast<int>(history_.partitions().size()));

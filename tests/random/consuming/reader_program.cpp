@@ -10,6 +10,7 @@
 
 #include "random/consuming/history.hpp"
 #include "random/families.hpp"
+#include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 
 namespace kafka::test {
@@ -26,7 +27,7 @@ class reader_program {
     config_.auto_commit = false;
     config_.commit_first_position = false;
     consumer_.emplace(config_);
-    faults trouble(cluster_, options_.nodes,
+    faults trouble(cluster_,
                    {{api_key::fetch, api_key::list_offsets, api_key::offset_commit, api_key::offset_fetch,
                      api_key::offset_for_leader_epoch},
                     history_.partitions(),
@@ -58,11 +59,13 @@ class reader_program {
   }
 
   void step() {
+    if (chance(20)) watch_.judge_metrics(consumer_->metrics());
     const int choice = between(0, 99);
     if (choice < 30) return poll(up_to(1500ms));
     if (choice < 55) return steer();
     if (choice < 68) return history_.change();
-    if (choice < 75) return pass(up_to(1s));
+    if (choice < 73) return pass(up_to(1s));
+    if (choice < 75) return watch_.ask_for_id(*consumer_);
     if (choice < 82) return commit();
     if (choice < 87) return commit_and_assign();
     if (choice < 94) return run_loop();
@@ -206,10 +209,11 @@ class reader_program {
   }
 
   fake_cluster_options options_ = any_cluster();
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   history history_{cluster_, options_.nodes, false};
   consumer_config config_ = any_consumer(cluster_, "reader");
   std::map<std::int32_t, reading> assigned_;
+  client_watch watch_{cluster_, config_.connection};
   std::optional<consumer> consumer_;
 };
 

@@ -40,7 +40,6 @@ fake_cluster_options any_cluster() {
   out.nodes = between(1, 3);
   out.default_replication_factor = static_cast<std::int16_t>(out.nodes);
   out.auto_create_topics = false;
-  out.recorded_requests_max = 1;
   out.broker_configs = {{"group.consumer.session.timeout.ms", "6000"},
                         {"group.consumer.heartbeat.interval.ms", "1000"}};
   note({"a cluster of ", out.nodes});
@@ -51,15 +50,11 @@ bool is_injected_rejection(const error& failure) {
   return failure == broker_errc::topic_authorization_failed || failure == broker_errc::invalid_timestamp;
 }
 
-faults::faults(fake_cluster& cluster, int nodes, fault_plan plan, int calm_percent)
-    : cluster_(cluster), nodes_(nodes), plan_(std::move(plan)), is_calm_(chance(calm_percent)) {
-  const bool has_telemetry = chance(30);
-  if (has_telemetry) {
-    note({"the cluster subscribes to client metrics"});
-    cluster_.subscribe_to_telemetry({.interval = one_of({500ms, 5000ms})});
-  }
+faults::faults(program_cluster& cluster, fault_plan plan, int calm_percent)
+    : cluster_(cluster), nodes_(cluster.nodes()), plan_(std::move(plan)), is_calm_(chance(calm_percent)) {
   if (is_calm_) return;
-  if (has_telemetry)
+  cluster.expect_faults();
+  if (cluster.has_telemetry())
     plan_.requests.insert(plan_.requests.end(), {api_key::get_telemetry_subscriptions, api_key::push_telemetry});
   plan_.requests.push_back(api_key::metadata);
   if (!plan_.coordinated.empty()) plan_.requests.push_back(api_key::find_coordinator);
@@ -147,8 +142,9 @@ void faults::disturb_requests() {
   controls_.push_back(cluster_.control(key, decide, static_cast<std::size_t>(times)));
 }
 
-std::vector<record> committed_records(const fake_cluster& cluster, const std::vector<topic_partition>& partitions) {
-  consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .read_committed = true});
+std::vector<record> committed_records(const program_cluster& cluster, const std::vector<topic_partition>& partitions) {
+  consumer reader(
+      {.bootstrap_servers = cluster.bootstrap_servers(), .connection = cluster.connection(), .read_committed = true});
   std::vector<assignment> all;
   all.reserve(partitions.size());
   for (const topic_partition& one : partitions) all.push_back({one.topic, one.partition, position::oldest()});

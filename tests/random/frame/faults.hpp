@@ -6,9 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include <kafka/fake_cluster.hpp>
-
-#include "random/frame/program.hpp"
+#include "random/frame/program_cluster.hpp"
 
 namespace kafka::test {
 
@@ -32,7 +30,7 @@ struct fault_plan {
 /// Disturbs a cluster from a thread of its own. In some programs it does nothing, so that more can be demanded.
 class faults {
  public:
-  faults(fake_cluster& cluster, int nodes, fault_plan plan, int calm_percent);
+  faults(program_cluster& cluster, fault_plan plan, int calm_percent);
   ~faults() { heal(); }
 
   [[nodiscard]] bool is_calm() const { return is_calm_; }
@@ -53,7 +51,7 @@ class faults {
 };
 
 /// The records that a read_committed consumer gets from a healthy cluster.
-[[nodiscard]] std::vector<record> committed_records(const fake_cluster& cluster,
+[[nodiscard]] std::vector<record> committed_records(const program_cluster& cluster,
                                                     const std::vector<topic_partition>& partitions);
 
 /// Values start with a number that is unique in the program.

@@ -84,21 +84,6 @@ error timed(line call, millis limit, const std::function<void()>& body) {
   return failure;
 }
 
-connection_config any_connection() {
-  connection_config out;
-  out.request_timeout = one_of({1500ms, 3000ms, 8000ms});
-  out.connect_timeout = 2s;
-  out.retry_backoff = one_of({20ms, 100ms, 100ms});
-  out.metadata_max_age = one_of({3000ms, 300'000ms, 300'000ms});
-  if (chance(30)) {
-    out.on_request = [](const request_observation& request) {
-      const bool has_both = request.failure && request.response_bytes > 0;
-      if (has_both || request.broker.host.empty()) broken("false-request", {to_string(request.api)});
-    };
-  }
-  return out;
-}
-
 log_handler log_as(std::string name) {
   return [name = std::move(name)](log_level level, std::string_view text) {
     if (level >= log_level::warning) note({name, " logs: ", text});

@@ -76,8 +76,6 @@ inline void raise(const error& failure) {
   if (failure) throw failure;
 }
 
-/// Random settings for connections.
-[[nodiscard]] connection_config any_connection();
 /// Notes the client's warnings and errors.
 [[nodiscard]] log_handler log_as(std::string name);
 

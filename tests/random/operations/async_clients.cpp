@@ -37,6 +37,8 @@ class producer_client final : public async_client {
     }
   }
 
+  void inspect() override { inspect_client(client_); }
+
   void close() override {
     const millis timeout = any_timeout();
     start("async_close", role::close, timeout, [&](handler done) { client_.async_close(timeout, std::move(done)); });
@@ -44,7 +46,8 @@ class producer_client final : public async_client {
 
  private:
   async::producer make() {
-    config_ = {.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection(), .log = log_as("producer")};
+    config_ = {
+        .bootstrap_servers = site_.bootstrap_servers, .connection = watched_connection(), .log = log_as("producer")};
     config_.buffer_memory = one_of<std::size_t>({8192, 1 << 20});
     config_.max_block = any_timeout();
     config_.delivery_timeout = 1s + any_timeout();
@@ -114,6 +117,8 @@ class consumer_client final : public async_client {
     });
   }
 
+  void inspect() override { inspect_client(client_); }
+
   void close() override {
     if (has_open(role::exclusive)) return;
     const millis timeout = any_timeout();
@@ -136,7 +141,7 @@ class consumer_client final : public async_client {
 
   async::consumer make() {
     next_offset_ = std::make_shared<std::int64_t>(0);
-    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection()};
+    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = watched_connection()};
     config.group_id = joined({"client ", number()});
     config.group_protocol = one_of({group_protocol::classic, group_protocol::consumer});
     config.offset_reset = offset_reset::earliest;
@@ -168,6 +173,8 @@ class share_client final : public async_client {
     start("async_poll", role::poll, wait, [&](handler done) { client_.async_poll(wait, std::move(done)); });
   }
 
+  void inspect() override { inspect_client(client_); }
+
   void close() override {
     const millis timeout = any_timeout();
     start("async_close", role::close, timeout, [&](handler done) { client_.async_close(timeout, std::move(done)); });
@@ -175,7 +182,7 @@ class share_client final : public async_client {
 
  private:
   async::share_consumer make() {
-    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = any_connection()};
+    consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = watched_connection()};
     config.group_id = "sharers";
     config.fetch_wait_max = 1s;
     config.log = log_as("share consumer");
@@ -208,6 +215,8 @@ class admin_client final : public async_client {
     if (call > 3) site_.creations.emplace_back(&started, topic);
   }
 
+  void inspect() override { inspect_client(client_); }
+
   void close() override {
     start("async_close", role::close, 0ms, [&](handler done) { client_.async_close(std::move(done)); });
   }
@@ -218,7 +227,7 @@ class admin_client final : public async_client {
     note({"client ", number(), " is an admin client"});
     return {site_.executor,
             {.bootstrap_servers = site_.bootstrap_servers,
-             .connection = any_connection(),
+             .connection = watched_connection(),
              .api_timeout = timeout_,
              .log = log_as("admin")}};
   }
@@ -233,7 +242,14 @@ class admin_client final : public async_client {
 void async_client::assign_over() {
   note({"client ", number_, " is assigned to"});
   site_.book.ended(std::exchange(number_, ++site_.clients_made), "survives-assignment");
+  const std::unique_ptr<client_watch> previous = std::move(watch_);
   replace();
+}
+
+connection_config async_client::watched_connection() {
+  connection_config out = site_.cluster.any_connection();
+  watch_ = std::make_unique<client_watch>(site_.cluster, out);
+  return out;
 }
 
 const operation& async_client::start(const char* name, role its_role, millis limit,

@@ -54,7 +54,13 @@ class operation_handler {
     on_records(found);
     complete(code);
   }
+  void operator()(boost::system::error_code code, const uuid& id) const {
+    if (!of_->is_cancelled) on_id(code, id);
+    complete(code);
+  }
 
+  /// Required for async_instance_id.
+  std::function<void(std::error_code, const uuid&)> on_id;
   /// Required for the polls of a consumer.
   std::function<void(const records&)> on_records;
 

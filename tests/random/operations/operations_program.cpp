@@ -21,7 +21,7 @@ class operations_program {
  public:
   void run() {
     using enum api_key;
-    faults trouble(cluster_, options_.nodes,
+    faults trouble(cluster_,
                    {{produce, fetch, list_offsets, offset_commit, offset_fetch, init_producer_id, end_txn, join_group,
                      share_fetch, share_acknowledge, create_topics, describe_groups},
                     partitions_,
@@ -75,7 +75,8 @@ class operations_program {
     std::shared_ptr<async_client>& client = any_in(clients_);
     if (!client) client = make_any_client(site_);
     const int choice = between(0, 99);
-    if (choice < 57) return client->start_any();
+    if (choice < 50) return client->start_any();
+    if (choice < 57) return client->inspect();
     if (choice < 77) return cancel_one(*client);
     if (choice < 80) return client->close();
     if (choice < 83) return client->assign_over();
@@ -104,6 +105,7 @@ class operations_program {
 
   /// While all nodes are stopped, no request can be sent.
   void switch_cluster() {
+    cluster_.expect_faults();
     note({off_since_ ? "all nodes start" : "all nodes stop"});
     for (int node = 1; node <= options_.nodes; ++node)
       off_since_ ? cluster_.start_node(node) : cluster_.stop_node(node);
@@ -147,7 +149,7 @@ class operations_program {
   }
 
   fake_cluster_options options_ = any_cluster();
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = create_partitions(cluster_, "t", between(1, 2));
   operation_site site_{cluster_};
   std::unique_ptr<asio::io_context> context_ = std::make_unique<asio::io_context>();

@@ -51,7 +51,7 @@ class async_sender final : public sender {
 
   [[nodiscard]] uuid instance_id(millis timeout) override {
     uuid out;
-    producer_->async_instance_id(timeout, [&out, done = completion()](error_code code, uuid id) {
+    producer_->async_instance_id(timeout, failure_, [&out, done = completion()](error_code code, uuid id) {
       out = id;
       done(code);
     });

@@ -29,10 +29,7 @@ class blocking_sender final : public sender {
   void purge(kafka::purge what) override { producer_.purge(what); }
   void close(millis timeout) override { raise(producer_.close(timeout)); }
   [[nodiscard]] producer_metrics metrics() const override { return producer_.metrics(); }
-  [[nodiscard]] uuid instance_id(millis timeout) override {
-    error failure;
-    return producer_.instance_id(failure, timeout);
-  }
+  [[nodiscard]] uuid instance_id(millis timeout) override { return producer_.instance_id(timeout); }
 
   void transact(transaction_call call, millis timeout, const std::vector<group_offset>& offsets) override {
     switch (call) {

@@ -4,14 +4,15 @@
 #include <thread>
 
 #include "random/families.hpp"
+#include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 #include "random/producing/sender.hpp"
 
 namespace kafka::test {
 namespace {
 
-producer_config any_producer(const fake_cluster& cluster, bool is_transactional) {
-  producer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .connection = any_connection()};
+producer_config any_producer(const program_cluster& cluster, bool is_transactional) {
+  producer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .connection = cluster.any_connection()};
   out.linger = one_of({0ms, 5ms, 5ms, 200ms, 900ms});
   out.batch_bytes_max = one_of<std::size_t>({200, 2000, 1'000'000});
   out.buffer_memory = one_of<std::size_t>({4096, 16'384, 65'536, 32 << 20});
@@ -48,8 +49,7 @@ class producer_program {
   }
 
   void run_plain() {
-    faults trouble(cluster_, options_.nodes,
-                   {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true}, 15);
+    faults trouble(cluster_, {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true}, 15);
     {
       const std::vector<std::jthread> others = start_other_threads(-1);
       for (int steps = between(3, 25); steps > 0; --steps) step(-1);
@@ -64,7 +64,7 @@ class producer_program {
 
   void run_transactions() {
     if (chance(30)) cluster_.set_marker_delay(up_to(500ms));
-    faults trouble(cluster_, options_.nodes,
+    faults trouble(cluster_,
                    {{api_key::produce, api_key::end_txn, api_key::end_txn, api_key::init_producer_id,
                      api_key::add_partitions_to_txn, api_key::add_offsets_to_txn, api_key::txn_offset_commit},
                     partitions_,
@@ -84,7 +84,9 @@ class producer_program {
     trouble.heal();
     judge_.judge_outcomes();
     // A successor ends the transaction that may be open.
-    producer({.bootstrap_servers = config_.bootstrap_servers, .transactional_id = config_.transactional_id})
+    producer({.bootstrap_servers = config_.bootstrap_servers,
+              .connection = cluster_.connection(),
+              .transactional_id = config_.transactional_id})
         .init_transactions();
     pass(1s);
     judge_.judge_log(cluster_, partitions_);
@@ -94,8 +96,8 @@ class producer_program {
 
  private:
   void open() {
+    watch_.emplace(cluster_, config_.connection);
     sender_ = (is_async_ ? make_async_sender : make_blocking_sender)(config_, judge_);
-    instance_id_ = {};
   }
 
   void end_producer() {
@@ -105,7 +107,9 @@ class producer_program {
       judge_.judge_flush([&] { return timed({"close in ", timeout}, timeout, [&] { sender_->close(timeout); }); });
       if (!is_async_) judge_.judge_outcomes();
     }
+    watch_->judge_metrics(sender_->metrics());
     timed({"the producer is destroyed"}, is_async_ ? slack : 0ms, [this] { sender_.reset(); });
+    watch_.reset();
   }
 
   std::vector<std::jthread> start_other_threads(int transaction) {
@@ -138,21 +142,13 @@ class producer_program {
     if (!burst.empty()) sender_->send(burst);
   }
 
-  void ask_for_instance_id() {
-    const millis timeout = up_to(2s);
-    uuid id;
-    timed({"instance_id in ", timeout}, timeout, [&] { id = sender_->instance_id(timeout); });
-    if (!instance_id_.is_zero() && id != instance_id_)
-      broken("false-outcome", {"the instance id changes from ", instance_id_.str(), " to ", id.str()});
-    instance_id_ = id;
-  }
-
   void step(int transaction) {
     const int choice = between(0, 99);
     if (choice < 55) return send_burst(0, transaction);
-    if (choice < 57) return ask_for_instance_id();
+    if (choice < 57) return watch_->ask_for_id(*sender_);
     if (choice < 85) {
       sender_->idle(up_to(2s));
+      watch_->judge_metrics(sender_->metrics());
       return judge_.judge_memory([this] { return sender_->metrics(); });
     }
     if (choice < 94) {
@@ -248,7 +244,7 @@ class producer_program {
   }
 
   fake_cluster_options options_ = any_version();
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = first_topics();
   producer_config config_;
   sent_records judge_;
@@ -258,8 +254,8 @@ class producer_program {
   std::vector<way> ways_;
   std::vector<transaction_end> ends_;
   std::vector<int> with_offsets_;
+  std::optional<client_watch> watch_;
   std::unique_ptr<sender> sender_;
-  uuid instance_id_;
 };
 
 }  // namespace

@@ -27,7 +27,6 @@ class sender {
   virtual void close(millis timeout) = 0;
   virtual void transact(transaction_call call, millis timeout, const std::vector<group_offset>& offsets) = 0;
   [[nodiscard]] virtual producer_metrics metrics() const = 0;
-  /// Zero if the call fails.
   [[nodiscard]] virtual uuid instance_id(millis timeout) = 0;
 };
 

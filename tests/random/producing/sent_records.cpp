@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <stdexcept>
 
 #include "random/frame/faults.hpp"
 
@@ -53,12 +54,30 @@ record_observer sent_records::on_send(const message& sent, header_list& added) {
   const std::lock_guard lock(mutex_);
   sent_record& record = records_.at(static_cast<std::size_t>(sent.opaque));
   if (++record.hook_calls > 1) broken("second-hook", {record.name()});
+  if (record.has_returned || record.caller != std::this_thread::get_id())
+    broken("false-hook", {"on_send is not called inside the call for ", record.name()});
   added.add("span", std::to_string(record.number));
+  record.has_hook_thrown = chance(throwing_percent_);
+  if (record.has_hook_thrown) throw std::runtime_error("as planned");
+  record.has_observer = chance(80);
+  if (!record.has_observer) return nullptr;
   return [this, &record](const record_observation& outcome) {
     const std::lock_guard observing(mutex_);
-    ++record.observed_outcomes;
-    record.is_observed_delivered = outcome.failure == nullptr;
+    if (record.observed) broken("second-outcome", {"the observer of ", record.name()});
+    record.observed = outcome.failure ? delivery_result(*outcome.failure) : delivery{outcome.partition, outcome.offset};
+    if (chance(throwing_percent_)) throw std::runtime_error("as planned");
   };
+}
+
+void sent_records::judge_hook(const sent_record& record) const {
+  if (record.has_returned && !record.is_refused && record.hook_calls == 0) broken("no-hook", {record.name()});
+  if (record.has_observer && !record.observed) broken("open-span", {record.name()});
+  // A cancelled operation ends at once, although its record may still be delivered.
+  if (!record.observed || !record.outcome || record.is_cancelled) return;
+  const delivery_result &seen = *record.observed, &told = *record.outcome;
+  if (seen.error().code() != told.error().code() || (told && (seen.delivery().partition != told.delivery().partition ||
+                                                              seen.delivery().offset != told.delivery().offset)))
+    broken("false-outcome", {"the observer of ", record.name(), " received another outcome: ", seen.error()});
 }
 
 sent_record& sent_records::add(sent_record made) {
@@ -92,6 +111,8 @@ void sent_records::cancel(sent_record& record) {
 void sent_records::settle(sent_record& record, const delivery_result& result) {
   const std::lock_guard lock(mutex_);
   if (record.outcome) broken("second-outcome", {record.name(), ": ", result.error()});
+  if (record.has_observer && !record.observed && !record.is_detached() && !record.is_cancelled)
+    broken("late-observer", {record.name(), " has its outcome before its observer: ", result.error()});
   record.outcome = result;
   record.decided = now();
   if (!result) {
@@ -199,12 +220,7 @@ void sent_records::judge_outcomes() {
   for (const sent_record& record : records_) {
     if (expects_outcome(record) && !record.outcome) broken("no-outcome", {record.name()});
     if (record.is_refused && record.outcome) broken("second-outcome", {record.name(), " was not accepted"});
-    if (record.observed_outcomes != record.hook_calls)
-      broken("open-span", {record.name(), " has ", record.observed_outcomes, " observed outcomes"});
-    // A cancelled operation ends at once, although its record may still be delivered.
-    const bool is_delivered = record.outcome && *record.outcome;
-    if (has_hook_ && record.outcome && !record.is_cancelled && is_delivered != record.is_observed_delivered)
-      broken("false-outcome", {"the observer of ", record.name(), " received another outcome"});
+    if (has_hook_) judge_hook(record);
   }
 }
 
@@ -221,8 +237,9 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
       if (found.value != record.value || found.key != record.key || one.topic != record.topic ||
           record.partition.value_or(one.partition) != one.partition)
         broken("changed-record", {record.name(), " is at offset ", found.offset, " of ", to_string(one)});
-      if (has_hook_ && (found.headers.size() != 1 || found.headers[0].second != std::to_string(record.number)))
-        broken("changed-record", {record.name(), " lacks the header of on_send"});
+      decltype(found.headers) added;
+      if (has_hook_ && !record.has_hook_thrown) added = {{"span", std::to_string(record.number)}};
+      if (found.headers != added) broken("changed-record", {record.name(), " has other headers than on_send added"});
       if (!is_idempotent || !record.outcome || !*record.outcome) continue;
       // Other calls may overtake a record that is queued.
       if (const int later = (record.is_queued() ? last_queued : last)[record.thread]; later > record.number)

@@ -6,6 +6,7 @@
 #include <mutex>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include <kafka/fake_cluster.hpp>
@@ -38,6 +39,7 @@ struct sent_record {
   std::optional<std::string> key = {};
   std::string value = {};
   millis called{};
+  std::thread::id caller = std::this_thread::get_id();
 
   bool has_returned = false;
   /// The call itself failed, or returned false.
@@ -45,10 +47,11 @@ struct sent_record {
   bool is_cancelled = false;
   std::optional<delivery_result> outcome = {};
   millis decided{};
-  /// With on_send: its calls for this record, and the outcomes that their observers received.
+  // With on_send.
   int hook_calls = 0;
-  int observed_outcomes = 0;
-  bool is_observed_delivered = false;
+  bool has_hook_thrown = false;
+  bool has_observer = false;
+  std::optional<delivery_result> observed = {};
 
   [[nodiscard]] message as_message() const;
   [[nodiscard]] std::string name() const;
@@ -85,11 +88,13 @@ class sent_records {
  private:
   [[nodiscard]] record_observer on_send(const message& sent, header_list& added);
   [[nodiscard]] bool expects_outcome(const sent_record& record) const;
+  void judge_hook(const sent_record& record) const;
   void judge_failure(const sent_record& record, const error& failure) const;
 
   producer_config config_;
   bool by_batch_;
   bool has_hook_ = chance(30);
+  int throwing_percent_ = one_of({0, 0, 20});
   std::mutex mutex_;
   std::deque<sent_record> records_;
   std::vector<client_errc> allowed_;

@@ -11,6 +11,7 @@
 #include <kafka/share_consumer.hpp>
 
 #include "random/families.hpp"
+#include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 #include "random/sharing/job_board.hpp"
 
@@ -34,11 +35,11 @@ void set_delivery_limit(Config& config, int limit) {
 /// Runs on a thread of its own from its construction on.
 class share_member {
  public:
-  share_member(int number, const fake_cluster& cluster, job_board& board, const board_rules& rules, bool is_calm,
+  share_member(int number, const program_cluster& cluster, job_board& board, const board_rules& rules, bool is_calm,
                int threads)
-      : number_(number), board_(board), rules_(rules), is_calm_(is_calm), threads_(threads) {
+      : number_(number), cluster_(cluster), board_(board), rules_(rules), is_calm_(is_calm), threads_(threads) {
     config_ = {.bootstrap_servers = cluster.bootstrap_servers(), .client_id = joined({"member ", number})};
-    config_.connection = any_connection();
+    config_.connection = cluster.any_connection();
     config_.group_id = job_board::group;
     config_.fetch_wait_max = 1s;
     config_.poll_records_max = one_of<std::size_t>({1, 4, 500});
@@ -63,16 +64,20 @@ class share_member {
  private:
   void live(const std::stop_token& stop) {
     {
+      client_watch watch(cluster_, config_.connection);
       share_consumer client(config_, [this](const decided_range& range) { board_.decided(range); });
       client.subscribe({job_board::topic});
+      if (chance(10)) watch.ask_for_id(client);
       acquired_records held;
       try {
         threads_ == 0 ? void(held = poll_until(stop, client)) : run_until(stop, client);
       } catch (const error& failure) {
         broken("loop-ends", {"member ", number_, ": ", failure});
       }
+      watch.judge_metrics(client.metrics());
       if (chance(70)) {
         timed({"member ", number_, " closes"}, 8s, [&] { raise(client.close(8s)); });
+        watch.judge_metrics(client.metrics());
         for (const acquired_record& record : held) {
           if (!record.is_lost()) broken("lost-flag", {"a record that close has released is not lost"});
         }
@@ -96,6 +101,7 @@ class share_member {
     std::optional<producer> writer;
     if (rules_.has_dead_letters) {
       writer.emplace(producer_config{.bootstrap_servers = config_.bootstrap_servers,
+                                     .connection = cluster_.connection(),
                                      .max_block = one_of({300ms, 2000ms}),
                                      .delivery_timeout = 5s,
                                      .log = log_as("the writer of letters")});
@@ -156,6 +162,7 @@ class share_member {
   }
 
   int number_;
+  const program_cluster& cluster_;
   job_board& board_;
   const board_rules& rules_;
   bool is_calm_;
@@ -173,7 +180,7 @@ class share_program {
     start_at_the_beginning();
     if (!rules_.has_dead_letters || chance(40)) board_.create_letter_topic();
     faults trouble(
-        cluster_, options_.nodes,
+        cluster_,
         {{api_key::share_fetch, api_key::share_acknowledge, api_key::share_group_heartbeat, api_key::produce},
          partitions_,
          {job_board::group}},
@@ -208,7 +215,7 @@ class share_program {
 
   void start_at_the_beginning() {
     const config_resource group{config_resource::kind::group, job_board::group};
-    admin({.bootstrap_servers = cluster_.bootstrap_servers()})
+    admin({.bootstrap_servers = cluster_.bootstrap_servers(), .connection = cluster_.connection()})
         .alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
   }
 
@@ -245,7 +252,7 @@ class share_program {
 
   board_rules rules_{one_of({2, 3, 5}), chance(50), one_of({0ms, 200ms, 1000ms})};
   fake_cluster_options options_ = with_limits(rules_);
-  fake_cluster cluster_{options_};
+  program_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = create_partitions(cluster_, job_board::topic, one_of({1, 1, 2, 3}));
   job_board board_{cluster_, partitions_.size(), rules_};
   int slow_percent_ = one_of({0, 20, 50});
