@@ -21,6 +21,7 @@ add_executable(rdkafka_finder
   reader.c
   reader_model.c
   statistics.c
+  telemetry.c
   transactions.c)
 set_target_properties(rdkafka_finder PROPERTIES C_STANDARD 11)
 string(COMPARE NOTEQUAL "${KAFKA_SANITIZE}" "" is_sanitized)

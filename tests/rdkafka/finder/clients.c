@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "telemetry.h"
+
 static void set_quietly(rd_kafka_conf_t* conf, const char* name, const char* value) {
   char why[300];
   REQUIRE(rd_kafka_conf_set(conf, name, value, why, sizeof why) == RD_KAFKA_CONF_OK, "settings are accepted", "%s",
@@ -22,6 +24,7 @@ rd_kafka_conf_t* quiet_conf(void) {
   rd_kafka_conf_set_log_cb(conf, debug ? log_as_note : NULL);
   if (debug) set_quietly(conf, "debug", debug);
   if (cluster.brokers > 0) set_quietly(conf, "bootstrap.servers", cluster.bootstrap_servers);
+  if (refuses_telemetry) set_quietly(conf, "enable.metrics.push", "false");
   set_quietly(conf, "reconnect.backoff.ms", "20");
   set_quietly(conf, "reconnect.backoff.max.ms", "100");
   set_quietly(conf, "retry.backoff.ms", "20");

@@ -8,6 +8,7 @@
 
 #include "cluster_orders.h"
 #include "journal.h"
+#include "telemetry.h"
 
 cluster_shape cluster;
 
@@ -45,6 +46,7 @@ void start_cluster(int brokers, int partitions) {
   cluster = (cluster_shape){.brokers = brokers, .partitions = partitions};
   ask((order){ORDER_START, {brokers, partitions}}, cluster.bootstrap_servers, sizeof cluster.bootstrap_servers - 1);
   note("%d brokers, %d partitions", brokers, partitions);
+  start_telemetry();
 }
 
 void stop_cluster(void) {
@@ -100,4 +102,13 @@ int read_log(int partition, logged* into, int capacity) {
 
 int64_t committed_offset(int partition) {
   return ask_number(ORDER_COMMITTED, partition, 0, 0);
+}
+
+void request_metrics(int interval_ms) {
+  note("the brokers request metrics every %d ms", interval_ms);
+  ask_number(ORDER_TELEMETRY, interval_ms, 0, 0);
+}
+
+int64_t count_requests(int api) {
+  return ask_number(ORDER_REQUESTS, api, 0, 0);
 }

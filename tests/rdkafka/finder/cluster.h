@@ -46,3 +46,7 @@ void append(int partition, int count, int size);
 /// What a consumer with read_committed gets. Returns the number of messages.
 int read_log(int partition, logged* into, int capacity);
 int64_t committed_offset(int partition);
+
+/// Subscribes to all client metrics, and starts to count requests.
+void request_metrics(int interval_ms);
+int64_t count_requests(int api);

@@ -16,6 +16,8 @@ typedef enum {
   ORDER_APPEND,
   ORDER_READ_LOG,
   ORDER_COMMITTED,
+  ORDER_TELEMETRY,
+  ORDER_REQUESTS,
 } order_kind;
 
 /// Each gets one packet in response.

@@ -19,6 +19,7 @@ static rd_kafka_t* own_client(rd_kafka_type_t type) {
       [RD_KAFKA_PRODUCER] = {{"enable.idempotence", "true"}, {"batch.size", "16000"}, {"linger.ms", "100"}},
       [RD_KAFKA_CONSUMER] = {{"group.id", GROUP}, {"enable.auto.commit", "false"}, {"enable.partition.eof", "true"}}};
   for (int at = 0; at < 3; ++at) rd_kafka_conf_set(conf, settings[type][at][0], settings[type][at][1], NULL, 0);
+  rd_kafka_conf_set(conf, "enable.metrics.push", "false", NULL, 0);
   return clients[type] = new_client(type, conf);
 }
 
@@ -87,6 +88,21 @@ static int64_t look_up_committed(int partition) {
   return offset;
 }
 
+static void subscribe_to_metrics(int interval_ms) {
+  rd_kafka_mock_telemetry_set_requested_metrics(mock, (char*[]){"*"}, 1);
+  rd_kafka_mock_telemetry_set_push_interval(mock, interval_ms);
+  rd_kafka_mock_start_request_tracking(mock);
+}
+
+static int64_t count_tracked(int api) {
+  size_t count = 0;
+  rd_kafka_mock_request_t** const requests = rd_kafka_mock_get_requests(mock, &count);
+  int64_t matching = 0;
+  for (size_t at = 0; at < count; ++at) matching += rd_kafka_mock_request_api_key(requests[at]) == api;
+  rd_kafka_mock_request_destroy_array(requests, count);
+  return matching;
+}
+
 void serve_orders(int socket) {
   static logged log[LOGGED_MAX];
   for (order next; recv(socket, &next, sizeof next, 0) == (ssize_t)sizeof next;) {
@@ -131,6 +147,12 @@ void serve_orders(int socket) {
         break;
       case ORDER_COMMITTED:
         number = look_up_committed(first);
+        break;
+      case ORDER_TELEMETRY:
+        subscribe_to_metrics(first);
+        break;
+      case ORDER_REQUESTS:
+        number = count_tracked(first);
         break;
     }
     send(socket, response, size, MSG_NOSIGNAL);

@@ -13,7 +13,11 @@ static rd_kafka_resp_err_t passing_error(dice* random, int api) {
       return ONE_OF(random, rd_kafka_resp_err_t, ERR(_TRANSPORT), ERR(NOT_LEADER_FOR_PARTITION),
                     ERR(KAFKA_STORAGE_ERROR));
     case API_METADATA:
+    case API_GET_TELEMETRY_SUBSCRIPTIONS:
       return ERR(_TRANSPORT);
+    case API_PUSH_TELEMETRY:
+      return ONE_OF(random, rd_kafka_resp_err_t, ERR(_TRANSPORT), ERR(UNKNOWN_SUBSCRIPTION_ID),
+                    ERR(TELEMETRY_TOO_LARGE), ERR(THROTTLING_QUOTA_EXCEEDED));
     case API_FIND_COORDINATOR:
       return ERR(COORDINATOR_NOT_AVAILABLE);
     case API_HEARTBEAT:

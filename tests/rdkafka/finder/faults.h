@@ -20,6 +20,8 @@ enum {
   API_END_TXN = 26,
   API_TXN_OFFSET_COMMIT = 28,
   API_CONSUMER_GROUP_HEARTBEAT = 68,
+  API_GET_TELEMETRY_SUBSCRIPTIONS = 71,
+  API_PUSH_TELEMETRY = 72,
 };
 
 void push_passing_error(dice* random, int api);

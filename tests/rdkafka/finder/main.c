@@ -13,6 +13,7 @@
 #include "cluster_orders.h"
 #include "families.h"
 #include "journal.h"
+#include "telemetry.h"
 
 typedef struct {
   const char* name;
@@ -80,7 +81,9 @@ int main(int count, char** words) {
   dprintf(STDOUT_FILENO, "family %s\nlibrary %s\n", chosen->name, library.dli_fname);
   spawn_cluster(brokers_library);
   start_watchdog(patience_seconds);
+  plan_telemetry(random.state);
   chosen->run(&random);
+  judge_telemetry();
   expect("the brokers end");
   stop_cluster();
   return 0;

@@ -8,6 +8,7 @@
 #include "faults.h"
 #include "ledger.h"
 #include "statistics.h"
+#include "telemetry.h"
 
 enum { MANY = 1000000, LONG_TIMEOUT_MS = 300000 };
 
@@ -294,6 +295,7 @@ void run_producer(dice* random) {
   for (const int seen = newest.count; newest.count == seen || number_in_statistics(&newest, "msg_cnt") != 0 ||
                                       number_in_statistics(&newest, "msg_size") != 0;)
     serve(50);
+  await_push();
   expect("destroy returns");
   if (held_topic) rd_kafka_topic_destroy(held_topic);
   rd_kafka_queue_destroy(main_queue);

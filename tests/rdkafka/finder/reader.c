@@ -7,6 +7,7 @@
 #include "faults.h"
 #include "reader_model.h"
 #include "statistics.h"
+#include "telemetry.h"
 
 typedef enum { BY_POLL, BY_BATCH, BY_EVENT } way_to_read;
 
@@ -418,6 +419,7 @@ static void run_consumer(dice* random) {
   if (leaves_early) go_on_without_group(random);
 
   if (consumer.is_subscribed) await_commits();
+  await_push();
   note("close");
   expect("close returns");
   require_success("consumer_close", rd_kafka_consumer_close(consumer.client));
