@@ -90,7 +90,8 @@ void program_cluster::judge_telemetry() const {
   // A request waits for all earlier ones on its connection.
   std::map<std::uint64_t, bool> is_for_telemetry;
   for (const recorded_request& request : requests()) {
-    if (request.key == api_key::api_versions) continue;
+    // These set up a connection.
+    if (request.key == api_key::api_versions || request.key == api_key::sasl_handshake) continue;
     const bool is_telemetry =
         request.key == api_key::push_telemetry || request.key == api_key::get_telemetry_subscriptions;
     if (is_for_telemetry.try_emplace(request.connection, is_telemetry).first->second != is_telemetry)
