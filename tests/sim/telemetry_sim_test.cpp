@@ -114,6 +114,15 @@ TEST_CASE("telemetry causes no request, connection or wake-up if it is off or th
   CHECK(unlisted.client.ticks() == off.client.ticks());
 }
 
+TEST_CASE("a client opens its telemetry connection only after the first 100 ms") {
+  pushing_producer producer(every(10s));
+  pushing_producer off(every(10s), 1, false);
+  producer.client.run_for(50ms);
+  CHECK(producer.client.opened() == off.client.opened());
+  producer.client.run_for(50ms);
+  CHECK(producer.requests(get_subscriptions) == 1);
+}
+
 TEST_CASE("a subscription without metrics is requested once per interval, and nothing is pushed") {
   pushing_producer producer(every(10s, {}));
   producer.client.run_for(95s);

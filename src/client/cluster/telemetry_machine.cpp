@@ -15,6 +15,8 @@ namespace {
 /// The defaults of brokers, for a subscription that is missing or has no valid value.
 constexpr std::chrono::milliseconds default_push_interval = std::chrono::minutes(5);
 constexpr std::size_t default_payload_max = std::size_t{1} << 20U;
+/// Opening the telemetry connection at once would delay the application's first requests.
+constexpr std::chrono::milliseconds start_delay{100};
 
 constexpr unsigned bit_of(compression codec) noexcept {
   return 1U << static_cast<unsigned>(codec);
@@ -40,7 +42,7 @@ telemetry_machine::telemetry_machine(const connection_config& config, const tele
       wall_clock_(wall_clock),
       random_(seed),
       meter_(now, wall_time_now()),
-      due_(now) {}
+      due_(now + start_delay) {}
 
 std::chrono::milliseconds telemetry_machine::interval() const noexcept {
   const std::chrono::milliseconds given(subscription_.push_interval_ms);
