@@ -16,6 +16,7 @@ using namespace std::chrono_literals;
 using verdict_kind = fake_verdict::kind;
 
 constexpr const char* records_sent = "org.apache.kafka.producer.record.send.total";
+constexpr auto start_delay = 100ms;
 constexpr api_key get_subscriptions = api_key::get_telemetry_subscriptions;
 
 /// A producer that has delivered one record to the topic `t`.
@@ -209,6 +210,7 @@ TEST_CASE("a throttled client waits for one interval and requests its subscripti
 
 TEST_CASE("the terminating push ends at its deadline if the broker does not respond") {
   pushing_producer producer(every(10s));
+  producer.client.run_for(start_delay);
   producer.answer_once(api_key::push_telemetry, {verdict_kind::swallow});
   CHECK(producer.close() == 1s);
   CHECK(producer.requests(api_key::push_telemetry) == 1);
@@ -373,7 +375,7 @@ TEST_CASE("clients that start together spread their pushes over time and over th
   std::map<std::int32_t, int> per_node;
   for (std::uint64_t seed = 0; seed < 1000; ++seed) {
     pushing_producer producer(every(100s, {"none"}), 3, true, seed * 100);
-    const steady_time begin = producer.client.now().steady - producer.config.linger;
+    const steady_time begin = producer.client.now().steady - producer.config.linger + start_delay;
     const fake_telemetry_push& push = producer.next_push();
     ++per_second[(push.arrived - begin) / 1s];
     ++per_node[push.node];

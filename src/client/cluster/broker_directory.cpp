@@ -265,12 +265,15 @@ std::int32_t broker_directory::choose_for_telemetry(std::int32_t current, bool h
   std::int32_t chosen = -1;
   int best = 0;
   std::uint64_t equals = 0;
+  // Known brokers are preferred only if some lack telemetry: the clients of one partition would all choose its leader.
+  const bool is_mixed = std::any_of(brokers_.begin(), brokers_.end(),
+                                    [](const auto& one) { return one.second.offers_telemetry == false; });
   for (const auto& [id, entry] : brokers_) {
     if (!entry.in_metadata || entry.offers_telemetry == false) continue;
     const bool is_suspect = entry.failures > 0 || entry.silent || (id == current && has_failed);
     if (id == current && !is_suspect) return id;
     // After a failure, a broker that was never tried is as good as any: the others may all be down.
-    const int worth = is_suspect ? 1 : entry.offers_telemetry && !has_failed ? 3 : 2;
+    const int worth = is_suspect ? 1 : is_mixed && entry.offers_telemetry && !has_failed ? 3 : 2;
     if (worth > best) equals = 0;
     best = std::max(best, worth);
     if (worth == best && random.below(++equals) == 0) chosen = id;
