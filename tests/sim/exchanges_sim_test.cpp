@@ -199,8 +199,8 @@ TEST_CASE("a GSSAPI login succeeds only with valid tokens, and otherwise fails w
                          is_temporary ? net::kerberos_code::replay : net::kerberos_code::ticket_expired);
     stand_in.gss.grants_mutual = random.below(8) != 0;
     std::vector<std::string> responses{"reply", "wrapped " + any_bytes(random, 4), ""};
-    if (random.below(2) == 0) damage(random, responses[random.below(2)]);
-    if (random.below(8) == 0) std::swap(responses[random.below(2)], responses[1 + random.below(2)]);
+    if (random.below(2) == 0) damage(random, responses[random.size_below(2)]);
+    if (random.below(8) == 0) std::swap(responses[random.size_below(2)], responses[1 + random.size_below(2)]);
     const std::string& offer = responses[1];
     const bool is_authenticated = responses[0] == "reply" && stand_in.gss.grants_mutual;
     const bool is_offer_valid = offer.size() == 12 && offer.starts_with("wrapped ") && (offer[8] & 1) != 0;
