@@ -23,6 +23,12 @@ TEST_CASE("members come, go, stand still and die, and every record is processed 
   }
 }
 
+TEST_CASE("a member that a new group admits after eight seconds of coordinator errors reports no stall") {
+  group_world world(881404696, group_kind::cooperative);
+  world.run(60);
+  REQUIRE(world.judge.verdict().empty());
+}
+
 TEST_CASE("a late commit keeps the session of a closed static member alive, and the group comes to rest after it") {
   group_world world(90002355, group_kind::eager);
   world.run(60);

@@ -12,13 +12,15 @@ namespace {
 using news = group::membership_news::kind;
 using subject = client::outage::subject;
 
-/// Whether a group may wait for somebody else: a member that died stays until its session ends.
+/// Whether a group may wait for somebody else: a member that died stays until its session ends, and a new group
+/// waits for more members.
 bool has_others(fake::cluster& cluster) {
   fake::group_coordinator& groups = cluster.state().groups();
   const std::set<std::string> names = groups.names();
   return std::any_of(names.begin(), names.end(), [&](const std::string& name) {
     const fake::classic_group* classic = groups.find_classic(name);
     const fake::consumer_group* consumer = groups.find_consumer(name);
+    if (classic && classic->generation() == 0 && !classic->members().empty()) return true;
     return (classic && classic->members().size() > 1) || (consumer && consumer->members().size() > 1);
   });
 }
