@@ -29,6 +29,12 @@ TEST_CASE("a member that a new group admits after eight seconds of coordinator e
   REQUIRE(world.judge.verdict().empty());
 }
 
+TEST_CASE("each partition has one owner if a new coordinator reuses the number of an incomplete generation") {
+  group_world world(881405279, group_kind::cooperative);
+  world.run(60);
+  REQUIRE(world.judge.verdict().empty());
+}
+
 TEST_CASE("a late commit keeps the session of a closed static member alive, and the group comes to rest after it") {
   group_world world(90002355, group_kind::eager);
   world.run(60);

@@ -268,11 +268,22 @@ class group_world : public cluster_fixture {
                        [&](const auto& one) { return names_.at(one->name()) == instance; });
   }
 
+  /// An assignment that waits for its offsets is reported with the member's generation at that later time. If the group
+  /// has not completed that generation, the next coordinator may use its number again.
+  bool has_unconfirmed_generation(const simulated_member& one) {
+    const fake::classic_group* group = cluster.state().groups().find_classic(judge.group());
+    const bool is_incomplete = group && group->generation() == one.assigned_in() &&
+                               group->phase() == fake::classic_phase::completing_rebalance;
+    if (is_incomplete) unconfirmed_.emplace(one.name(), one.assigned_in());
+    return unconfirmed_.contains({one.name(), one.assigned_in()});
+  }
+
   void observe() {
     for (const auto& one : members) {
       one->service();
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       if (one->is_closing()) continue;  // its user is done with everything: others may have it before it has left
+      if (has_unconfirmed_generation(*one)) continue;
       // A static member's place is taken over within the generation.
       const std::string& instance = names_.at(one->name());
       for (const topic_partition& where : one->owned()) {
@@ -445,6 +456,7 @@ class group_world : public cluster_fixture {
     std::int32_t ended = -1;
   };
   std::map<std::string, membership> memberships_;  // by member id
+  std::set<std::pair<std::string, std::int32_t>> unconfirmed_;
   std::uint64_t made_ = 0;
   bool healed = false;
 };
