@@ -15,7 +15,7 @@ foreach(kind IN ITEMS cpp python shell)
   set_tests_properties(tidy/lint_${kind} PROPERTIES LABELS tidy SKIP_RETURN_CODE 77)
 endforeach()
 # clang-tidy works for minutes: begun first, it takes what the tests on real brokers leave of the processors.
-set_tests_properties(tidy/lint_cpp PROPERTIES COST 1000 TIMEOUT 3000)
+set_tests_properties(tidy/lint_cpp PROPERTIES COST 1000 TIMEOUT 3600)
 add_test(NAME tidy/lint_test COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
 set_tests_properties(tidy/lint_test PROPERTIES LABELS tidy)
 
