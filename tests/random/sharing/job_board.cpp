@@ -118,8 +118,15 @@ void job_board::judge_waiting() {
     return index < state.records.size() && state.records[index].now == fake_share_state::status::acquired &&
            state.records[index].attempts + 2 > rules_.attempts_max;
   };
-  const auto waiting = std::ranges::find_if(
-      jobs_, [&](const job& one) { return one.attempt == 0 && one.added < long_ago && !may_be_kept(one); });
+  // A member that ends may release a kept job on its last attempt. It then waits for nobody; judge_lost() checks it.
+  const auto is_archived = [&](const job& one) {
+    const auto index = static_cast<std::size_t>(one.offset - state.start_offset);
+    return one.offset < state.start_offset ||
+           (index < state.records.size() && state.records[index].now == fake_share_state::status::archived);
+  };
+  const auto waiting = std::ranges::find_if(jobs_, [&](const job& one) {
+    return one.attempt == 0 && one.added < long_ago && !may_be_kept(one) && !is_archived(one);
+  });
   if (waiting == jobs_.end()) return;
   broken("hoarded-job", {"job ", waiting - jobs_.begin(), " has waited for ", now() - waiting->added, ", and member ",
                          idle->first, " has had a free thread for ", now() - idle->second.free_since});
