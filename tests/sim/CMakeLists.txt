@@ -54,6 +54,6 @@ kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.
 kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
 
 # The exchanges that precede the first request of a connection.
-kafka_add_test(sim_exchanges SOURCES exchanges_sim_test.cpp)
+kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
 kafka_trust_strings(sim_client sim_core sim_exchanges sim_parallel sim_share sim_telemetry)
