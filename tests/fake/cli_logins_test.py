@@ -85,6 +85,7 @@ class Cases:
         cls.addClassCleanup(cls.fake.end)
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
         cls.openssl("genpkey -algorithm RSA -out rsa.key")
+        cls.openssl("genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:1024 -out short.key")
         for name, curve in (("ec", "P-256"), ("next", "P-256"), ("p384", "P-384")):
             cls.openssl(f"genpkey -algorithm EC -pkeyopt ec_paramgen_curve:{curve} -out {name}.key")
         cls.openssl(f"pkcs8 -topk8 -in rsa.key -passout pass:{PASSPHRASE} -out locked.key")
@@ -196,6 +197,7 @@ class Cases:
                 (self.signing("broken"), "no private key was found"),
                 (self.signing("locked.key"), "encrypted: set sasl.oauthbearer.assertion.private.key.passphrase"),
                 (self.signing("locked.key", {"assertion.private.key.passphrase": PASSPHRASE + "x"}), "does not decrypt"),
+                (self.signing("short.key"), "an RSA key of at least 2048 bits"),
                 (self.signing("ec.key"), "set sasl.oauthbearer.assertion.algorithm=ES256"),
                 (self.signing("rsa.key", {"assertion.algorithm": "ES256"}), "set sasl.oauthbearer.assertion.algorithm=RS256"),
                 (self.signing("p384.key", {"assertion.algorithm": "ES256"}), "an EC key on the curve P-256"),

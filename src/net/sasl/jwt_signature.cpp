@@ -25,6 +25,7 @@ bool is_p256_key(const EVP_PKEY& key) {
 /// Empty if the key fits the algorithm.
 std::string_view why_key_does_not_fit(const EVP_PKEY& key, assertion_algorithm algorithm) {
   const bool is_rsa = EVP_PKEY_is_a(&key, "RSA") == 1;
+  if (is_rsa && EVP_PKEY_get_bits(&key) < 2048) return "RS256 needs an RSA key of at least 2048 bits";  // RFC 7518, 3.3
   if (algorithm == assertion_algorithm::rs256 ? is_rsa : is_p256_key(key)) return {};
   if (is_rsa) return "this is an RSA key: set sasl.oauthbearer.assertion.algorithm=RS256";
   if (is_p256_key(key)) return "this is an EC key: set sasl.oauthbearer.assertion.algorithm=ES256";

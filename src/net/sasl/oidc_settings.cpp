@@ -37,6 +37,20 @@ bool has_assertion_key(const security_config& config) noexcept {
   return !config.assertion_key_location.empty() || !config.assertion_key_pem.empty();
 }
 
+/// RFC 7523 requires these claims. It is only a warning, because some providers do without `sub`.
+void warn_of_missing_claims(const assertion_settings& settings, std::string& warning) {
+  if (!settings.template_file.empty()) return;  // it may have them, and may change later
+  std::string missing;
+  const auto check = [&](std::string_view claim, const std::string& value) {
+    if (value.empty())
+      missing.append(missing.empty() ? "" : ", ").append("sasl.oauthbearer.assertion.claim.").append(claim);
+  };
+  check("iss", settings.issuer);
+  check("sub", settings.subject);
+  check("aud", settings.audience);
+  if (!missing.empty()) add_warning(warning, "most providers reject assertions unless you set " + missing);
+}
+
 error read_assertion_settings(const security_config& config, assertion_settings& out, std::string& warning) {
   const bool has_key = has_assertion_key(config);
   // An error about the file would repeat the assertion. Every JWT begins with the base64 of `{"`.
@@ -80,6 +94,7 @@ error read_assertion_settings(const security_config& config, assertion_settings&
          .lifetime = std::chrono::floor<std::chrono::seconds>(config.assertion_lifetime),
          .backdate = std::chrono::floor<std::chrono::seconds>(config.assertion_backdate),
          .includes_id = config.assertion_include_id};
+  warn_of_missing_claims(out, warning);
   return {};
 }
 
@@ -133,6 +148,8 @@ error choose_oidc_method(const security_config& config, oidc_client& who, std::s
                 "the private key for assertions is ignored: remove the client secret, or set "
                 "sasl.oauthbearer.assertion.claim.iss");
   }
+  if (who.method == oidc_method::jwt_bearer && !who.client_secret.empty())
+    add_warning(warning, "the client secret is ignored, because the jwt-bearer grant sends only the assertion");
   // The metadata service has no TLS, and its requests do not leave the host.
   if (!who.url.is_secure && !who.url.is_loopback() && who.method != oidc_method::azure_imds) {
     add_warning(

@@ -192,7 +192,21 @@ TEST_CASE("settings that the chosen token request does not use are reported") {
   CHECK_THAT(settings_from(with_secret + "config=query=a=b").warning, Contains("sasl.oauthbearer.config is ignored"));
   CHECK_THAT(settings_from(with_secret + "assertion.private.key.file=k").warning,
              Contains("private key for assertions is ignored"));
+  CHECK_THAT(
+      settings_from(with_secret + "assertion.file=a\ngrant.type=urn:ietf:params:oauth:grant-type:jwt-bearer").warning,
+      Contains("client secret is ignored"));
   CHECK_THAT(complaint_about("config=query=a=b"), Contains("metadata.authentication.type=azure_imds"));
+}
+
+TEST_CASE("a warning names the required claims that are not set, unless a file may have them") {
+  const std::string key = provider + "assertion.private.key.file=k\n";
+  CHECK_THAT(settings_from(key).warning, Contains("claim.iss") && Contains("claim.sub") && Contains("claim.aud"));
+  const std::string named = key + "assertion.claim.iss=me\nassertion.claim.sub=me\n";
+  CHECK(settings_from(named).warning ==
+        "most providers reject assertions unless you set sasl.oauthbearer.assertion.claim.aud");
+  CHECK(settings_from(named + "assertion.claim.aud=idp").warning.empty());
+  CHECK(settings_from(key + "assertion.template.file=t").warning.empty());
+  CHECK(settings_from(provider + "assertion.file=a").warning.empty());
 }
 
 TEST_CASE("azure_imds without a usable query or URL is rejected") {
