@@ -20,7 +20,10 @@ class parallel_judge {
  public:
   /// Appends a record to the partition. Returns its number.
   std::uint64_t written(const topic_partition& where, const std::string& key, std::int32_t leader_epoch) {
-    logs_[where].records.push_back({++last_number_, key, leader_epoch});
+    log& of = logs_[where];
+    const std::size_t row = of.rows.try_emplace(key, of.rows.size()).first->second;
+    of.table.resize(of.rows.size());
+    of.records.push_back({++last_number_, row, leader_epoch});
     return last_number_;
   }
   void truncated(const topic_partition& where, std::int64_t end) {
@@ -53,7 +56,7 @@ class parallel_judge {
     of.checked_text = text;
     const auto beyond = client::read_handled(text, {"g", topic, where.partition, offset});
     if (!beyond) return blame(at(where, offset) + " has a text that cannot be read");
-    std::map<std::string, std::int64_t> delivered;
+    std::map<std::size_t, std::int64_t> delivered;
     for (std::int64_t each = offset; each < std::min(beyond->end(), of.end()); ++each) {
       const record& one = of.at(each);
       if (!beyond->covers(each, one.leader_epoch)) {
@@ -83,14 +86,16 @@ class parallel_judge {
  private:
   struct record {
     std::uint64_t number = 0;
-    std::string key;
+    /// The key's row in the table. Looking up its text in each check would take most of the simulation's time.
+    std::size_t key = 0;
     std::int32_t leader_epoch = -1;
     int times = 0;
   };
   struct log {
     std::vector<record> records;
+    std::map<std::string, std::size_t> rows;
     /// The number of the record that was handled last, by key.
-    std::map<std::string, std::uint64_t> table;
+    std::vector<std::uint64_t> table;
     std::int64_t checked = 0;
     std::string checked_text;
 
