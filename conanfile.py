@@ -108,8 +108,9 @@ class AsioKafka(ConanFile):
             self.cpp_info.set_property("cmake_file_name", "asio_kafka")
             client.requires = ["boost::headers", "openssl::openssl", *(f"{name}::{name}" for name in CODECS)]
 
-        fake = self.cpp_info.components["fake"]
-        fake.set_property("cmake_target_name", "asio_kafka::fake")
-        fake.set_property("pkg_config_name", "asio_kafka_fake")
-        fake.libs = ["asio_kafka_fake"]
-        fake.requires = ["client"]
+        for name in ("fake", "registry"):
+            component = self.cpp_info.components[name]
+            component.set_property("cmake_target_name", f"asio_kafka::{name}")
+            component.set_property("pkg_config_name", f"asio_kafka_{name}")
+            component.libs = [f"asio_kafka_{name}"]
+            component.requires = ["client"]

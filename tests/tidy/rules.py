@@ -63,7 +63,7 @@ def _matches(pattern, text):
 # others that the file may name beyond the standard library; None: anything. Public headers: see _PUBLIC_BY_FLOOR.
 # All of src/ may include src/system.
 _LAW = (
-    (r"include/kafka/async(_abi|_admin|_consumer|_producer|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
+    (r"include/kafka/async(_abi|_admin|_consumer|_producer|_registry|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
@@ -78,6 +78,7 @@ _LAW = (
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
+    (r"src/registry/", dict(ours=("base", "protocol", "client", "net", "registry"), boost=("asio", "system"), system=())),
     (r"src/rdkafka/launcher/", dict(ours=("rdkafka",), boost=(), system=("posix", "intrin"))),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
     (r"src/rdkafka/(config/|cluster/|system/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
@@ -107,7 +108,8 @@ _ROOMS = {
         "": ("base", "config", "handle", "cluster", "produce", "consume", "mock"),
         "share": ("base", "config", "handle", "cluster", ""),
     },
-    "cli": {"text": (), "session": ("text",), "commands": ("text", "session"), "": ("text", "session", "commands")},
+    "cli": {"text": (), "schemas": ("text",), "session": ("text", "schemas"), "commands": ("text", "schemas", "session"),
+            "": ("text", "session", "commands")},
 }
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")
 _PUBLIC_BY_FLOOR = (
@@ -185,7 +187,7 @@ def include_law(tree):
 _SYSTEM_FOLDERS = r"(src|src/rdkafka|cli)/system/|src/rdkafka/(launcher|librdkafka)/"
 # Public headers cannot include src/system, so these have the few conditions that they need.
 _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
-_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
+_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
 _UNPORTABLE_WORDS = (
     # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
     (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_Pragma\b)", "belongs to a compiler or a system"),

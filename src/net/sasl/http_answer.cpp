@@ -13,7 +13,6 @@ namespace kafka::net {
 
 namespace {
 
-constexpr std::size_t answer_bytes_max = 1U << 20U;
 // The longest line of the head. An incomplete line is searched again after every read.
 constexpr std::size_t line_bytes_max = 16U << 10U;
 
@@ -40,12 +39,13 @@ bool read_size(std::string_view text, int base, std::size_t& out) noexcept {
 
 }  // namespace
 
-http_answer::http_answer(std::string peer, bool is_secure) : peer_(std::move(peer)), is_secure_(is_secure) {}
+http_answer::http_answer(std::string peer, bool is_secure, unsigned mib_max)
+    : peer_(std::move(peer)), is_secure_(is_secure), bytes_max_(std::size_t{mib_max} << 20U) {}
 
 bool http_answer::received(std::string_view bytes) {
   if (state_ == state::complete) return true;
-  if (bytes.size() > answer_bytes_max - input_.size()) {
-    fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
+  if (bytes.size() > bytes_max_ - input_.size()) {
+    fail_for_size();
     return true;
   }
   input_ += bytes;
@@ -148,7 +148,7 @@ void http_answer::read_field(std::string_view line) {
     is_sized_ = true;
     if (!read_size(value, 10, size_))
       fail(client_errc::malformed_response, "the Content-Length of the response is not a number");
-    if (size_ > answer_bytes_max) fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
+    if (size_ > bytes_max_) fail_for_size();
   } else if (equals_ignoring_case(name, "retry-after")) {
     retry_after_ = value;
   }
@@ -166,8 +166,8 @@ bool http_answer::read_chunk_size() {
   if (!take_line(line)) return false;
   if (!read_size(without_padding(line.substr(0, line.find(';'))), 16, size_)) {
     fail(client_errc::malformed_response, "a chunk of the response has no valid size");
-  } else if (size_ > answer_bytes_max) {
-    fail(client_errc::limit_exceeded, "the response is larger than 1 MiB");
+  } else if (size_ > bytes_max_) {
+    fail_for_size();
   } else {
     state_ = size_ == 0 ? state::complete : state::chunk;
   }
@@ -187,6 +187,10 @@ bool http_answer::read_chunk() {
 void http_answer::fail(client_errc code, std::string_view why, remedy mend) {
   if (!failure_) failure_ = error_parts::mended_by(mend, {code, peer_ + ": " + std::string(why)});
   state_ = state::complete;
+}
+
+void http_answer::fail_for_size() {
+  fail(client_errc::limit_exceeded, "the response is larger than " + std::to_string(bytes_max_ >> 20U) + " MiB");
 }
 
 std::chrono::seconds http_answer::retry_after(std::chrono::system_clock::time_point now) const {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One exchange of HTTP/1.1 with a server that issues tokens or keys, as bytes. Pure.
+// One exchange of HTTP/1.1, as bytes. Pure.
 #pragma once
 
 #include <chrono>
@@ -25,13 +25,17 @@ struct http_request {
   secret text = {};
   /// Whether no proxy may see the request.
   bool is_direct = false;
+  /// What errors call the server after its address.
+  const char* role = "the token endpoint";
+  /// The limit for the whole response, in MiB.
+  unsigned response_mib_max = 1;
 };
 
-/// A response of at most 1 MiB. Redirects are not followed.
+/// A response of limited size. Redirects are not followed.
 class http_answer {
  public:
   /// `peer` begins the errors.
-  http_answer(std::string peer, bool is_secure);
+  http_answer(std::string peer, bool is_secure, unsigned mib_max = 1);
 
   /// The response to CONNECT: it ends with its head.
   void expect_no_body() noexcept { has_body_ = false; }
@@ -70,10 +74,12 @@ class http_answer {
   bool read_chunk_size();
   bool read_chunk();
   void fail(client_errc code, std::string_view why, remedy mend = remedy::none);
+  void fail_for_size();
   [[nodiscard]] std::string_view rest() const noexcept { return input_.view().substr(at_); }
 
   std::string peer_;
   bool is_secure_;
+  std::size_t bytes_max_;
   secret_text input_;
   std::size_t at_ = 0;  // the bytes before it are parsed
   state state_ = state::head;

@@ -42,7 +42,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
                 memory_),
         stream_(executor),
         timer_(executor),
-        answer_(request_.peer, request_.url.is_secure) {
+        answer_(request_.peer, request_.url.is_secure, request_.response_mib_max) {
     if (!proxy_) return;
     if (request_.url.is_secure) {
       begin_.emplace(connect_request(*proxy_, request_.url));
@@ -50,7 +50,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
       answer_.expect_no_body();
     } else {
       request_.text = request_through(*proxy_, request_);
-      answer_ = http_answer(request_.peer + " via " + proxy_->name, true);
+      answer_ = http_answer(request_.peer + " via " + proxy_->name, true, request_.response_mib_max);
     }
   }
 
@@ -170,7 +170,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   void protect() {
     begin_.reset();
     written_ = 0;
-    answer_ = http_answer(request_.peer, true);
+    answer_ = http_answer(request_.peer, true, request_.response_mib_max);
     error unused;
     if (options_->tls) stream_.protect_now(options_->tls->current(now(), unused), request_.url.host);
   }
@@ -184,7 +184,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
 
   void on_timer() {
     if (is_connected_) {
-      const std::string_view who = begin_ ? "the proxy" : "the token endpoint";
+      const std::string_view who = begin_ ? "the proxy" : request_.role;
       return finish({client_errc::request_timed_out, (begin_ ? proxy_->name : peer_of(request_.url)) + ": " +
                                                          std::string(who) + " did not respond within " +
                                                          std::to_string(options_->read_timeout.count()) + " ms"});

@@ -32,9 +32,8 @@ struct http_fetch_options {
 /// Called once, on the executor. If there is an error, nothing of `answer` counts but retry_after().
 using http_fetched = std::function<void(const error& why, const http_answer& answer)>;
 
-/// Sends a request to a server that issues tokens or credentials, over a separate connection or a proxy. Must be called
-/// on `executor`, a strand. Destroying the returned object cancels the attempt; this must happen on the strand, too,
-/// and `done` is not called then.
+/// Sends a request over a separate connection or a proxy. Must be called on `executor`, a strand. Destroying the
+/// returned object cancels the attempt; this must happen on the strand, too, and `done` is not called then.
 [[nodiscard]] std::shared_ptr<void> http_fetch(const boost::asio::any_io_executor& executor,
                                                const std::shared_ptr<const http_fetch_options>& options,
                                                http_request request, http_fetched done);

@@ -1,25 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
 #include <string>
 #include <string_view>
 
 namespace kafka::net {
 
 /// Whom the errors of a TLS connection are about.
-enum class tls_peer : std::uint8_t { broker, token_endpoint, client };
+struct tls_peer {
+  std::string_view name;
+  /// What takes the place of a setting for brokers. Null: the same setting.
+  std::string (*own_setting)(std::string_view of_brokers) = nullptr;
 
-[[nodiscard]] constexpr std::string_view name_of(tls_peer peer) noexcept {
-  return peer == tls_peer::broker ? "the broker" : peer == tls_peer::client ? "the client" : "the token endpoint";
-}
+  static const tls_peer broker;
+  static const tls_peer token_endpoint;
+  static const tls_peer client;
 
-/// What takes the place of a setting for brokers: token endpoints have their own.
-[[nodiscard]] inline std::string setting_for(tls_peer peer, std::string_view of_brokers) {
-  if (peer != tls_peer::token_endpoint) return std::string(of_brokers);
+  friend bool operator==(const tls_peer& left, const tls_peer& right) noexcept { return left.name == right.name; }
+};
+
+[[nodiscard]] inline std::string token_endpoint_setting(std::string_view of_brokers) {
   if (of_brokers == "security.protocol") return "sasl.oauthbearer.token.endpoint.url";
   if (of_brokers == "ssl.truststore.location") return "https.ca.location";
   return std::string(of_brokers) + " in sasl.jaas.config";
+}
+
+inline constexpr tls_peer tls_peer::broker{"the broker"};
+inline constexpr tls_peer tls_peer::token_endpoint{"the token endpoint", token_endpoint_setting};
+inline constexpr tls_peer tls_peer::client{"the client"};
+
+[[nodiscard]] constexpr std::string_view name_of(const tls_peer& peer) noexcept {
+  return peer.name;
+}
+
+[[nodiscard]] inline std::string setting_for(const tls_peer& peer, std::string_view of_brokers) {
+  return peer.own_setting ? peer.own_setting(of_brokers) : std::string(of_brokers);
 }
 
 }  // namespace kafka::net

@@ -4,9 +4,19 @@
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
+#include <kafka/registry.hpp>
 
 int main() {
   kafka::fake_cluster cluster;
+
+  // The comparison also shows that both libraries use the same error category. No request is sent.
+  kafka::error failure;
+  (void)kafka::registry::client({.url = "http://" + cluster.bootstrap_servers()}).list_versions("", failure);
+  if (failure != kafka::client_errc::invalid_argument) {
+    std::cerr << "the registry client did not reject an empty subject\n";
+    return 1;
+  }
+
   kafka::producer producer({.bootstrap_servers = cluster.bootstrap_servers()});
   const kafka::delivery sent = producer.send("orders", "customer-7", "three apples");
 

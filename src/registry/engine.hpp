@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+
+#include "base/time.hpp"
+#include "registry/bounded_cache.hpp"
+#include "registry/lookup.hpp"
+#include "registry/transport.hpp"
+
+namespace kafka::registry {
+
+/// Runs the calls of one client, with their deadlines and the cache. Any thread may call its functions; callbacks run
+/// on its strand.
+class engine : public std::enable_shared_from_this<engine> {
+ public:
+  using call_id = std::uint64_t;
+  using finished = std::function<void(error why, call_result result)>;
+
+  /// Throws kafka::error.
+  engine(const boost::asio::any_io_executor& executor, const config& settings);
+
+  [[nodiscard]] const boost::asio::any_io_executor& executor() const noexcept { return executor_; }
+  /// For async_operation, which asks `executor_of(engine.running())`.
+  [[nodiscard]] const engine& running() const noexcept { return *this; }
+
+  /// Null unless the schema is cached. Sets `failure` if the id is known not to exist.
+  [[nodiscard]] schema_ptr cached(const schema_id& id, error& failure) const;
+  /// Calls `done` exactly once, later.
+  call_id start(call wanted, finished done);
+  void cancel(call_id id);
+  /// Ends all calls with client_errc::closed.
+  void close();
+
+ private:
+  struct open_call {
+    open_call(const boost::asio::any_io_executor& strand, call wanted, finished callback);
+
+    /// Set for by_id.
+    std::optional<schema_id> id;
+    lookup requests;
+    finished done;
+    boost::asio::steady_timer deadline;
+  };
+  struct known_id {
+    schema_ptr schema = {};
+    error failure = {};
+    steady_time until = never;
+  };
+
+  void begin(call_id id, call&& wanted, finished&& done);
+  void advance(call_id id);
+  void on_response(call_id id, const error& why, std::string_view body);
+  /// Does nothing if the call has ended.
+  void end(call_id id, error why);
+  void remember(const schema_id& id, const error& why, const schema_ptr& found);
+
+  boost::asio::any_io_executor executor_;
+  boost::asio::any_io_executor strand_;
+  std::chrono::milliseconds api_timeout_;
+  std::chrono::milliseconds missing_id_ttl_;
+  std::atomic<call_id> last_id_{0};
+
+  // On the strand.
+  std::shared_ptr<transport> transport_;
+  std::map<call_id, open_call> calls_;
+  /// By path.
+  bounded_cache<std::string, std::string> responses_;
+  bool is_closed_ = false;
+
+  mutable std::mutex mutex_;  // guards what follows
+  bounded_cache<schema_id, known_id> ids_;
+};
+
+}  // namespace kafka::registry

@@ -1,0 +1,125 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "registry/lookup.hpp"
+
+#include <memory>
+#include <utility>
+
+namespace kafka::registry {
+
+namespace {
+
+rest_request first_request(const call& wanted) {
+  switch (wanted.what) {
+    case call::kind::by_id:
+      return request_by_id(wanted.id);
+    case call::kind::by_subject:
+      return request_by_subject(wanted.subject, wanted.version);
+    case call::kind::find:
+      return request_to_find(wanted.subject, wanted.schema);
+    case call::kind::add:
+      return request_to_register(wanted.subject, wanted.schema);
+    case call::kind::versions:
+      return request_for_versions(wanted.subject);
+    case call::kind::subjects:
+      break;
+  }
+  return request_for_subjects();
+}
+
+/// A subject of the form `:.CONTEXT:NAME` passes its context on to references that name none.
+std::string in_context_of(const std::string& parent, const std::string& subject) {
+  if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
+  return parent.substr(0, parent.find(':', 1) + 1) + subject;
+}
+
+error too_large() {
+  return {client_errc::limit_exceeded,
+          "the schema and its references are larger than " + std::to_string(schema_bytes_max >> 20U) + " MiB"};
+}
+
+}  // namespace
+
+error check_call(const call& wanted) {
+  if (wanted.what == call::kind::subjects) return {};
+  if (wanted.what == call::kind::by_id) {
+    const bool is_valid = wanted.id.number >= 0 || !wanted.id.guid.is_zero();
+    return is_valid ? error() : error(client_errc::invalid_argument, "the schema id is negative");
+  }
+  // Servers remove such segments from a path.
+  if (wanted.subject.empty() || wanted.subject == "." || wanted.subject == "..")
+    return {client_errc::invalid_argument, "the subject cannot be \"" + wanted.subject + '"'};
+  if (wanted.version < latest_version) return {client_errc::invalid_argument, "the version is negative"};
+  return wanted.schema.text.size() > schema_bytes_max ? too_large() : error();
+}
+
+lookup::lookup(call wanted) : wanted_(std::move(wanted)), next_(first_request(wanted_)) {
+  found_ = {.id = wanted_.id.number, .guid = wanted_.id.guid, .subject = wanted_.subject, .schema = wanted_.schema};
+}
+
+error lookup::take(const error& failure, std::string_view body) {
+  next_.reset();
+  if (step_ == step::first) return failure ? failure : take_first(body);
+  if (step_ == step::reference) {
+    const error why = failure ? failure : take_reference(body);
+    return why ? why.with_context("the reference " + path_.back().one.reference.name) : walk();
+  }
+  // The schema is registered, even if another node of the registry does not know it yet.
+  if (registered_schema again; !failure && !read_schema(body, true, again)) found_.version = again.version;
+  return walk();
+}
+
+error lookup::take_first(std::string_view body) {
+  if (wanted_.what == call::kind::subjects) return read_subjects(body, result_.subjects);
+  if (wanted_.what == call::kind::versions) return read_versions(body, result_.versions);
+  if (error why = read_schema(body, wanted_.what != call::kind::add, found_)) return why;
+  if (wanted_.what == call::kind::by_id) found_.version = -1;
+  if (wanted_.what != call::kind::add || found_.version > 0) return walk();
+  // Most registries respond only with the id.
+  step_ = step::version_of_added;
+  next_ = request_to_find(wanted_.subject, wanted_.schema);
+  return {};
+}
+
+error lookup::take_reference(std::string_view body) {
+  registered_schema read;
+  if (error why = read_schema(body, true, read)) return why;
+  reference_bytes_ += body.size();
+  path_.back().one.schema = std::move(read.schema);
+  return {};
+}
+
+error lookup::walk() {
+  step_ = step::reference;
+  if (found_.schema.text.size() + reference_bytes_ > schema_bytes_max) return too_large();
+  for (;;) {
+    const schema& current = path_.empty() ? found_.schema : path_.back().one.schema;
+    std::size_t& done = path_.empty() ? references_done_ : path_.back().references_done;
+    if (done == current.references.size()) {
+      if (path_.empty()) return {};
+      found_.dependencies.push_back(std::move(path_.back().one));
+      path_.pop_back();
+      continue;
+    }
+    schema_reference reference = current.references[done++];
+    // This also ends cycles.
+    if (!names_.insert(reference.name).second) continue;
+    if (names_.size() > references_max)
+      return {client_errc::limit_exceeded,
+              "the schema has more than " + std::to_string(references_max) + " references"};
+    if (path_.size() == reference_depth_max) {
+      return {client_errc::limit_exceeded,
+              "references are nested more than " + std::to_string(reference_depth_max) + " levels deep"};
+    }
+    std::string subject = in_context_of(path_.empty() ? found_.subject : path_.back().subject, reference.subject);
+    next_ = request_for_reference(subject, reference.version);
+    path_.push_back({.one = {.reference = std::move(reference)}, .subject = std::move(subject)});
+    return {};
+  }
+}
+
+call_result lookup::finish() {
+  if (step_ != step::first) result_.schema = std::make_shared<const registered_schema>(std::move(found_));
+  return std::move(result_);
+}
+
+}  // namespace kafka::registry

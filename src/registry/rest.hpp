@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+// The requests and responses of the registry's REST API. Pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/registry.hpp>
+
+namespace kafka::registry {
+
+struct rest_request {
+  /// Below the registry's URL.
+  std::string path = {};
+  /// Empty: GET. Otherwise POST.
+  std::string body = {};
+  /// Whether a successful response never changes.
+  bool is_cacheable = false;
+
+  /// For errors: `GET /subjects`.
+  [[nodiscard]] std::string name() const { return (body.empty() ? "GET " : "POST ") + path; }
+};
+
+[[nodiscard]] rest_request request_by_id(const schema_id& id);
+[[nodiscard]] rest_request request_by_subject(std::string_view subject, std::int32_t version);
+/// Also finds a version that was soft-deleted, as old records still need it.
+[[nodiscard]] rest_request request_for_reference(std::string_view subject, std::int32_t version);
+[[nodiscard]] rest_request request_to_find(std::string_view subject, const schema& wanted);
+[[nodiscard]] rest_request request_to_register(std::string_view subject, const schema& added);
+[[nodiscard]] rest_request request_for_subjects();
+[[nodiscard]] rest_request request_for_versions(std::string_view subject);
+
+// These read the body of a successful response. Errors: errc::unexpected_response.
+
+/// Sets the members that the response has. It must have a schema if `needs_text`, and otherwise an id.
+[[nodiscard]] error read_schema(std::string_view body, bool needs_text, registered_schema& out);
+[[nodiscard]] error read_subjects(std::string_view body, std::vector<std::string>& out);
+[[nodiscard]] error read_versions(std::string_view body, std::vector<std::int32_t>& out);
+
+/// The error for a response with another status than 2xx. It is retriable if the registry is busy or broken. The
+/// registry's text is omitted for rejected credentials, because it may repeat them.
+[[nodiscard]] error read_rejection(int status, std::string_view body);
+
+}  // namespace kafka::registry

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+#include <kafka/schema_frame.hpp>
+
+#include <charconv>
+
+namespace kafka::registry {
+
+namespace {
+
+constexpr char number_form = 0;
+constexpr char guid_form = 1;
+
+constexpr bool follows_hyphen(std::size_t byte) noexcept {
+  return byte == 4 || byte == 6 || byte == 8 || byte == 10;
+}
+
+std::optional<schema_id> take_id(std::string_view& from) noexcept {
+  schema_id id;
+  if (from.size() > sizeof id.number && from[0] == number_form) {
+    std::uint32_t number = 0;
+    for (const char byte : from.substr(1, sizeof number)) number = number << 8U | static_cast<unsigned char>(byte);
+    id.number = static_cast<std::int32_t>(number);
+    from.remove_prefix(1 + sizeof number);
+  } else if (from.size() > id.guid.bytes.size() && from[0] == guid_form) {
+    for (std::size_t at = 0; at < id.guid.bytes.size(); ++at)
+      id.guid.bytes[at] = static_cast<std::uint8_t>(from[1 + at]);
+    from.remove_prefix(1 + id.guid.bytes.size());
+  }
+  if (id.number < 0 && id.guid.is_zero()) return std::nullopt;
+  return id;
+}
+
+/// A zigzag varint that is not negative.
+bool take_index(std::string_view& from, std::int32_t& out) noexcept {
+  std::uint64_t zigzag = 0;
+  for (unsigned shift = 0; shift < 35 && !from.empty(); shift += 7) {
+    const auto byte = static_cast<unsigned char>(from[0]);
+    from.remove_prefix(1);
+    zigzag |= std::uint64_t{byte & 0x7FU} << shift;
+    if (byte >= 0x80) continue;
+    out = static_cast<std::int32_t>(zigzag >> 1U);
+    return zigzag % 2 == 0 && zigzag <= UINT32_MAX;
+  }
+  return false;
+}
+
+void append_index(std::string& out, std::size_t index) {
+  std::uint64_t zigzag = std::uint64_t{index} << 1U;
+  for (; zigzag >= 0x80; zigzag >>= 7U) out += static_cast<char>(zigzag | 0x80U);
+  out += static_cast<char>(zigzag);
+}
+
+}  // namespace
+
+std::string schema_id::str() const {
+  if (guid.is_zero()) return std::to_string(number);
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string out;
+  for (std::size_t at = 0; at < guid.bytes.size(); ++at) {
+    if (follows_hyphen(at)) out += '-';
+    out += digits[guid.bytes[at] >> 4U];
+    out += digits[guid.bytes[at] & 15U];
+  }
+  return out;
+}
+
+std::optional<schema_id> schema_id::parse(std::string_view text) noexcept {
+  constexpr std::size_t guid_size = 36;
+  schema_id out;
+  const char* next = text.data();
+  if (text.size() != guid_size) {
+    const auto [end, failure] = std::from_chars(next, next + text.size(), out.number);
+    if (failure != std::errc() || end != next + text.size() || out.number < 0) return std::nullopt;
+    return out;
+  }
+  for (std::size_t at = 0; at < out.guid.bytes.size(); ++at, next += 2) {
+    if (follows_hyphen(at) && *next++ != '-') return std::nullopt;
+    if (std::from_chars(next, next + 2, out.guid.bytes[at], 16).ptr != next + 2) return std::nullopt;
+  }
+  if (out.guid.is_zero()) return std::nullopt;
+  return out;
+}
+
+std::optional<frame> read_frame(bytes_view data, std::optional<bytes_view> header) noexcept {
+  if (data.is_null()) return std::nullopt;
+  const bool is_in_header = header && !header->is_null();
+  std::string_view rest = is_in_header ? header->view() : data.view();
+  const std::optional<schema_id> id = take_id(rest);
+  if (!id) return std::nullopt;
+  return is_in_header ? frame{*id, data.view(), rest} : frame{*id, rest, std::nullopt};
+}
+
+bool take_message_indexes(frame& from, std::vector<std::int32_t>& indexes) {
+  std::string_view& rest = from.header_rest ? *from.header_rest : from.payload;
+  std::int32_t count = 0;
+  const bool is_omitted = from.header_rest && rest.empty();
+  if (!is_omitted && (!take_index(rest, count) || static_cast<std::size_t>(count) > message_indexes_max)) return false;
+  // A count of 0 stands for the first message.
+  indexes.assign(count == 0 ? 1 : static_cast<std::size_t>(count), 0);
+  for (std::size_t at = 0; at < static_cast<std::size_t>(count); ++at) {
+    if (!take_index(rest, indexes[at])) return false;
+  }
+  return true;
+}
+
+void append_frame(std::string& out, const schema_id& id, std::span<const std::int32_t> message_indexes) {
+  if (id.guid.is_zero()) {
+    out += number_form;
+    for (const unsigned shift : {24U, 16U, 8U, 0U})
+      out += static_cast<char>(static_cast<std::uint32_t>(id.number) >> shift);
+  } else {
+    out += guid_form;
+    for (const std::uint8_t byte : id.guid.bytes) out += static_cast<char>(byte);
+  }
+  if (message_indexes.empty()) return;
+  if (message_indexes.size() == 1 && message_indexes[0] == 0) return append_index(out, 0);
+  append_index(out, message_indexes.size());
+  for (const std::int32_t index : message_indexes) append_index(out, static_cast<std::uint32_t>(index));
+}
+
+}  // namespace kafka::registry

@@ -1,0 +1,211 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "registry/transport.hpp"
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "client/engine/client_base.hpp"
+#include "client/runtime/guarded.hpp"
+#include "net/sasl/secret_file.hpp"
+
+namespace kafka::registry {
+
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::system_clock;
+
+std::string registry_setting(std::string_view of_brokers) {
+  return "schema.registry." + std::string(of_brokers == "security.protocol" ? "url" : of_brokers);
+}
+
+std::shared_ptr<const net::http_fetch_options> fetch_options(const security_config* tls, const net::tls_peer& peer,
+                                                             milliseconds timeout) {
+  auto out = std::make_shared<net::http_fetch_options>();
+  out->connect_timeout = out->read_timeout = std::clamp<milliseconds>(timeout, milliseconds(1), std::chrono::hours(24));
+  if (!tls) return out;
+  error failure;
+  out->tls = std::make_shared<net::tls_source>(*tls, failure, peer);
+  if (failure) throw failure.with_context(peer.name);
+  return out;
+}
+
+}  // namespace
+
+transport::transport(boost::asio::any_io_executor strand, const config& settings)
+    : strand_(std::move(strand)),
+      log_(settings.log),
+      backoff_{settings.retry_backoff, settings.retry_backoff_max},
+      random_(kafka::client::random_seed()) {
+  if (const error why = read_endpoints(settings, endpoints_)) throw why;
+  const bool is_secure = std::ranges::any_of(endpoints_.all, [](const endpoint& one) { return one.url.is_secure; });
+  options_ = fetch_options(is_secure ? &settings.tls : nullptr, {"the schema registry", registry_setting},
+                           settings.request_timeout);
+  if (const auto& provider = endpoints_.oauth.endpoint) {
+    token_options_ = fetch_options(provider->client.url.is_secure ? &provider->tls : nullptr,
+                                   net::tls_peer::token_endpoint, settings.request_timeout);
+  }
+  for (const std::string& each : endpoints_.warnings) warn(each);
+}
+
+void transport::send(waiter_id who, const rest_request& request, responded done) {
+  auto found = std::ranges::find_if(exchanges_, [&](const exchange_ptr& one) {
+    return request.body.empty() && one->request.body.empty() && one->request.path == request.path;
+  });
+  if (found == exchanges_.end()) found = exchanges_.insert(found, std::make_shared<exchange>(strand_, request));
+  (*found)->waiters.emplace(who, std::move(done));
+  advance();
+}
+
+std::string transport::withdraw(waiter_id who) {
+  const auto found =
+      std::ranges::find_if(exchanges_, [who](const exchange_ptr& one) { return one->waiters.contains(who); });
+  if (found == exchanges_.end()) return {};
+  exchange& one = **found;
+  std::string out = one.last_failure ? one.last_failure.cause()
+                    : token_fetch_   ? "the token endpoint has not responded"
+                                     : endpoints_.all[current_].name + ": " + one.request.name() + ": no response";
+  one.waiters.erase(who);
+  if (one.waiters.empty()) {
+    exchanges_.erase(found);
+    advance();
+  }
+  return out;
+}
+
+void transport::advance() {
+  if (exchanges_.empty()) token_fetch_.reset();
+  const auto is_ready = [](const exchange_ptr& one) { return !one->fetch && !one->is_pausing; };
+  if (!has_token()) {
+    if (!token_fetch_ && std::ranges::any_of(exchanges_, is_ready)) request_token();
+    return;
+  }
+  auto in_flight = static_cast<std::size_t>(
+      std::ranges::count_if(exchanges_, [](const exchange_ptr& one) { return one->fetch != nullptr; }));
+  for (const exchange_ptr& one : exchanges_) {
+    if (in_flight == connections_max) return;
+    if (!is_ready(one)) continue;
+    start(one);
+    ++in_flight;
+  }
+}
+
+bool transport::has_token() const {
+  return (!endpoints_.oauth.endpoint && !endpoints_.oauth.file) || system_clock::now() < token_until_;
+}
+
+void transport::request_token() {
+  const auto now = system_clock::now();
+  const auto fail_or_take = [this](const error& why, const net::oidc_token& token) {
+    // Posted, because no callback may run inside send().
+    token_fetch_ = std::make_shared<bool>();
+    boost::asio::post(strand_, [self = shared_from_this(), wanted = std::weak_ptr(token_fetch_), why, token] {
+      if (!wanted.expired()) self->on_token(why, token, {});
+    });
+  };
+  if (const auto& file = endpoints_.oauth.file) {
+    bearer_token read;
+    const error why = net::read_token_file(file->path, now, read);
+    return fail_or_take(why, {.value = read.value});
+  }
+  if (!endpoints_.oauth.endpoint) return;
+  const net::oidc_client& who = endpoints_.oauth.endpoint->client;
+  secret assertion;
+  if (who.uses_assertion()) {
+    if (const error why = net::make_assertion(who.assertion, now,
+                                              {kafka::client::random_seed(), kafka::client::random_seed()}, assertion))
+      return fail_or_take(why, {});
+  }
+  // `who` lives as long as this object.
+  token_fetch_ =
+      net::http_fetch(strand_, token_options_, net::oidc_http_request(who, assertion),
+                      [weak = weak_from_this(), &who, assertion](const error& why, const net::http_answer& answer) {
+                        const auto self = weak.lock();
+                        if (!self) return;
+                        const auto received = system_clock::now();
+                        net::oidc_token token;
+                        const error failure = why ? why : net::read_oidc_token(who, answer, received, token, assertion);
+                        self->on_token(failure, token, answer.retry_after(received));
+                      });
+}
+
+void transport::on_token(const error& why, const net::oidc_token& token, milliseconds retry_after) {
+  token_fetch_.reset();
+  if (why) {
+    for (const exchange_ptr& one : std::vector(exchanges_.begin(), exchanges_.end())) {
+      if (!one->fetch && !one->is_pausing)
+        retry_or_fail(one, why.with_context("no token for the schema registry"), retry_after);
+    }
+  } else {
+    // A token without a known lifetime serves the requests that are waiting for it.
+    const auto now = system_clock::now();
+    token_ = token.value;
+    token_until_ =
+        now + std::max<system_clock::duration>((std::max(token.expires, now) - now) / 5 * 4, std::chrono::seconds(1));
+  }
+  advance();
+}
+
+void transport::start(const exchange_ptr& one) {
+  one->endpoint = current_;
+  one->fetch = net::http_fetch(
+      strand_, options_, http_request_for(endpoints_.all[current_], endpoints_.headers, token_, one->request),
+      [weak = weak_from_this(), which = std::weak_ptr(one)](const error& why, const net::http_answer& answer) {
+        const auto self = weak.lock();
+        const auto alive = which.lock();
+        if (!self || !alive) return;
+        self->on_response(alive, why, answer);
+        self->advance();
+      });
+}
+
+void transport::on_response(const exchange_ptr& one, const error& why, const net::http_answer& answer) {
+  // Keeps `answer` alive.
+  const std::shared_ptr<void> fetch = std::move(one->fetch);
+  if (!why && answer.is_good()) {
+    has_warned_ = false;
+    return complete(one, {}, answer.body());
+  }
+  if (!why && answer.status() == 401 && !token_.empty()) {
+    token_until_ = {};
+    if (!std::exchange(one->has_replaced_token, true)) return;
+  }
+  const std::string& name = endpoints_.all[one->endpoint].name;
+  error failure = why ? why : read_rejection(answer.status(), answer.body());
+  // The errors of http_answer begin with the same name.
+  failure = failure.with_context(answer.failure() ? one->request.name() : name + ": " + one->request.name());
+  // A name that cannot be resolved now may be that of a restarting container, or of one node among several.
+  if (failure == client_errc::resolve_failed) failure = failure.with_severity(error_class::retriable);
+  if (failure.retriable() && one->endpoint == current_) current_ = (current_ + 1) % endpoints_.all.size();
+  retry_or_fail(one, failure, answer.retry_after(system_clock::now()));
+}
+
+void transport::retry_or_fail(const exchange_ptr& one, const error& why, milliseconds retry_after) {
+  if (!why.retriable()) return complete(one, why, {});
+  one->last_failure = why;
+  if (!std::exchange(has_warned_, true)) warn(why.cause() + "; retrying");
+  const auto urls = static_cast<unsigned>(endpoints_.all.size());
+  if (++one->failures % urls != 0 && retry_after.count() == 0) return;
+  one->is_pausing = true;
+  one->pause.expires_at(
+      kafka::client::after(std::max(retry_after, backoff_.wait((one->failures - 1) / urls, random_))));
+  one->pause.async_wait([weak = weak_from_this(), which = std::weak_ptr(one)](const boost::system::error_code&) {
+    const auto self = weak.lock();
+    const auto alive = which.lock();
+    if (!self || !alive) return;
+    alive->is_pausing = false;
+    self->advance();
+  });
+}
+
+void transport::complete(const exchange_ptr& one, const error& why, std::string_view body) {
+  exchanges_.remove(one);
+  for (const auto& [who, done] : std::exchange(one->waiters, {})) done(why, body);
+}
+
+void transport::warn(const std::string& line) const {
+  if (log_) kafka::client::guarded(nullptr, "the log handler", [&] { log_(log_level::warning, line); });
+}
+
+}  // namespace kafka::registry

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "base/backoff.hpp"
+#include "net/sasl/http_fetch.hpp"
+#include "registry/endpoints.hpp"
+
+namespace kafka::registry {
+
+/// Sends requests to the registry, and retries each for as long as somebody waits for it. Equal GET requests share one
+/// response. Except for the constructor, it is used only on its strand.
+class transport : public std::enable_shared_from_this<transport> {
+ public:
+  using waiter_id = std::uint64_t;
+  /// The error names the registry and the request.
+  using responded = std::function<void(const error& why, std::string_view body)>;
+
+  /// Throws kafka::error.
+  transport(boost::asio::any_io_executor strand, const config& settings);
+
+  /// The endpoint that is in use, for errors.
+  [[nodiscard]] const std::string& name() const noexcept { return endpoints_.all[current_].name; }
+  /// Calls `done` later, unless the waiter withdraws. A waiter has one request at a time.
+  void send(waiter_id who, const rest_request& request, responded done);
+  /// Returns what the waiter was waiting for: the last error, or else the request without a response.
+  std::string withdraw(waiter_id who);
+
+ private:
+  /// A connection is opened for each request.
+  static constexpr std::size_t connections_max = 8;
+
+  struct exchange {
+    exchange(const boost::asio::any_io_executor& strand, rest_request wanted)
+        : request(std::move(wanted)), pause(strand) {}
+
+    rest_request request;
+    std::map<waiter_id, responded> waiters;
+    boost::asio::steady_timer pause;
+    bool is_pausing = false;
+    /// Set while a request is in flight.
+    std::shared_ptr<void> fetch;
+    std::size_t endpoint = 0;
+    unsigned failures = 0;
+    bool has_replaced_token = false;
+    error last_failure;
+  };
+  using exchange_ptr = std::shared_ptr<exchange>;
+
+  /// Starts the exchanges that are ready, after getting a token if one is needed.
+  void advance();
+  [[nodiscard]] bool has_token() const;
+  void request_token();
+  void on_token(const error& why, const net::oidc_token& token, std::chrono::milliseconds retry_after);
+  void start(const exchange_ptr& one);
+  void on_response(const exchange_ptr& one, const error& why, const net::http_answer& answer);
+  void retry_or_fail(const exchange_ptr& one, const error& why, std::chrono::milliseconds retry_after);
+  void complete(const exchange_ptr& one, const error& why, std::string_view body);
+  void warn(const std::string& line) const;
+
+  boost::asio::any_io_executor strand_;
+  log_handler log_;
+  backoff backoff_;
+  random_source random_;
+  endpoints endpoints_;
+  std::shared_ptr<const net::http_fetch_options> options_;
+  std::list<exchange_ptr> exchanges_;
+  /// The endpoint that new requests use.
+  std::size_t current_ = 0;
+  bool has_warned_ = false;
+
+  std::shared_ptr<const net::http_fetch_options> token_options_;
+  std::shared_ptr<void> token_fetch_;
+  secret token_;
+  std::chrono::system_clock::time_point token_until_;
+};
+
+}  // namespace kafka::registry
