@@ -14,6 +14,9 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/record_input.cpp
   commands/record_search.cpp
   commands/record_writer.cpp
+  commands/schemas/part_encoder.cpp
+  commands/schemas/record_decoder.cpp
+  commands/schemas/record_encoder.cpp
   commands/share_reading.cpp
   session/interrupts.cpp
   session/progress.cpp
@@ -77,6 +80,8 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/groups/offsets.cpp
   commands/produce_options.cpp
   commands/profiles.cpp
+  commands/schemas/schema_options.cpp
+  commands/schemas/schemas.cpp
   commands/share_findings.cpp
   commands/target_cluster.cpp
   commands/topics/topic_watch.cpp
@@ -102,9 +107,11 @@ kafka_sources(kafka_cli_parts GROUP commands
   session/confirmation.cpp
   session/live_view.cpp
   session/profiles.cpp
+  session/registry_session.cpp
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)
+include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
 if(BUILD_SHARED_LIBS)
@@ -115,7 +122,7 @@ target_include_directories(kafka_cli_parts PRIVATE "${PROJECT_SOURCE_DIR}/src")
 target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_cli_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
-target_link_libraries(kafka_cli_parts PUBLIC asio_kafka_client asio_kafka_fake PRIVATE kafka_boost_json CLI11::CLI11)
+target_link_libraries(kafka_cli_parts PUBLIC asio_kafka_client asio_kafka_fake asio_kafka_registry PRIVATE kafka_boost_json CLI11::CLI11)
 target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_VERSION="${PROJECT_VERSION}")
 set_target_properties(kafka_cli_parts PROPERTIES CXX_EXTENSIONS OFF)
 # For reading packed files.

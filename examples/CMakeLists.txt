@@ -82,6 +82,27 @@ if(opentelemetry-cpp_FOUND)
   target_sources(example_opentelemetry_main PRIVATE opentelemetry.cpp)
 endif()
 
+# Schemas. The test also reads the example's record with kafka-cli.
+if(KAFKA_HAVE_PROTOBUF)
+  find_package(Protobuf CONFIG QUIET)
+  if(NOT Protobuf_FOUND)
+    find_package(Protobuf MODULE QUIET)
+  endif()
+endif()
+if(TARGET protobuf::protoc AND NOT CMAKE_CROSSCOMPILING)
+  add_custom_command(OUTPUT order.pb.cc order.pb.h DEPENDS order.proto
+    COMMAND protobuf::protoc --cpp_out=. -I "${CMAKE_CURRENT_SOURCE_DIR}" order.proto VERBATIM)
+  kafka_example(protobuf_registry LIBS asio_kafka::registry protobuf::libprotobuf)
+  target_sources(example_protobuf_registry PRIVATE order.pb.cc)
+  target_include_directories(example_protobuf_registry SYSTEM PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
+  if(KAFKA_BUILD_TESTS AND NOT WIN32)
+    add_test(NAME examples/protobuf_registry COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/cli_schemas_test.py"
+      $<TARGET_FILE:kafka-cli> ProtobufExample)
+    set_tests_properties(examples/protobuf_registry PROPERTIES LABELS fake TIMEOUT 120
+      ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_protobuf_registry>)
+  endif()
+endif()
+
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")
 if(KAFKA_HAVE_TLS)

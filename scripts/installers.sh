@@ -55,6 +55,18 @@ install_conda() {
   echo "$*" >"$folder/arguments"
 }
 
+# unpack_maven FOLDER ARTIFACT: an archive from Maven Central.
+unpack_maven() {
+  local root=$cache/$1
+  [[ ! -e $root/unpacked ]] || [[ $(<"$root/unpacked") != "$2" ]] || return 0
+  echo "setup: unpacking $2" >&2
+  rm -rf "$root"
+  mkdir -p "$root"
+  (cd "$root" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.6.1:unpack -Dartifact="$2" -DoutputDirectory=. \
+    -DmarkersDirectory=markers </dev/null >&2)
+  echo "$2" >"$root/unpacked"
+}
+
 # unpack_packages FOLDER PACKAGE...: only these packages of Debian, in a folder of their own. Unlike installing them, this starts no
 # service.
 unpack_packages() {

@@ -170,11 +170,12 @@ class follower {
 /// Reads until the limits or the count are reached, or until a signal arrives.
 class reading {
  public:
-  reading(const consume_options& options, consumer_config config, reading_plan& planned, context& work)
+  reading(const consume_options& options, consumer_config config, reading_plan& planned, record_writer& writer,
+          context& work)
       : options_(options),
         limits_(planned.limits),
         work_(work),
-        writer_(options, work),
+        writer_(writer),
         fetch_wait_max_(config.fetch_wait_max),
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
         idle_(planned.partitions.empty()),
@@ -311,7 +312,7 @@ class reading {
   const consume_options& options_;
   topics_limits& limits_;
   context& work_;
-  record_writer writer_;
+  record_writer& writer_;
   work_done done_;
   std::uint64_t shown_ = 0;
   /// For the watch: how long a broker may hold a fetch, and whether a poll is waiting.
@@ -339,7 +340,7 @@ void check_member(const consume_options& options) {
     throw usage_error("with --group, --from must be oldest or newest unless --partition is also given");
 }
 
-void consume_for_group(const consume_options& options, context& work) {
+void consume_for_group(const consume_options& options, record_writer& writer, context& work) {
   // With --partition, the command does not join the group, but still commits offsets for it.
   const bool by_hand = !options.partitions.empty();
   if (!by_hand) check_member(options);
@@ -370,7 +371,7 @@ void consume_for_group(const consume_options& options, context& work) {
   if (!failed.empty() && chosen->partitions.empty()) throw describe_failed(failed);
   begin_output(options, work);
   const auto wanted = [&options](admin_session& admin) { return chosen_partitions(admin, options); };
-  member_reading(options, std::move(config), std::move(chosen), wanted, work).run();
+  member_reading(options, std::move(config), std::move(chosen), wanted, writer, work).run();
   if (!failed.empty() && !work.interrupted) throw describe_failed(failed);
 }
 
@@ -396,11 +397,12 @@ void consume(const consume_options& options, context& work) {
   if (options.csv_mark && !options.csv) throw usage_error("--csv-mark requires --csv");
   if (options.format) (void)record_format(*options.format);
   if (options.count == 0U) return;
+  record_writer writer(options, work);
   if (options.share_group) {
     begin_output(options, work);
-    return consume_for_share_group(options, work);
+    return consume_for_share_group(options, writer, work);
   }
-  if (options.group) return consume_for_group(options, work);
+  if (options.group) return consume_for_group(options, writer, work);
   consumer_config config = make_groupless_config(options.cluster);
   config.read_committed = config.read_committed || options.read_committed;
   const auto give_up_at = std::chrono::steady_clock::now() + options.cluster.timeout;
@@ -409,7 +411,7 @@ void consume(const consume_options& options, context& work) {
   consume_options rest = options;
   while (!work.interrupted) {
     if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
-      const std::uint64_t printed = reading(rest, config, planned, work).run();
+      const std::uint64_t printed = reading(rest, config, planned, writer, work).run();
       if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
     }
     // A partition may get a leader soon. The others are printed by now.

@@ -23,6 +23,7 @@ constexpr const char* consume_examples =
     "  kafka-cli consume --pattern 'orders-.*' -o :end --grep apples\n"
     "  kafka-cli consume --pattern 'orders-.*' --follow-new  include topics created later\n"
     "  kafka-cli consume orders --from @2026-11-24T08:00Z -n 5 -f '%p %o %k: %s\\n'\n"
+    "  kafka-cli consume orders --registry http://localhost:8081  decode Avro, Protobuf and JSON Schema\n"
     "Records are printed in order within each partition. Starting at an offset that is out of range is an "
     "error, unless you set a reset policy with -X auto.offset.reset.\n";
 
@@ -68,6 +69,9 @@ void finish_consume(consume_options& options, const consume_words& given) {
     if (options.stop_at_end || options.range.until != range_end{})
       throw usage_error("--follow-new cannot be used with --end or with a range that has an end");
   }
+  if ((options.decoder && !options.schemas.value.files.empty()) ||
+      (options.key_decoder && !options.schemas.key.files.empty()))
+    throw usage_error("a decoding program and a schema file cannot be used together");
   using part = record_filter::part;
   for (const std::string& each : given.grep) options.filter.add(part::content, each, "--grep");
   for (const std::string& each : given.grep_key) options.filter.add(part::key, each, "--grep-key");
@@ -161,6 +165,7 @@ void declare_consume(command_set& program) {
   consume.flag("--raw", options->raw,
                "Print data unchanged, even to a terminal. By default, terminal output shows control characters as "
                "\\xNN and adds the local time after %T.");
+  declare_decoding(consume, options->schemas);
   consume.runs(cli::consume, options, client_kind::consumer,
                [given](consume_options& read) { finish_consume(read, *given); });
 }

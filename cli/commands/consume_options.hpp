@@ -7,11 +7,14 @@
 #include <vector>
 
 #include "cli/commands/command.hpp"
+#include "cli/commands/schemas/schema_options.hpp"
 #include "cli/session/cluster_options.hpp"
 #include "cli/session/reading_range.hpp"
 #include "cli/text/records/record_filter.hpp"
 
 namespace kafka::cli {
+
+class record_writer;
 
 struct consume_options {
   cluster_options cluster;
@@ -45,6 +48,7 @@ struct consume_options {
   std::optional<std::string> share_group;
   bool release = false;
   bool reject = false;
+  schema_options schemas;
 };
 
 /// Whether a line of progress is drawn. `is_bounded`: reading has an end. Records that go to the same terminal would
@@ -54,6 +58,6 @@ struct consume_options {
 /// The work of the command `consume`.
 void consume(const consume_options& options, context& work);
 /// Its part for --share-group.
-void consume_for_share_group(const consume_options& options, context& work);
+void consume_for_share_group(const consume_options& options, record_writer& writer, context& work);
 
 }  // namespace kafka::cli

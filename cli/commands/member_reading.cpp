@@ -36,13 +36,13 @@ bool is_passing_poll(const error& why) {
 member_reading::member_reading(const consume_options& options, consumer_config config,
                                std::optional<reading_plan> by_hand,
                                std::function<std::vector<topic_partition>(admin_session&)> look_up_wanted,
-                               context& work)
+                               record_writer& writer, context& work)
     : options_(options),
       work_(work),
       by_hand_(std::move(by_hand)),
       max_poll_interval_(config.max_poll_interval),
       interval_(std::min(interval_max, config.max_poll_interval / 10)),
-      writer_(options, work),
+      writer_(writer),
       look_up_wanted_(std::move(look_up_wanted)),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),

@@ -40,7 +40,8 @@ class member_reading {
   /// there is one, unless the command line names an offset or a time.
   /// `look_up_wanted`: finds all partitions that the members of the group are to read.
   member_reading(const consume_options& options, consumer_config config, std::optional<reading_plan> by_hand,
-                 std::function<std::vector<topic_partition>(admin_session&)> look_up_wanted, context& work);
+                 std::function<std::vector<topic_partition>(admin_session&)> look_up_wanted, record_writer& writer,
+                 context& work);
   member_reading(const member_reading&) = delete;
   member_reading& operator=(const member_reading&) = delete;
 
@@ -96,7 +97,7 @@ class member_reading {
   std::optional<reading_plan> by_hand_;
   const std::chrono::milliseconds max_poll_interval_;
   const std::chrono::milliseconds interval_;
-  record_writer writer_;
+  record_writer& writer_;
   work_done done_;
   std::uint64_t shown_ = 0;
   /// The offsets to commit: for records whose lines are in the buffer, and for those that are printed but not

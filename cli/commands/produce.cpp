@@ -40,6 +40,11 @@ void check(const produce_options& options) {
   exclude(options.json && !options.key_delimiter.empty(), "--json and -K");
   exclude(options.csv && !options.key_delimiter.empty(), "--csv and -K");
   exclude(options.csv && options.json, "--csv and --json");
+  exclude(options.delimiter && (options.value || options.csv), "-D and -v or --csv");
+  exclude(options.whole_files && (options.value || options.csv || options.delimiter || !options.key_delimiter.empty()),
+          "--whole-files and -v, --csv, -D or -K");
+  exclude(options.encoder && (options.schemas.value.is_given() || options.schemas.registry.url),
+          "--encode-with and a schema");
   exclude(options.keep_partition && options.partition, "--keep-partition and -p");
   if (options.keep_partition && !options.json && !options.csv)
     throw usage_error("--keep-partition requires --json or --csv");
@@ -169,9 +174,8 @@ class production {
     report();
   }
 
-  void run_one() {
-    line_records form(options_);
-    const message* record = encoded(form.common(*options_.value));
+  void run_one(const message& given) {
+    const message* record = encoded(given);
     if (!record) return;
     if (transactional()) begin();
     delivery sent;
@@ -287,6 +291,9 @@ class production {
     const interrupts::guard waking(work_.interrupted, [this] { give_up_waiting(); });
     try {
       send_records(input, meter);
+    } catch (const error& failure) {
+      // A signal ends a wait for the schema registry in this way.
+      if (failure != client_errc::closed) complaint_ = failure.what();
     } catch (const std::exception& wrong) {
       complaint_ = wrong.what();
     }
@@ -508,7 +515,9 @@ void produce(const produce_options& options, context& work) {
   check(options);
   if (options.partition) (void)check_partition(options, *options.partition, work.interrupted);
   if (options.value) {
-    production(options, work).run_one();
+    line_records form(options, work.interrupted);
+    const message& record = form.with_value(*options.value);
+    production(options, work).run_one(record);
     return;
   }
   record_input input(options, work.interrupted);

@@ -23,6 +23,8 @@ constexpr const char* produce_examples =
     "  kafka-cli consume orders -e --json | kafka-cli produce copy --json --keep-partition\n"
     "  kafka-cli produce orders --csv orders.csv  import a spreadsheet\n"
     "  kafka-cli produce orders --transactional-id load-7 orders.txt  send all records or none\n"
+    "  kafka-cli produce photos --whole-files a.jpg b.jpg  send each file as one record\n"
+    "  kafka-cli produce orders --registry http://localhost:8081 orders.jsonl  encode JSON with a schema\n"
     "The exit code is 1 if any record was not delivered.\n";
 
 /// Options whose text is converted after the command line was parsed.
@@ -67,6 +69,10 @@ void finish_produce(produce_options& options, const produce_words& given) {
   const std::vector<std::string> settings = settings_of(given);
   options.cluster.properties.insert(options.cluster.properties.begin(), settings.begin(), settings.end());
   options.key_delimiter = unescaped(given.key_delimiter);
+  if (options.delimiter) {
+    options.delimiter = unescaped(*options.delimiter);
+    if (options.delimiter->empty()) throw usage_error("-D: the delimiter is empty");
+  }
   for (const std::string& each : given.headers) {
     // `name: value` is how curl takes it, and other tools of Kafka. The first separator counts.
     const std::size_t end = std::min({each.find('='), each.find(": "), each.size()});
@@ -126,6 +132,10 @@ void declare_produce(command_set& program) {
   produce.add("-K,--key-delimiter", given->key_delimiter,
               "Split each line into key and value at the first occurrence of this delimiter, which may contain \\t, "
               "\\n and \\xNN. A line without the delimiter is sent as the value.");
+  produce.add("-D,--delimiter", options->delimiter,
+              "Separate records by this delimiter instead of by line ends. It may contain \\t, \\n and \\xNN.");
+  produce.flag("--whole-files", options->whole_files,
+               "Send each file, or all of standard input, as one record, without decompressing or changing it");
   produce.repeatable(
       "-H,--header", given->headers,
       "Add a header to every record, as name=value or 'name: value' (repeatable). A name alone adds a header "
@@ -147,6 +157,7 @@ void declare_produce(command_set& program) {
               "Encode non-null values with this program. The program reads each value from standard input and writes "
               "the encoded value to standard output, both prefixed with a 4-byte big-endian length.");
   produce.add("--rate", options->rate, "Send at a steady rate of this many records per second").between(1e-3, 1e9);
+  declare_encoding(produce, options->schemas);
   declare_delivery(produce, *given);
   produce.runs(cli::produce, options, client_kind::producer,
                [given](produce_options& read) { finish_produce(read, *given); });

@@ -11,6 +11,7 @@
 #include <kafka/types.hpp>
 
 #include "cli/commands/command.hpp"
+#include "cli/commands/schemas/schema_options.hpp"
 #include "cli/session/cluster_options.hpp"
 
 namespace kafka::cli {
@@ -40,6 +41,11 @@ struct produce_options {
   std::optional<std::string> encoder;
   /// Records per second.
   std::optional<double> rate;
+  /// Separates records instead of a line feed; escapes are resolved already.
+  std::optional<std::string> delimiter;
+  /// Each file is one record.
+  bool whole_files = false;
+  schema_options schemas;
 };
 
 /// Lets the brokers judge how large a record may be, unless the user set a limit. Brokers take requests of at most 100

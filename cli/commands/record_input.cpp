@@ -29,7 +29,8 @@ bool begins_tar(std::string_view line) {
 
 }  // namespace
 
-line_records::line_records(const produce_options& options) : options_(options) {
+line_records::line_records(const produce_options& options, interrupts& interrupted)
+    : options_(options), schemas_(options.cluster, options.schemas, options.topic, options.json, interrupted) {
   for (const auto& [name, value] : options.headers) common_headers_.push_back({name, bytes_view(value)});
   record_.topic = options.topic;
 }
@@ -42,27 +43,37 @@ bytes_view line_records::common_key() const {
   return options_.key ? field(*options_.key) : bytes_view();
 }
 
-const message& line_records::common(std::string_view value) {
+void line_records::set_common(std::string_view value) {
   record_.key = common_key();
   record_.value = field(value);
   record_.headers = common_headers_;
   record_.timestamp = -1;
   record_.partition = options_.partition;
+}
+
+const message& line_records::encoded() {
+  schemas_.encode(record_);
   return record_;
+}
+
+const message& line_records::with_value(std::string_view value) {
+  set_common(value);
+  return encoded();
 }
 
 bool line_records::skips(std::string_view line) const {
-  return options_.json && line.find_first_not_of(" \t") == std::string_view::npos;
+  const bool is_json = options_.json || (schemas_.encodes_values() && !options_.whole_files && !options_.empty_is_null);
+  return is_json && line.find_first_not_of(" \t\r\n") == std::string_view::npos;
 }
 
 const message& line_records::read(std::string_view line) {
-  if (options_.json) return take(json_.read(line));
+  if (options_.json) return take(json_.read(schemas_.take_nested(line)));
   const std::size_t delimiter =
       options_.key_delimiter.empty() ? std::string_view::npos : line.find(options_.key_delimiter);
-  if (delimiter == std::string_view::npos) return common(line);
-  common(line.substr(delimiter + options_.key_delimiter.size()));
+  if (delimiter == std::string_view::npos) return with_value(line);
+  set_common(line.substr(delimiter + options_.key_delimiter.size()));
   record_.key = field(line.substr(0, delimiter));
-  return record_;
+  return encoded();
 }
 
 const message& line_records::take(const json_record& read) {
@@ -74,14 +85,16 @@ const message& line_records::take(const json_record& read) {
   record_.headers = headers_;
   record_.timestamp = read.timestamp;
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
-  return record_;
+  return encoded();
 }
 
 /// An open file.
 class record_input::file {
  public:
-  file(const std::string& name, const stop_event* stop, bool csv) : bytes_(name, stop), lines_(bytes_) {
-    if (csv) rows_.emplace(lines_);
+  file(const std::string& name, const stop_event* stop, const produce_options& options)
+      : bytes_(name, stop, options.whole_files ? input_file::form::unchanged : input_file::form::text), lines_(bytes_) {
+    if (options.csv) rows_.emplace(lines_);
+    if (options.whole_files || options.delimiter) lines_.set_delimiter(options.delimiter.value_or(""));
   }
 
   std::optional<std::string_view> next() { return lines_.next(); }
@@ -89,6 +102,7 @@ class record_input::file {
   std::optional<csv_record_reader>& rows() noexcept { return rows_; }
   [[nodiscard]] std::uint64_t waiting() const noexcept { return lines_.waiting(); }
   [[nodiscard]] const std::string& name() const noexcept { return bytes_.name(); }
+  [[nodiscard]] bool stopped() const noexcept { return bytes_.stopped(); }
   [[nodiscard]] std::uint64_t taken() const noexcept { return bytes_.taken(); }
 
  private:
@@ -97,8 +111,8 @@ class record_input::file {
   std::optional<csv_record_reader> rows_;
 };
 
-record_input::record_input(const produce_options& options, const interrupts& interrupted)
-    : interrupted_(interrupted), records_(options), json_(options.json), csv_(options.csv), names_(options.files) {
+record_input::record_input(const produce_options& options, interrupts& interrupted)
+    : options_(options), interrupted_(interrupted), records_(options, interrupted), names_(options.files) {
   if (names_.empty()) names_.emplace_back(standard_input);
   for (const std::string& name : names_) {
     const std::optional<std::uint64_t> size = size_of(name);
@@ -122,11 +136,12 @@ const message* record_input::next() {
       if (opened_.size() == names_.size()) return nullptr;
       const std::string& name = names_[opened_.size()];
       opened_.push_back({shown_name(name), next_number_});
-      current_ = std::make_unique<file>(name, interrupted_.stop(), csv_);
+      current_ = std::make_unique<file>(name, interrupted_.stop(), options_);
       line_number_ = 0;
       warned_ = warned_of_blank_ = warned_of_bytes_ = false;
     }
-    if (const message* record = csv_ ? next_row() : next_line()) {
+    const bool has_lines = !options_.whole_files && !options_.delimiter;
+    if (const message* record = options_.csv ? next_row() : has_lines ? next_line() : next_part()) {
       record_ = *record;
       // Counts lines, not records, because blank lines in JSON are no records.
       record_.opaque = opened_.back().begin + line_number_ - 1;
@@ -143,9 +158,24 @@ const message* record_input::next() {
 
 std::string record_input::place_of(std::uint64_t number) const {
   for (auto each = opened_.rbegin(); each != opened_.rend(); ++each) {
-    if (number >= each->begin) return each->name + ": line " + std::to_string(number - each->begin + 1);
+    if (number >= each->begin) return place_in(each->name, number - each->begin + 1);
   }
   return "an unknown line";
+}
+
+std::string record_input::place_in(const std::string& name, std::uint64_t line) const {
+  return options_.whole_files ? name : name + (options_.delimiter ? ": record " : ": line ") + std::to_string(line);
+}
+
+const message* record_input::next_part() {
+  for (;;) {
+    std::optional<std::string_view> part = current_->next();
+    // An empty file is a record too.
+    if (!part && options_.whole_files && line_number_ == 0 && !current_->stopped()) part = "";
+    if (!part) return nullptr;
+    ++line_number_;
+    if (!records_.skips(*part)) return &read(*part);
+  }
 }
 
 const message* record_input::next_line() {
@@ -164,16 +194,20 @@ const message* record_input::next_line() {
     } else if (line_number_ == 1 && line->find('\r') != std::string_view::npos) {
       warn_of_return("contains carriage returns, which are sent as data because only line feeds separate records");
     }
-    if (!json_) check_text(*line);
-    if (!records_.skips(*line)) return &read(*line);
-    if (interrupted_) break;
+    if (records_.skips(*line)) {
+      if (interrupted_) break;
+      continue;
+    }
+    const message& record = read(*line);
+    if (!options_.json) check_text(*line);
+    return &record;
   }
   return nullptr;
 }
 
 void record_input::warn_of_return(const char* what) {
   // JSON does not care.
-  if (json_ || std::exchange(warned_, true)) return;
+  if (options_.json || std::exchange(warned_, true)) return;
   std::fprintf(stderr, "kafka-cli: produce: warning: %s: line %llu %s\n", visible(current_->name()).c_str(),
                static_cast<unsigned long long>(line_number_), what);
 }
@@ -220,7 +254,7 @@ const message& record_input::read(std::string_view line) {
 }
 
 void record_input::refuse(const std::exception& wrong) const {
-  throw std::runtime_error(current_->name() + ": line " + std::to_string(line_number_) + ": " + wrong.what());
+  throw std::runtime_error(place_in(current_->name(), line_number_) + ": " + wrong.what());
 }
 
 }  // namespace kafka::cli

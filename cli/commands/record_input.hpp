@@ -12,6 +12,7 @@
 #include <kafka/record.hpp>
 
 #include "cli/commands/produce_options.hpp"
+#include "cli/commands/schemas/record_encoder.hpp"
 #include "cli/text/records/json_record.hpp"
 
 namespace kafka::cli {
@@ -19,21 +20,23 @@ namespace kafka::cli {
 /// Converts lines to records, according to the options of `produce`. Not thread-safe.
 class line_records {
  public:
-  /// `options` must outlive this.
-  explicit line_records(const produce_options& options);
+  /// `options` must outlive this. Throws what record_encoder's constructor throws.
+  line_records(const produce_options& options, interrupts& interrupted);
 
-  /// Whether a line holds no record: a blank line in JSON.
+  /// Whether a line holds no record: a blank line where JSON is expected.
   [[nodiscard]] bool skips(std::string_view line) const;
   /// The record of a line. It refers to the memory of the line and of this. Throws std::runtime_error for an invalid
   /// line.
   const message& read(std::string_view line);
   /// A record with this value, and with what all records have in common. It refers to the memory of `value` and of
   /// this.
-  const message& common(std::string_view value);
+  const message& with_value(std::string_view value);
   /// The record of a JSON object or a row of CSV. It refers to the memory of `read` and of this.
   const message& take(const json_record& read);
 
  private:
+  void set_common(std::string_view value);
+  const message& encoded();
   [[nodiscard]] bytes_view field(std::string_view text) const;
   [[nodiscard]] bytes_view common_key() const;
 
@@ -41,17 +44,19 @@ class line_records {
   std::vector<header> common_headers_;
   std::vector<header> headers_;
   json_record_reader json_;
+  record_encoder schemas_;
   message record_;
 };
 
 /// The records for a produce command: one per line, from its files or from standard input, as input_file reads them.
 /// message::opaque identifies the record's line for place_of.
 /// Lines end with a line feed. If the first line of a file ends with a carriage return and a line feed, the carriage
-/// return is removed from all its lines. For CSV see csv_record_reader. Not thread-safe.
+/// return is removed from all its lines. For CSV see csv_record_reader. With a delimiter or whole files, a "line" is
+/// what they define, and is not changed. Not thread-safe.
 class record_input {
  public:
   /// Throws std::runtime_error if any of the files cannot be opened, so that nothing is sent from the others.
-  record_input(const produce_options& options, const interrupts& interrupted);
+  record_input(const produce_options& options, interrupts& interrupted);
   record_input(const record_input&) = delete;
   record_input& operator=(const record_input&) = delete;
   ~record_input();
@@ -81,18 +86,19 @@ class record_input {
   };
   /// The next record of the current file; null at its end.
   const message* next_line();
+  const message* next_part();
   const message* next_row();
   const message& read(std::string_view line);
+  [[nodiscard]] std::string place_in(const std::string& name, std::uint64_t line) const;
   /// Tells the user, once for each file, that carriage returns are sent that may be the end of a line.
   void warn_of_return(const char* what);
   /// Remarks on the first blank line of a file, and on the first that is not UTF-8.
   void check_text(std::string_view line);
   [[noreturn]] void refuse(const std::exception& wrong) const;
 
+  const produce_options& options_;
   const interrupts& interrupted_;
   line_records records_;
-  const bool json_;
-  const bool csv_;
   std::vector<std::string> names_;
   std::vector<opened_file> opened_;
   std::unique_ptr<file> current_;

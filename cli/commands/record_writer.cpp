@@ -8,14 +8,24 @@
 #include "cli/text/records/csv_record.hpp"
 
 namespace kafka::cli {
+namespace {
+
+/// Without --registry, --raw and %R mean that the output is for a program that expects the record's own bytes.
+record_decoder::parts parts_for_registry(const consume_options& options, const record_format& format) {
+  const bool keeps_bytes = !options.schemas.registry.url && (options.raw || format.has('R'));
+  return {.key = !keeps_bytes && !options.key_decoder, .value = !keeps_bytes && !options.decoder};
+}
+
+}  // namespace
 
 record_writer::record_writer(const consume_options& options, context& work)
     : json_(options.json),
       csv_(options.csv),
       visible_(!options.raw && work.out.is_terminal()),
       filter_(options.filter),
-      out_(work.out) {
-  if (options.format) format_ = record_format(*options.format);
+      format_(options.format ? record_format(*options.format) : record_format()),
+      out_(work.out),
+      schemas_(options.cluster, options.schemas, parts_for_registry(options, format_), work.interrupted) {
   const auto start = [&](const std::optional<std::string>& command, const char* option) {
     return command ? std::make_unique<value_program>(*command, option, options.cluster.timeout, work.interrupted.stop())
                    : nullptr;
@@ -25,7 +35,7 @@ record_writer::record_writer(const consume_options& options, context& work)
 }
 
 bool record_writer::decode(value_program& program, const shown_record& record, bytes_view& part) {
-  if (stopped_ || part.is_null()) return !stopped_;
+  if (part.is_null()) return true;
   try {
     const auto text = program.answer_to(part.view());
     stopped_ = !text;

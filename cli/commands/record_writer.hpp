@@ -6,6 +6,7 @@
 #include <kafka/record.hpp>
 
 #include "cli/commands/consume_options.hpp"
+#include "cli/commands/schemas/record_decoder.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/output.hpp"
 #include "cli/text/records/record_filter.hpp"
@@ -19,16 +20,20 @@ namespace kafka::cli {
 /// records are escaped, unless --raw is given.
 class record_writer {
  public:
-  /// Starts the programs that decode values and keys, if there are any.
+  /// Reads the schema files, and starts the programs that decode values and keys, if there are any.
   record_writer(const consume_options& options, context& work);
 
   /// Whether a signal kept the last record from being decoded. No other is written after that.
   [[nodiscard]] bool stopped() const noexcept { return stopped_; }
 
-  /// Returns false if the filter rejects the record, or if stopped() is true. Throws std::runtime_error if the record
-  /// cannot be decoded.
+  /// Returns false if the filter rejects the record, or if stopped() is true. Throws std::runtime_error if a program
+  /// cannot decode the record.
   bool write(const record_view& record) {
     shown_record shown(record);
+    if (stopped_ || !schemas_.decode(shown)) {
+      stopped_ = true;
+      return false;
+    }
     if (decoder_ && !decode(*decoder_, shown, shown.value)) return false;
     if (key_decoder_ && !decode(*key_decoder_, shown, shown.key)) return false;
     if (!filter_.empty() && !filter_.passes(shown)) return false;
@@ -55,6 +60,7 @@ class record_writer {
   const record_filter& filter_;
   record_format format_;
   output& out_;
+  record_decoder schemas_;
   std::unique_ptr<value_program> decoder_;
   std::unique_ptr<value_program> key_decoder_;
   bool stopped_ = false;

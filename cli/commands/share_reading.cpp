@@ -77,7 +77,7 @@ std::size_t print_and_decide(const acquired_records& found, decision what, recor
 
 }  // namespace
 
-void consume_for_share_group(const consume_options& options, context& work) {
+void consume_for_share_group(const consume_options& options, record_writer& writer, context& work) {
   const consumer_config config = make_share_config(options);
   share_consumer from(config);
   admin_session admin(options.cluster, work.interrupted);
@@ -92,7 +92,6 @@ void consume_for_share_group(const consume_options& options, context& work) {
 
   decision what = options.reject ? decision::reject : decision::accept;
   if (options.release) what = decision::release;
-  record_writer writer(options, work);
   const interrupts::guard ending(work.interrupted, [&] { from.wakeup(); });
   from.subscribe(options.topics);
   for (std::uint64_t left = options.count.value_or(UINT64_MAX); left > 0 && !work.interrupted;) {

@@ -56,13 +56,6 @@ void override_with(const cluster_options& options, Config& config) {
   config.log = handler_of(options.log_level);
 }
 
-/// The properties file that the command line or a variable names. Empty: none.
-std::string file_of(const cluster_options& options) {
-  if (!options.properties_file.empty()) return options.properties_file;
-  const std::string& profile = options.profile.empty() ? options.default_profile : options.profile;
-  return profile.empty() ? std::string() : existing_profile(profile);
-}
-
 /// An attempt must fail before the command's own timeout. Then the client can try another broker, or the error can say
 /// what a single broker did not do.
 void limit_waits(const cluster_options& options, connection_config& config) {
@@ -89,14 +82,11 @@ void warn_once(const cluster_options& options, const std::string& text) {
 template <class Config>
 Config make(const cluster_options& options, Config config) {
   limit_waits(options, config.connection);
-  if (const std::string file = file_of(options); !file.empty()) {
+  if (const std::string file = properties_file_of(options); !file.empty()) {
     const std::lock_guard lock(options.texts->mutex);
     std::vector<std::string> skipped;
-    load_options from{.texts = &options.texts->by_path, .skipped = &skipped};
-    for (const std::string& each : options.properties) {
-      const auto [key, value] = split_property(each);
-      from.winning.push_back({std::string(key), std::string(value)});
-    }
+    const load_options from{
+        .texts = &options.texts->by_path, .winning = overriding_properties(options), .skipped = &skipped};
     if (const error failure = load_properties(file, config, from)) throw usage_error(failure.cause());
     std::string lines;
     for (const std::string& each : skipped) {
@@ -123,6 +113,21 @@ Config make(const cluster_options& options, Config config) {
 }
 
 }  // namespace
+
+std::string properties_file_of(const cluster_options& options) {
+  if (!options.properties_file.empty()) return options.properties_file;
+  const std::string& profile = options.profile.empty() ? options.default_profile : options.profile;
+  return profile.empty() ? std::string() : existing_profile(profile);
+}
+
+std::vector<property> overriding_properties(const cluster_options& options) {
+  std::vector<property> out;
+  for (const std::string& each : options.properties) {
+    const auto [key, value] = split_property(each);
+    out.push_back({std::string(key), std::string(value)});
+  }
+  return out;
+}
 
 std::string with_ports(std::string_view brokers) {
   std::string list;
@@ -160,6 +165,9 @@ void check_properties(const cluster_options& options, bool with_producer, bool w
         (with_consumer && has_property(consumer, key))) {
       continue;
     }
+    // registry_session checks these.
+    if (key.starts_with("schema.registry.") || key.starts_with("basic.auth.") || key.starts_with("bearer.auth."))
+      continue;
     // Properties that only Java uses, such as key.serializer, are accepted and ignored.
     const error failure = with_producer   ? set_property(producer, key, value)
                           : with_consumer ? set_property(consumer, key, value)

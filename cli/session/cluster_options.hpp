@@ -12,6 +12,7 @@
 #include <vector>
 
 #include <kafka/config.hpp>
+#include <kafka/properties.hpp>
 
 namespace kafka::cli {
 
@@ -51,6 +52,11 @@ struct cluster_options {
   /// Replaces socks5.proxy of the properties file; an empty text turns the proxy off.
   std::optional<std::string> socks5_proxy = {};
 };
+
+/// The properties file that the command line or a variable names. Empty: none.
+[[nodiscard]] std::string properties_file_of(const cluster_options& options);
+/// The properties of `-X`. Throws usage_error.
+[[nodiscard]] std::vector<property> overriding_properties(const cluster_options& options);
 
 /// Adds the port 9092 to each `host` and `[v6]` without one.
 [[nodiscard]] std::string with_ports(std::string_view brokers);

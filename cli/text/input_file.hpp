@@ -14,14 +14,22 @@ inline constexpr std::string_view standard_input = "-";
 /// The name of a file in messages.
 [[nodiscard]] std::string shown_name(const std::string& file);
 
-/// A text file from the command line, or standard input. Decompresses it if needed and removes a byte-order mark.
+/// A file from the command line, or standard input.
 class input_file final : public byte_source {
  public:
+  enum class form : std::uint8_t {
+    /// Decompressed if needed, and without a byte-order mark.
+    text,
+    unchanged,
+  };
+
   /// Reading ends when `stop` (null: none) is set. Throws std::system_error naming the file.
-  input_file(const std::string& name, const stop_event* stop);
+  input_file(const std::string& name, const stop_event* stop, form read_as = form::text);
   ~input_file() override;
 
-  std::size_t read(char* to, std::size_t size) override { return text_.read(to, size); }
+  std::size_t read(char* to, std::size_t size) override {
+    return form_ == form::text ? text_.read(to, size) : raw_.read(to, size);
+  }
   [[nodiscard]] bool stopped() const noexcept override { return raw_.stopped(); }
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
   /// How many bytes of the file itself were read, before decompression.
@@ -29,6 +37,7 @@ class input_file final : public byte_source {
 
  private:
   std::string name_;
+  form form_;
   int descriptor_;
   descriptor_source raw_;
   unpacking_source unpacked_;

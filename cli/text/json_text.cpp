@@ -73,6 +73,11 @@ bool append_characters(std::string& out, std::string_view text) {
   }
 }
 
+/// A decoded key or value is JSON already.
+void append_part(std::string& out, bytes_view data, std::string_view schema) {
+  schema.empty() || schema == undecoded_schema ? append_json(out, data) : void(out += data.view());
+}
+
 }  // namespace
 
 void append_base64(std::string& out, std::string_view bytes) {
@@ -154,11 +159,13 @@ void append_json_line(std::string& out, const shown_record& record) {
   out += R"(,"timestamp":)";
   append_json(out, record.timestamp);
   out += R"(,"key":)";
-  append_json(out, record.key);
+  append_part(out, record.key, record.key_schema);
   out += R"(,"value":)";
-  append_json(out, record.value);
+  append_part(out, record.value, record.value_schema);
   out += R"(,"headers":)";
   append_json(out, record.headers);
+  if (!record.key_schema.empty()) out.append(R"(,"key_schema":)").append(record.key_schema);
+  if (!record.value_schema.empty()) out.append(R"(,"value_schema":)").append(record.value_schema);
   out += "}\n";
 }
 

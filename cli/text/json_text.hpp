@@ -21,6 +21,7 @@ void append_json(std::string& out, const header_range& headers);
 void append_json_name(std::string& out, std::string_view name);
 
 /// {"topic","partition","offset","timestamp","key","value","headers":[["name","value"],...]} and a line feed.
+/// "key_schema" and "value_schema" follow if the record has them.
 void append_json_line(std::string& out, const shown_record& record);
 
 /// Escapes the control characters that JSON allows in strings (U+007F to U+009F), from position `begin` on. A terminal

@@ -10,11 +10,9 @@ std::optional<std::string_view> line_reader::next() {
   // If a long line takes several reads, the part that was searched before is not searched again.
   std::size_t searched = begin_;
   for (;;) {
-    const auto* feed = static_cast<const char*>(std::memchr(buffer_.data() + searched, '\n', end_ - searched));
-    if (feed != nullptr) {
-      const std::size_t at = static_cast<std::size_t>(feed - buffer_.data());
+    if (const std::size_t at = find_delimiter(searched); at != std::string_view::npos) {
       const std::string_view line(buffer_.data() + begin_, at - begin_);
-      begin_ = at + 1;
+      begin_ = at + delimiter_.size();
       return line;
     }
     const std::size_t held = end_ - begin_;
@@ -25,14 +23,23 @@ std::optional<std::string_view> line_reader::next() {
       begin_ = end_;
       return line;
     }
-    searched = begin_ + held;
+    // A delimiter may have begun in the part before.
+    searched = begin_ + held - std::min(held, delimiter_.size());
   }
 }
 
 std::uint64_t line_reader::waiting() const noexcept {
-  const std::string_view rest(buffer_.data() + begin_, end_ - begin_);
-  const auto whole = static_cast<std::uint64_t>(std::count(rest.begin(), rest.end(), '\n'));
-  return whole + (rest.empty() || rest.back() == '\n' ? 0U : 1U);
+  std::uint64_t whole = 0;
+  std::size_t next = begin_;
+  for (std::size_t at = 0; (at = find_delimiter(next)) != std::string_view::npos; ++whole)
+    next = at + delimiter_.size();
+  return whole + (next < end_ ? 1U : 0U);
+}
+
+std::size_t line_reader::find_delimiter(std::size_t from) const noexcept {
+  const std::string_view held(buffer_.data(), end_);
+  if (delimiter_.size() == 1) return held.find(delimiter_.front(), from);
+  return delimiter_.empty() ? std::string_view::npos : held.find(delimiter_, from);
 }
 
 bool line_reader::read_more() {

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "cli/text/byte_source.hpp"
 
@@ -16,6 +17,9 @@ class line_reader {
  public:
   explicit line_reader(byte_source& from, std::size_t piece = 1U << 20U) : from_(from), piece_(piece) {}
 
+  /// Lines end with this text instead of a line feed. Empty: the whole input is one line. Call it before next().
+  void set_delimiter(std::string delimiter) { delimiter_ = std::move(delimiter); }
+
   /// The next line without its line feed, valid until the next call; nothing at the end. A last line without a line
   /// feed counts, unless the source was stopped, because the rest of the line may be missing. Throws what the source
   /// throws.
@@ -24,11 +28,14 @@ class line_reader {
   [[nodiscard]] std::uint64_t waiting() const noexcept;
 
  private:
+  /// Where the first delimiter at or after `from` begins in the buffer; npos if there is none.
+  [[nodiscard]] std::size_t find_delimiter(std::size_t from) const noexcept;
   /// False at the end of the input.
   bool read_more();
 
   byte_source& from_;
   std::size_t piece_;
+  std::string delimiter_ = "\n";
   std::string buffer_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;

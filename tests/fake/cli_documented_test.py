@@ -20,6 +20,7 @@ from pathlib import Path
 
 import cli_test
 from cli_test import PATIENCE, CliTest, Fake
+from schema_test_case import MockRegistry
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "kafka-cli.md"
 COLUMNS = 100
@@ -125,6 +126,8 @@ class Examples(CliTest):
     def test_no_example_of_a_help_is_a_usage_error(self):
         for topic in ("orders", "payments", "returns"):
             self.run_cli("topics", "create", topic, "--partitions", "3")
+        registry = MockRegistry()
+        self.addCleanup(registry.stop)
         with tempfile.TemporaryDirectory() as folder:
             terminal = Terminal(self.fake.brokers, folder)
             terminal.environment["KAFKA_NEW_PASSWORD"] = "secret"  # nobody types one
@@ -133,7 +136,8 @@ class Examples(CliTest):
                     continue  # brokers somewhere else
                 with self.subTest(example):
                     self.prepare(folder)
-                    said = terminal.run(f"timeout -s INT 3 bash -c {self.quoted(example)}; echo exit code $?")
+                    command = example.replace("http://localhost:8081", registry.url)
+                    said = terminal.run(f"timeout -s INT 3 bash -c {self.quoted(command)}; echo exit code $?")
                     self.assertNotIn("exit code 2", said)
 
     @staticmethod

@@ -5,6 +5,7 @@ Usage: cli_records_test.py KAFKA_CLI [unittest's own arguments]
 """
 
 import csv
+import gzip
 import io
 import os
 import re
@@ -78,6 +79,32 @@ class Csv(CliTest):
             self.assertIn(told, self.run_cli("produce", name, "--csv", stdin=data, code=1)[1])
         for excluded in (("--json",), ("-K", ":"), ("-v", "x")):
             self.run_cli("produce", name, "--csv", *excluded, code=2)
+
+
+class Delimiters(CliTest):
+    def values(self, name):
+        return [each["value"] for each in self.records(name)]
+
+    def test_a_delimiter_separates_records_that_may_contain_line_ends(self):
+        name = self.topic()
+        self.run_cli("produce", name, "-D", "\\n--\\n", stdin=b"a\r\nb\r\n--\n\n--\nc\n--\n")
+        self.run_cli("produce", name, "-D", "\\x00", "-K", "=", stdin=b"k=d\0e")
+        self.assertEqual(self.values(name), ["a\r\nb\r", "", "c", "d", "e"])
+        self.assertIn("record 2", self.run_cli("produce", name, "-D", ";", "--json", stdin=b'{"value":\n"f"};{', code=1)[1])
+        self.run_cli("produce", name, "-D", "", code=2)
+
+    def test_a_delimiter_is_found_across_reads(self):
+        name, count = self.topic(), 700_000
+        self.run_cli("produce", name, "-D", "<end>", stdin=b"ab<end>" * count)
+        self.assertEqual(self.out("consume", name, "-e", "-f", "%s"), b"ab" * count)
+
+    def test_whole_files_are_sent_unchanged_as_one_record_each(self):
+        name, folder = self.topic(), Path(self.enterContext(tempfile.TemporaryDirectory()))
+        contents = [gzip.compress(b"packed\n"), MARK + b"a\r\nb\n", b""]
+        for index, content in enumerate(contents):
+            (folder / str(index)).write_bytes(content)
+        self.run_cli("produce", name, "--whole-files", *(str(folder / str(index)) for index in range(3)), "-", stdin=b"c\n")
+        self.assertEqual(self.out("consume", name, "-e", "-f", "%S:%s"), b"".join(b"%d:%s" % (len(each), each) for each in [*contents, b"c\n"]))
 
 
 class Programs(CliTest):

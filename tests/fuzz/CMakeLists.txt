@@ -5,8 +5,8 @@ if(NOT KAFKA_FUZZ)
   return()
 endif()
 add_custom_target(fuzz)
-set(sources assertion_template.cpp gssapi.cpp http.cpp jaas.cpp json.cpp messages.cpp oauthbearer.cpp oidc.cpp otlp.cpp properties.cpp
-  record_batches.cpp socks.cpp stored_progress.cpp)
+set(sources assertion_template.cpp avro.cpp gssapi.cpp http.cpp jaas.cpp json.cpp messages.cpp oauthbearer.cpp oidc.cpp otlp.cpp
+  properties.cpp record_batches.cpp schema_frame.cpp socks.cpp stored_progress.cpp)
 if(KAFKA_HAVE_TLS)
   list(APPEND sources jks.cpp scram.cpp)
 endif()
@@ -26,3 +26,12 @@ foreach(source IN LISTS sources)
     COMMAND ${name} ${dictionary} -max_total_time=10 -timeout=2 -rss_limit_mb=1024 -malloc_limit_mb=256 -print_final_stats=1)
   set_tests_properties(fuzz/${name} PROPERTIES LABELS fuzz TIMEOUT 120)
 endforeach()
+
+target_link_libraries(fuzz_schema_frame PRIVATE asio_kafka_registry)
+# The fuzz preset does not build kafka-cli.
+file(GLOB avro_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/cli/schemas/avro_*.cpp")
+foreach(source IN ITEMS schemas/exact_number schemas/json_value text/base64 text/iso_time text/json_text)
+  list(APPEND avro_sources "${PROJECT_SOURCE_DIR}/cli/${source}.cpp")
+endforeach()
+target_sources(fuzz_avro PRIVATE ${avro_sources})
+target_include_directories(fuzz_avro PRIVATE "${PROJECT_SOURCE_DIR}")

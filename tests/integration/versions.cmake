@@ -68,6 +68,16 @@ if(integration_newest IN_LIST integration_versions)
   add_test(integration/${integration_newest}/Telemetry "${integration_python}" -B "${integration_tests}/telemetry_test.py"
     "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-telemetry" ${integration_newest})
   set_tests_properties(integration/${integration_newest}/Telemetry PROPERTIES LABELS integration TIMEOUT 600)
+  set(cache "$ENV{XDG_CACHE_HOME}")
+  if(cache STREQUAL "")
+    set(cache "$ENV{HOME}/.cache")
+  endif()
+  set(with_serializers "${cache}/asio-kafka/serializers/bin/python" -B)
+  add_test(integration/${integration_newest}/Schemas ${with_serializers} "${integration_tests}/schemas_test.py" "${integration_cli}"
+    "${integration_broker}" "${integration_folder}/kafka-${integration_newest}" ${integration_newest})
+  add_test(integration/SchemaPeers ${with_serializers} "${integration_tests}/schema_peers_test.py" "${integration_cli}")
+  set_tests_properties(integration/${integration_newest}/Schemas integration/SchemaPeers PROPERTIES LABELS integration TIMEOUT 600)
+  set_tests_properties(integration/${integration_newest}/Schemas PROPERTIES FIXTURES_REQUIRED integration/${integration_newest})
   # It says how soon refusals are told: nothing else may hold them up.
   set_tests_properties(integration/${integration_newest}/Security PROPERTIES RUN_SERIAL ON)
 endif()

@@ -101,9 +101,17 @@ class Files(Case):
         self.assertIn(".SS kafka\\-cli groups reset\\-offsets\n", page)
         self.assertIn("\\-\\-to\\-earliest", page)
 
+    def test_kafka_cli_writes_and_reads_protobuf_with_a_built_in_import(self):
+        schema = self.work / "event.proto"
+        schema.write_text('syntax = "proto3"; import "google/protobuf/timestamp.proto"; message E { google.protobuf.Timestamp at = 1; }')
+        value, options = '{"at":"2026-01-01T00:00:00Z"}', ("-q", "-b", self.start_cluster(), "--schema-file", schema)
+        output(self.cli, "produce", "events", *options, "-v", value)
+        self.assertEqual(output(self.cli, "consume", "events", "-e", *options), value + "\n")
+
     def test_each_part_has_its_licence(self):
         sizes = {file.stem: file.stat().st_size for file in self.package.glob("share/doc/asio-kafka/licences/*")}
-        self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "snappy", "zlib", "zstd"})
+        self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "protobuf", "snappy",
+                                      "zlib", "zstd"})
         self.assertGreater(min(sizes.values()), 500)
 
     def test_without_micromamba_the_script_says_how_to_get_it(self):

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/records/record_format.hpp"
 
+#include <algorithm>
+
 #include "cli/text/escapes.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/shown_time.hpp"
@@ -75,6 +77,10 @@ record_format::record_format(std::string_view text) {
     }
     text.remove_prefix(2);
   }
+}
+
+bool record_format::has(char token) const noexcept {
+  return std::ranges::find(parts_, token, &part::token) != parts_.end();
 }
 
 void record_format::add_literal(std::string_view text) {

@@ -20,6 +20,9 @@ class record_format {
   /// Throws a usage_error that names an unknown token.
   explicit record_format(std::string_view text);
 
+  /// Whether the format has this placeholder.
+  [[nodiscard]] bool has(char token) const noexcept;
+
   /// `visible`: for a terminal. Escapes the record's control characters, except line feeds and tabs, as append_visible
   /// does, and shows the local time beside each timestamp.
   void append(const shown_record& record, std::string& out, bool visible = false) const;

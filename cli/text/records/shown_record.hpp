@@ -8,6 +8,9 @@
 
 namespace kafka::cli {
 
+/// For shown_record: a key or value that should have had a schema, but is shown unchanged.
+inline constexpr std::string_view undecoded_schema = "null";
+
 /// The parts of a record that the output formats use. Like record_view, it does not own its bytes. Unlike record_view,
 /// a test can construct it.
 struct shown_record {
@@ -18,6 +21,10 @@ struct shown_record {
   bytes_view key;
   bytes_view value;
   header_range headers;
+  /// If the key or value is JSON that was decoded with a schema: a JSON object that names the schema. Otherwise empty
+  /// or undecoded_schema.
+  std::string_view key_schema;
+  std::string_view value_schema;
 
   shown_record() = default;
   explicit shown_record(const record_view& record)

@@ -76,6 +76,8 @@ if(TARGET kafka_cli_parts)
     target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
   endif()
 
+  kafka_add_test(unit_cli_schemas SOURCES schemas/avro_test.cpp schemas/json_validator_test.cpp LIBS kafka_cli_parts TOGETHER)
+
   # The same source as it is built without the libraries.
   kafka_add_test(unit_cli_without_codecs
     SOURCES without_codecs_test.cpp "${PROJECT_SOURCE_DIR}/cli/text/unpacking_source.cpp"

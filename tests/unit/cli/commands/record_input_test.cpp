@@ -19,7 +19,8 @@ std::optional<std::string> copy_of(bytes_view of) {
 }
 
 pair read_line(const produce_options& options, std::string_view line) {
-  line_records records(options);
+  interrupts none;
+  line_records records(options, none);
   const message& read = records.read(line);
   return {copy_of(read.key), copy_of(read.value)};
 }
@@ -64,8 +65,9 @@ TEST_CASE("of a JSON line everything is taken but topic and offset, and the part
   options.headers = {{"added", "1"}};
   const std::string_view line =
       R"({"topic":"t","partition":4,"offset":9,"timestamp":77,"key":"k","value":"v","headers":[["h",null]]})";
+  interrupts none;
   {
-    line_records records(options);
+    line_records records(options, none);
     const message& read = records.read(line);
     CHECK(read.topic == "copy");
     CHECK(read.timestamp == 77);
@@ -74,10 +76,10 @@ TEST_CASE("of a JSON line everything is taken but topic and offset, and the part
     CHECK(std::vector<header>(read.headers.begin(), read.headers.end()) == expected);
   }
   options.partition = 1;
-  CHECK(line_records(options).read(line).partition == 1);
+  CHECK(line_records(options, none).read(line).partition == 1);
   options.partition.reset();
   options.keep_partition = true;
-  line_records records(options);
+  line_records records(options, none);
   CHECK(records.read(line).partition == 4);
   const message& plain = records.read(R"({"value":"v"})");
   CHECK_FALSE(plain.partition);
@@ -91,7 +93,7 @@ TEST_CASE("files are read one after the other, lines do not run from one into th
   const scratch_file nothing("");
   produce_options options;
   options.files = {first.path(), nothing.path(), second.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   std::vector<std::string> values;
   CHECK(input.lines_read() == 0);
@@ -112,7 +114,7 @@ TEST_CASE("each record knows its file and line, whatever file came before") {
   const scratch_file last("three\nfour");
   produce_options options;
   options.files = {first.path(), nothing.path(), last.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   for (std::uint64_t number = 0; const message* record = input.next(); ++number) CHECK(record->opaque == number);
   CHECK(input.place_of(0) == first.path() + ": line 1");
@@ -129,7 +131,7 @@ TEST_CASE("a file from Windows holds the same records, and a carriage return wit
   options.key_delimiter += ':';
   options.empty_is_null = true;
   options.files = {windows.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   std::vector<pair> read;
   while (const message* record = input.next()) read.emplace_back(copy_of(record->key), copy_of(record->value));
@@ -141,7 +143,7 @@ TEST_CASE("a carriage return at the end of a line is the value's where the first
   const scratch_file binary("1\n2\r\n3\r");
   produce_options options;
   options.files = {binary.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   std::vector<std::optional<std::string>> read;
   while (const message* record = input.next()) read.push_back(copy_of(record->value));
@@ -153,7 +155,7 @@ TEST_CASE("blank lines between those of JSON are no records, and JSON keeps carr
   produce_options options;
   options.json = true;
   options.files = {lines.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   CHECK(input.next()->value == "1\r");
   CHECK(input.next()->value == "2");
@@ -167,7 +169,7 @@ TEST_CASE("a bad line is named by its file and its number in it") {
   produce_options options;
   options.json = true;
   options.files = {first.path(), second.path()};
-  const interrupts none;
+  interrupts none;
   record_input input(options, none);
   CHECK(input.next()->value == "1");
   CHECK(input.next()->value == "2");
@@ -178,7 +180,7 @@ TEST_CASE("a file that is missing is told before anything is read") {
   const scratch_file there("a\n");
   produce_options options;
   options.files = {there.path(), "no/such/file"};
-  const interrupts none;
+  interrupts none;
   CHECK_THROWS_WITH(record_input(options, none), Contains("no/such/file"));
   options.files = {"."};
   record_input folder(options, none);

@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/schemas/part_encoder.hpp"
+
+#include <utility>
+
+#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/schema_files.hpp"
+#include "cli/text/notice.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::cli {
+namespace {
+
+bool is_set(const registry::schema_id& id) noexcept {
+  return id != registry::schema_id();
+}
+
+registry::schema_id id_in(const json_value* description) {
+  const json_value* const number = description ? description->find("id") : nullptr;
+  const json_value* const guid = description ? description->find("guid") : nullptr;
+  if (!number && !guid) return {};
+  const auto id = registry::schema_id::parse(guid ? guid->text : number->raw);
+  if (!id) throw schema_error('"' + description->name + "\" has an invalid id");
+  return *id;
+}
+
+/// `takes_id`: whether the record will get the id in the description.
+void check_description(const json_value& description, bool takes_id, const compiled_schema& used) {
+  if (description.find("partial"))
+    throw schema_error("it lacks fields of the original record; copy it with consume --no-registry");
+  const std::string_view hash = description.text_of("hash");
+  if (!takes_id || hash.empty() || hash == used.hash) return;
+  const std::string prefix = description.name == "key_schema" ? "--key-" : "--";
+  throw schema_error("it was decoded with another schema than the one for its ID here; choose a schema with " + prefix +
+                     "subject or " + prefix + "schema-id");
+}
+
+}  // namespace
+
+part_encoder::part_encoder(const schema_options& options, const schema_choice& choice, std::string default_subject,
+                           registry_session& from)
+    : options_(options), choice_(choice), default_subject_(std::move(default_subject)), registry_(from) {
+  if (!choice.files.empty()) {
+    if (choice.version) throw usage_error("a schema file and a schema version cannot be used together");
+    if (choice.id && options.registry.url)
+      throw usage_error("with --registry, give either a schema file or a schema ID");
+    chosen_ = from_files();
+  } else if (choice.id) {
+    chosen_ = std::move(from_id(schema_id_of(*choice.id)));
+  } else if (choice.is_given()) {
+    chosen_ = from_subject();
+  }
+  if (chosen_.schema) (void)chosen_.schema->named(choice.message);
+}
+
+part_encoder::target part_encoder::from_subject() {
+  const registry::schema_ptr found = registry_.ask([&](registry::client& from, const std::stop_token& stop) {
+    return from.by_subject(subject(), choice_.version.value_or(registry::latest_version), stop);
+  });
+  return {compile_schema(found), {found->id, found->guid}};
+}
+
+part_encoder::target& part_encoder::from_id(const registry::schema_id& id) {
+  target& known = by_id_[id];
+  if (!known.schema) {
+    const registry::schema_ptr found =
+        registry_.ask([&](registry::client& from, const std::stop_token& stop) { return from.by_id(id, stop); });
+    // A GUID that was asked for is also written.
+    known = {compile_schema(found), id.guid.is_zero() ? registry::schema_id{id.number, found->guid} : id};
+  }
+  return known;
+}
+
+part_encoder::target part_encoder::from_files() {
+  registry::registered_schema read = read_schema_files({choice_.files, options_.import_paths, choice_.message});
+  target out{compile_schema(std::make_shared<registry::registered_schema>(read))};
+  (void)out.schema->named(choice_.message);
+  if (choice_.id) out.id = schema_id_of(*choice_.id);
+  if (choice_.id || !(options_.registers || choice_.subject || registry_.exists())) return out;
+  std::map<std::string, std::int32_t> versions;
+  const auto with_versions = [&versions](registry::schema& one) -> const registry::schema& {
+    for (registry::schema_reference& each : one.references) each.version = versions.at(each.name);
+    return one;
+  };
+  for (registry::resolved_reference& each : read.dependencies)
+    versions[each.reference.name] = find_or_register(each.reference.subject, with_versions(each.schema))->version;
+  const registry::schema_ptr found = find_or_register(subject(), with_versions(read.schema));
+  out.id = {found->id, found->guid};
+  return out;
+}
+
+registry::schema_ptr part_encoder::find_or_register(const std::string& subject, const registry::schema& wanted) {
+  return registry_.ask([&](registry::client& from, const std::stop_token& stop) {
+    if (options_.registers) {
+      registry::schema_ptr added = from.register_schema(subject, wanted, stop);
+      notice("kafka-cli: produce: subject " + subject + " has the schema with ID " + std::to_string(added->id));
+      return added;
+    }
+    error failure;
+    registry::schema_ptr found = from.find(subject, wanted, failure, stop);
+    if (failure.code() == registry::errc::subject_not_found || failure.code() == registry::errc::schema_not_found)
+      throw schema_error("subject " + subject + " does not have the schema of the file; add it with --register");
+    if (failure) throw error(failure);
+    return found;
+  });
+}
+
+part_encoder::encoded part_encoder::encode(const json_value& value, const json_value* description, bool is_for_header) {
+  const registry::schema_id described = id_in(description);
+  const bool is_described = !choice_.is_given() && is_set(described);
+  if (is_described && !registry_.exists()) {
+    throw schema_error("it was decoded with schema " + described.str() +
+                       "; use --registry URL, or copy records unchanged with consume --no-registry");
+  }
+  if (!is_described && !chosen_.schema) chosen_ = from_subject();
+  const target& to = is_described ? from_id(described) : chosen_;
+  if (description) check_description(*description, is_set(described) && (is_described || !is_set(to.id)), *to.schema);
+  const bool takes_message = choice_.message.empty() && description && !to.schema->named({}).message.empty();
+  payload_codec& codec = to.schema->named(takes_message ? description->text_of("message") : choice_.message);
+  registry::schema_id id = is_set(to.id) ? to.id : described;
+  if (options_.id_in_header && !is_set(id)) throw schema_error("there is no schema ID to put in a header");
+  // Readers from before GUIDs know only numbers, and only in front of the payload.
+  if (!is_for_header && id.number >= 0) id.guid = {};
+  bytes_.clear();
+  if (is_set(id)) registry::append_frame(bytes_, id, codec.message_indexes);
+  const std::size_t frame_size = bytes_.size();
+  codec.encode(value, bytes_);
+  const std::string_view whole = bytes_;
+  return {is_set(id) ? std::optional(whole.substr(0, frame_size)) : std::nullopt, whole.substr(frame_size), whole};
+}
+
+}  // namespace kafka::cli

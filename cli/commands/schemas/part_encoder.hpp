@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cli/commands/schemas/schema_options.hpp"
+#include "cli/schemas/payload_codec.hpp"
+
+namespace kafka::cli {
+
+/// Encodes the keys, or the values, of a produce command. Not thread-safe.
+class part_encoder {
+ public:
+  struct encoded {
+    /// Unset if the payload is sent without a schema id.
+    std::optional<std::string_view> frame;
+    std::string_view payload;
+    /// The frame, if any, followed by the payload.
+    std::string_view whole;
+  };
+
+  /// `default_subject` is used if `choice` names neither a subject nor an id. If `choice` is given, finds or registers
+  /// its schema now. The references must outlive this. Throws a std::exception.
+  part_encoder(const schema_options& options, const schema_choice& choice, std::string default_subject,
+               registry_session& from);
+
+  /// Whether the command line names a schema.
+  [[nodiscard]] bool is_chosen() const noexcept { return choice_.is_given(); }
+
+  /// `description` is the schema that `consume --json` has written next to the value, or null. The command line takes
+  /// precedence over it. The result is valid until the next call. Throws a std::exception.
+  encoded encode(const json_value& value, const json_value* description, bool is_for_header);
+
+ private:
+  struct target {
+    std::unique_ptr<compiled_schema> schema = {};
+    /// Either may be missing. With neither, there is no frame.
+    registry::schema_id id = {};
+  };
+
+  [[nodiscard]] target from_subject();
+  [[nodiscard]] target from_files();
+  [[nodiscard]] target& from_id(const registry::schema_id& id);
+  [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
+  [[nodiscard]] std::string subject() const { return choice_.subject.value_or(default_subject_); }
+
+  const schema_options& options_;
+  const schema_choice& choice_;
+  const std::string default_subject_;
+  registry_session& registry_;
+  /// What the command line selects.
+  target chosen_;
+  std::map<registry::schema_id, target> by_id_;
+  std::string bytes_;
+};
+
+}  // namespace kafka::cli

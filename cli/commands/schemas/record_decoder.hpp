@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "cli/commands/schemas/schema_options.hpp"
+#include "cli/schemas/payload_codec.hpp"
+#include "cli/text/records/shown_record.hpp"
+
+namespace kafka::cli {
+
+/// Replaces keys and values that have a schema by their JSON. Leaves the others unchanged, and prints one notice for
+/// each cause. Not thread-safe.
+class record_decoder {
+ public:
+  /// Which parts may be decoded without a schema file.
+  struct parts {
+    bool key = true;
+    bool value = true;
+  };
+
+  /// The options must outlive this. Reads the schema files. Throws usage_error, and what read_schema_files throws.
+  record_decoder(const cluster_options& cluster, const schema_options& options, parts from_registry,
+                 interrupts& interrupted);
+
+  /// The record's key and value are valid until the next call. Returns false if a signal ended a wait for the registry.
+  bool decode(shown_record& record) {
+    return (!key_.may_have_schema(record.key, record.headers) || decode(key_, record, record.key, record.key_schema)) &&
+           (!value_.may_have_schema(record.value, record.headers) ||
+            decode(value_, record, record.value, record.value_schema));
+  }
+
+ private:
+  /// The state for keys, or for values.
+  struct part {
+    [[nodiscard]] bool may_have_schema(bytes_view data, const header_range& headers) const noexcept {
+      if (data.is_null()) return false;
+      return is_required ||
+             (is_wanted && (!headers.empty() || (!data.empty() && static_cast<unsigned char>(data.data()[0]) <= 1)));
+    }
+
+    const char* name;
+    std::string_view header;
+    bool is_wanted = false;
+    /// Whether the command line says that it has a schema.
+    bool is_required = false;
+    std::unique_ptr<compiled_schema> file = {};
+    registry::schema_type file_type = registry::schema_type::avro;
+    /// Set if the command line names the message.
+    payload_codec* message = nullptr;
+    /// Whether the last Avro payload that began like a frame had none.
+    bool prefers_bare = false;
+    bool has_found_id = false;
+    std::size_t missing_ids = 0;
+    std::string json = {};
+    /// For shown_record, and what it was made for.
+    std::string description = {};
+    const payload_codec* described_codec = nullptr;
+    registry::schema_id described_id = {};
+    bool is_described_complete = true;
+  };
+  struct known_schema {
+    /// Null if the schema is missing or invalid.
+    std::unique_ptr<compiled_schema> compiled = {};
+    bool is_protobuf = false;
+  };
+
+  bool decode(part& of, const shown_record& record, bytes_view& data, std::string_view& description);
+  /// These return whether `of.json` has the result, and throw schema_error.
+  bool decode_with_file(part& of, std::string_view data, const std::optional<registry::frame>& frame);
+  bool decode_with_registry(part& of, const registry::frame& frame);
+  void decode_frame(part& of, compiled_schema& schema, bool is_protobuf, registry::frame frame);
+  void decode_payload(part& of, const compiled_schema& schema, payload_codec& codec, std::string_view payload,
+                      const registry::schema_id& id);
+
+  /// Null if the registry cannot be asked now.
+  const known_schema* look_up(part& of, const registry::schema_id& id);
+  bool has_registry(part& of);
+  /// Prints `line` unless that was done for this cause.
+  void report(const std::string& cause, const std::string& line);
+
+  registry_session registry_;
+  part key_{"key", registry::key_schema_header};
+  part value_{"value", registry::value_schema_header};
+  std::map<registry::schema_id, known_schema> schemas_;
+  std::vector<std::int32_t> indexes_;
+  std::chrono::steady_clock::time_point ask_again_at_;
+  std::set<std::string> reported_;
+  std::size_t unframed_records_ = 0;
+};
+
+}  // namespace kafka::cli

@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/schemas/record_encoder.hpp"
+
+#include <algorithm>
+
+#include "cli/schemas/schema_error.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::cli {
+namespace {
+
+const schema_options& checked(const schema_options& options) {
+  if (options.registers && options.key.files.empty() && options.value.files.empty())
+    throw usage_error("--register requires --schema-file or --key-schema-file");
+  return options;
+}
+
+/// A line, a cell, an argument or a whole file.
+json_value parse_cell(std::string_view text) {
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  if (text.starts_with(byte_order_mark)) text.remove_prefix(byte_order_mark.size());
+  try {
+    return parse_json(text);
+  } catch (const schema_error& wrong) {
+    if (text.find_first_of("\"[{") != std::string_view::npos) throw;
+    throw schema_error(std::string(wrong.what()) + "; a string needs double quotes");
+  }
+}
+
+}  // namespace
+
+record_encoder::record_encoder(const cluster_options& cluster, const schema_options& options, const std::string& topic,
+                               bool has_json_lines, interrupts& interrupted)
+    : id_in_header_(checked(options).id_in_header),
+      registry_(cluster, options.registry, interrupted),
+      key_{"key",
+           "key_schema",
+           registry::key_schema_header,
+           {options, options.key, topic + "-key", registry_},
+           options.key.is_given()},
+      value_{"value",
+             "value_schema",
+             registry::value_schema_header,
+             {options, options.value, topic + "-value", registry_},
+             options.value.is_given() || options.registry.url} {
+  if (options.id_in_header && !has_json_lines && !key_.is_default && !value_.is_default)
+    throw usage_error("--schema-id-in-header requires a schema");
+}
+
+void record_encoder::find_nested(part& of, const json_value& line) {
+  const json_value* const data = line.find(of.name);
+  const json_value* const description = line.find(of.description_name);
+  of.is_in_line = data != nullptr;
+  if (!data) return;
+  if (description && description->is == json_value::kind::object) of.description = description;
+  // `consume` could not decode it.
+  const bool is_unchanged = description && description->is == json_value::kind::null;
+  if (is_unchanged && of.encoder.is_chosen())
+    throw schema_error(of.name, "it was not decoded, so it cannot be given a schema");
+  // Without a description, null is a tombstone.
+  if (of.description || (of.is_default && !is_unchanged && data->is != json_value::kind::null)) of.nested = data;
+}
+
+std::string_view record_encoder::take_nested(std::string_view line) {
+  for (part* const each : {&key_, &value_}) {
+    each->nested = each->description = nullptr;
+    each->is_in_line = false;
+  }
+  if (!key_.is_default && !value_.is_default && line.find(R"(_schema")") == std::string_view::npos) return line;
+  line_ = parse_json(line);
+  find_nested(key_, line_);
+  find_nested(value_, line_);
+  rest_of_line_.clear();
+  for (const json_value& member : line_.items) {
+    if (&member != key_.nested && &member != value_.nested) continue;
+    const auto before = static_cast<std::size_t>(member.raw.data() - line.data());
+    rest_of_line_.append(line.substr(0, before)).append("null");
+    line.remove_prefix(before + member.raw.size());
+  }
+  return rest_of_line_.append(line);
+}
+
+void record_encoder::encode_parts(message& record) {
+  headers_.assign(record.headers.begin(), record.headers.end());
+  encode_part(key_, record.key);
+  encode_part(value_, record.value);
+  record.headers = headers_;
+}
+
+void record_encoder::encode_part(part& of, bytes_view& data) {
+  if (!of.nested && (of.is_in_line || !of.is_default || data.is_null())) return;
+  // The header of a copied record would take precedence over a new frame.
+  const bool had_header = std::erase_if(headers_, [&](const header& one) { return one.key == of.header; }) > 0;
+  const bool is_for_header = id_in_header_ || had_header;
+  try {
+    const json_value parsed = of.nested ? json_value() : parse_cell(data.view());
+    const part_encoder::encoded made =
+        of.encoder.encode(of.nested ? *of.nested : parsed, of.description, is_for_header);
+    data = bytes_view(is_for_header ? made.payload : made.whole);
+    if (is_for_header && made.frame) headers_.push_back({of.header, bytes_view(*made.frame)});
+  } catch (const schema_error& wrong) {
+    throw schema_error(of.name, wrong.what());
+  }
+}
+
+}  // namespace kafka::cli

@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/record.hpp>
+
+#include "cli/commands/schemas/part_encoder.hpp"
+
+namespace kafka::cli {
+
+/// Encodes the JSON keys and values of a produce command with their schemas. Not thread-safe.
+class record_encoder {
+ public:
+  /// The options must outlive this. `has_json_lines`: lines may name their schemas. Throws a std::exception if a schema
+  /// of the command line cannot be found.
+  record_encoder(const cluster_options& cluster, const schema_options& options, const std::string& topic,
+                 bool has_json_lines, interrupts& interrupted);
+
+  /// Whether the command line asks to encode values.
+  [[nodiscard]] bool encodes_values() const noexcept { return value_.is_default; }
+
+  /// For a line of `produce --json`. Takes out the key and value that have to be encoded, and returns a line in which
+  /// they are null. `line` must stay valid until encode() has returned. Throws schema_error.
+  [[nodiscard]] std::string_view take_nested(std::string_view line);
+
+  /// Replaces key and value, and adds or removes schema id headers. The record then refers to this object until the
+  /// next call. Throws a std::exception that says whether the key or the value does not fit, and where.
+  void encode(message& record) {
+    if (key_.is_default || value_.is_default || key_.nested || value_.nested) encode_parts(record);
+  }
+
+ private:
+  struct part {
+    const char* name;
+    const char* description_name;
+    std::string_view header;
+    part_encoder encoder;
+    /// Whether the command line asks for encoding.
+    bool is_default = false;
+    // Of the current line.
+    const json_value* nested = nullptr;
+    const json_value* description = nullptr;
+    bool is_in_line = false;
+  };
+
+  static void find_nested(part& of, const json_value& line);
+  void encode_parts(message& record);
+  void encode_part(part& of, bytes_view& data);
+
+  const bool id_in_header_;
+  registry_session registry_;
+  part key_;
+  part value_;
+  json_value line_;
+  std::string rest_of_line_;
+  std::vector<header> headers_;
+};
+
+}  // namespace kafka::cli

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/schemas/schema_options.hpp"
+
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::cli {
+namespace {
+
+constexpr const char* schema_heading = "Schema options";
+
+void declare_schema_files(const command& of, schema_options& to, const char* purpose) {
+  of.repeatable("--schema-file", to.value.files, purpose).under(schema_heading);
+  of.repeatable("--key-schema-file", to.key.files, "Like --schema-file, but for keys").under(schema_heading);
+  of.add("--message", to.value.message, "The Protobuf message of values (default: the first one of the schema)")
+      .under(schema_heading);
+  of.add("--key-message", to.key.message, "Like --message, but for keys").under(schema_heading);
+  of.repeatable("-I,--import-path", to.import_paths, "A directory with the imports of .proto files (repeatable)")
+      .under(schema_heading);
+}
+
+}  // namespace
+
+void declare_registry(const command& of, registry_options& to, bool has_records) {
+  const option url =
+      of.add("--registry", to.url, "URL of the schema registry (default: schema.registry.url of the properties)");
+  if (!has_records) return;
+  url.under(schema_heading);
+  of.flag("--no-registry", to.is_off, "Ignore schema.registry.url of the properties")
+      .excludes(url)
+      .under(schema_heading);
+}
+
+void declare_decoding(const command& consume, schema_options& to) {
+  declare_registry(consume, to.registry, true);
+  declare_schema_files(
+      consume, to,
+      "Decode values with this file instead of a registry: .avsc, .proto or a Protobuf descriptor set. "
+      "Repeat the option for .avsc files that use each other, with the main one last.");
+}
+
+void declare_encoding(const command& produce, schema_options& to) {
+  declare_registry(produce, to.registry, true);
+  const option subject =
+      produce
+          .add("--subject", to.value.subject,
+               "Encode JSON values with the schema of this subject (default with --registry: TOPIC-value)")
+          .under(schema_heading);
+  const option version =
+      produce.add("--schema-version", to.value.version, "The version of the subject (default: the latest)")
+          .whole_from(1)
+          .under(schema_heading);
+  const option id =
+      produce.add("--schema-id", to.value.id, "Encode JSON values with the schema that has this ID or GUID")
+          .excludes(subject)
+          .excludes(version)
+          .under(schema_heading);
+  const option key_subject =
+      produce.add("--key-subject", to.key.subject, "Like --subject, but for keys").under(schema_heading);
+  const option key_version = produce.add("--key-schema-version", to.key.version, "Like --schema-version, but for keys")
+                                 .whole_from(1)
+                                 .under(schema_heading);
+  const option key_id = produce.add("--key-schema-id", to.key.id, "Like --schema-id, but for keys")
+                            .excludes(key_subject)
+                            .excludes(key_version)
+                            .under(schema_heading);
+  declare_schema_files(
+      produce, to,
+      "Encode JSON values with this file: .avsc, .proto, .json or a Protobuf descriptor set. Repeat the "
+      "option for files that use each other, with the main one last. With a registry, the subject must "
+      "have this schema. Without one, values have no schema ID unless --schema-id is given.");
+  produce.flag("--register", to.registers, "Register the schema files and their references first")
+      .excludes(id)
+      .excludes(key_id)
+      .under(schema_heading);
+  produce.flag("--schema-id-in-header", to.id_in_header, "Put schema IDs in record headers, not in front of the data")
+      .under(schema_heading);
+}
+
+registry::schema_id schema_id_of(const std::string& text) {
+  const auto id = registry::schema_id::parse(text);
+  if (!id) throw usage_error('"' + text + "\" is neither a schema ID nor a GUID");
+  return *id;
+}
+
+}  // namespace kafka::cli

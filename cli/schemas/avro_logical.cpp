@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/schemas/avro_logical.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <chrono>
+
+#include "cli/schemas/exact_number.hpp"
+#include "cli/schemas/schema_error.hpp"
+#include "cli/text/iso_time.hpp"
+#include "cli/text/json_text.hpp"
+
+namespace kafka::cli {
+namespace {
+
+constexpr std::int64_t seconds_per_day = 86'400;
+
+constexpr std::int64_t power_of_ten(std::size_t exponent) noexcept {
+  std::int64_t out = 1;
+  for (; exponent > 0; --exponent) out *= 10;
+  return out;
+}
+
+/// Divides `value`, rounding down, and returns the remainder.
+std::int64_t split_off(std::int64_t& value, std::int64_t divisor) noexcept {
+  const std::int64_t rest = value % divisor;
+  value = value / divisor - (rest < 0 ? 1 : 0);
+  return rest < 0 ? rest + divisor : rest;
+}
+
+/// Writes `before`, and then a number with leading zeros.
+char* put_digits(char* to, char before, std::int64_t value, std::size_t count) noexcept {
+  *to++ = before;
+  for (std::size_t at = count; at > 0; --at, value /= 10) to[at - 1] = static_cast<char>('0' + value % 10);
+  return to + count;
+}
+
+/// Removes the fraction of a second from a time, and returns it in the type's unit.
+std::optional<std::int64_t> take_fraction(std::string& text, std::size_t scale) {
+  const std::size_t point = text.find_first_of(".,");
+  if (point == std::string::npos) return 0;
+  const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
+  std::string digits = text.substr(point + 1, end - point - 1);
+  constexpr std::size_t after_seconds = 19;
+  if (point != after_seconds || digits.empty() || digits.find_first_not_of('0', scale) != std::string::npos)
+    return std::nullopt;
+  text.erase(point, end - point);
+  digits.resize(scale, '0');
+  return std::stoll(digits);
+}
+
+void negate(std::string& bytes) noexcept {
+  unsigned carry = 1;
+  for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, carry >>= 8U) {
+    carry += 0xFFU ^ static_cast<unsigned char>(*byte);
+    *byte = static_cast<char>(carry);
+  }
+}
+
+bool has_sign_bit(std::string_view bytes) noexcept {
+  return !bytes.empty() && static_cast<unsigned char>(bytes[0]) >= 0x80;
+}
+
+/// Removes the bytes that only repeat the sign.
+std::string_view shortest(std::string_view bytes) noexcept {
+  const bool is_negative = has_sign_bit(bytes);
+  while (bytes.size() > 1 && bytes[0] == (is_negative ? '\xFF' : '\0') && has_sign_bit(bytes.substr(1)) == is_negative)
+    bytes.remove_prefix(1);
+  return bytes;
+}
+
+void append_magnitude(std::string& out, std::string_view bytes) {
+  if (bytes.size() < sizeof(std::int64_t)) {
+    std::int64_t value = has_sign_bit(bytes) ? -1 : 0;
+    for (const char byte : bytes) value = value * 256 + static_cast<unsigned char>(byte);
+    return append_json(out, value < 0 ? -value : value);
+  }
+  std::string rest(bytes);
+  if (has_sign_bit(rest)) negate(rest);
+  const std::size_t begin = out.size();
+  constexpr int group_digits = 16;
+  constexpr auto group = static_cast<std::uint64_t>(power_of_ten(group_digits));
+  while (rest.find_first_not_of('\0') != std::string::npos) {
+    std::uint64_t carry = 0;
+    for (char& byte : rest) {
+      carry = carry << 8U | static_cast<unsigned char>(byte);
+      byte = static_cast<char>(carry / group);
+      carry %= group;
+    }
+    for (int left = group_digits; left > 0; --left, carry /= 10) out += static_cast<char>('0' + carry % 10);
+  }
+  out.resize(out.find_last_not_of('0') + 1);
+  std::reverse(out.begin() + static_cast<std::ptrdiff_t>(begin), out.end());
+}
+
+constexpr bool begins_uuid_group(std::size_t byte) noexcept {
+  return byte == 4 || byte == 6 || byte == 8 || byte == 10;
+}
+
+void append_uuid_digits(std::string& out, std::string_view bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  for (std::size_t at = 0; at < bytes.size(); ++at) {
+    if (begins_uuid_group(at)) out += '-';
+    out += digits[static_cast<unsigned char>(bytes[at]) >> 4U];
+    out += digits[static_cast<unsigned char>(bytes[at]) & 15U];
+  }
+}
+
+}  // namespace
+
+void append_avro_time(std::string& out, const avro_type& type, std::int64_t value) {
+  using enum avro_type::logic;
+  constexpr std::int64_t year_0 = -719'528;
+  constexpr std::int64_t year_10000 = 2'932'897;
+  std::int64_t days = value;
+  const std::int64_t fraction = split_off(days, power_of_ten(type.scale));
+  const std::int64_t second = type.means == date ? 0 : split_off(days, seconds_per_day);
+  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000) return append_json(out, value);
+  char text[40];
+  char* end = text;
+  if (type.means != time) {
+    const std::chrono::year_month_day day{std::chrono::sys_days(std::chrono::days(days))};
+    end = put_digits(end, '"', static_cast<int>(day.year()), 4);
+    end = put_digits(end, '-', static_cast<unsigned>(day.month()), 2);
+    end = put_digits(end, '-', static_cast<unsigned>(day.day()), 2);
+  }
+  if (type.means != date) {
+    end = put_digits(end, type.means == time ? '"' : 'T', second / 3600, 2);
+    end = put_digits(end, ':', second / 60 % 60, 2);
+    end = put_digits(end, ':', second % 60, 2);
+    if (fraction != 0) end = put_digits(end, '.', fraction, type.scale);
+  }
+  if (type.means == timestamp) *end++ = 'Z';
+  *end++ = '"';
+  out.append(text, static_cast<std::size_t>(end - text));
+}
+
+std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text) {
+  using enum avro_type::logic;
+  constexpr std::size_t date_size = 10;
+  std::string whole = (type.means == time ? "1970-01-01T" : "") + std::string(text);
+  if (type.means == date && whole.size() != date_size) return std::nullopt;
+  if (type.means != timestamp && whole.find_first_of("Zz+-", date_size) != std::string::npos) return std::nullopt;
+  const auto fraction = take_fraction(whole, type.scale);
+  const auto milliseconds = parse_iso_time(whole);
+  if (!fraction || !milliseconds) return std::nullopt;
+  const std::int64_t seconds = *milliseconds / 1000;
+  if (type.means == date) return seconds / seconds_per_day;
+  // With nanoseconds, the first and the last second of the range are only partly inside it.
+  const std::int64_t unit = power_of_ten(type.scale);
+  if (seconds >= 0)
+    return seconds > (INT64_MAX - *fraction) / unit ? std::nullopt : std::optional(seconds * unit + *fraction);
+  const std::int64_t before = unit - *fraction;
+  return seconds + 1 < (INT64_MIN + before) / unit ? std::nullopt : std::optional((seconds + 1) * unit - before);
+}
+
+void append_avro_decimal(std::string& out, const avro_type& type, std::string_view bytes) {
+  bytes = shortest(bytes);
+  // The conversion takes quadratic time.
+  if (bytes.size() > avro_precision_max / 2) throw schema_error("a decimal is larger than its precision");
+  if (has_sign_bit(bytes)) out += '-';
+  const std::size_t begin = out.size();
+  append_magnitude(out, bytes);
+  if (type.scale == 0) return;
+  if (const std::size_t digits = out.size() - begin; digits <= type.scale)
+    out.insert(begin, type.scale + 1 - digits, '0');
+  out.insert(out.size() - type.scale, 1, '.');
+}
+
+std::optional<std::string> parse_avro_decimal(const avro_type& type, std::string_view text) {
+  const auto number = exact_number::parse(text);
+  if (!number) return std::nullopt;
+  const std::int64_t zeros = number->digits.empty() ? 0 : number->exponent + static_cast<std::int64_t>(type.scale);
+  if (zeros < 0 || std::ssize(number->digits) + zeros > static_cast<std::int64_t>(type.precision)) return std::nullopt;
+  const std::string digits = number->digits + std::string(static_cast<std::size_t>(zeros), '0');
+  std::string bytes(digits.size() / 2 + 2, '\0');
+  for (const char digit : digits) {
+    auto carry = static_cast<unsigned>(digit - '0');
+    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, carry >>= 8U) {
+      carry += 10U * static_cast<unsigned char>(*byte);
+      *byte = static_cast<char>(carry);
+    }
+  }
+  if (number->is_negative) negate(bytes);
+  const std::string_view needed = shortest(bytes);
+  const std::size_t padding = type.is == avro_type::kind::fixed ? type.size - needed.size() : 0;
+  return std::string(padding, number->is_negative ? '\xFF' : '\0').append(needed);
+}
+
+void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes) {
+  if (type.means == avro_type::logic::decimal) return append_avro_decimal(out, type, bytes);
+  out += '"';
+  type.means == avro_type::logic::uuid ? append_uuid_digits(out, bytes) : append_base64(out, bytes);
+  out += '"';
+}
+
+std::optional<std::string> parse_avro_uuid(std::string_view text) {
+  if (text.size() != 36) return std::nullopt;
+  std::string out;
+  for (const char* next = text.data(); out.size() < 16; next += 2) {
+    unsigned byte = 0;
+    if (begins_uuid_group(out.size()) && *next++ != '-') return std::nullopt;
+    if (std::from_chars(next, next + 2, byte, 16).ptr != next + 2) return std::nullopt;
+    out += static_cast<char>(byte);
+  }
+  return out;
+}
+
+}  // namespace kafka::cli

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// The JSON of Avro's logical types.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "cli/schemas/avro_schema.hpp"
+
+namespace kafka::cli {
+
+/// Whether the type is a date, a time or a timestamp.
+[[nodiscard]] inline bool is_time(const avro_type& type) noexcept {
+  return type.means >= avro_type::logic::date;
+}
+
+/// Appends a JSON string in ISO 8601. Appends the number instead if it is outside the years 0 to 9999, or the day.
+void append_avro_time(std::string& out, const avro_type& type, std::int64_t value);
+/// Empty if the text is no such time, or is more precise than the type.
+[[nodiscard]] std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text);
+
+/// Appends a JSON number with all digits of the scale. `bytes` is a big-endian two's complement number. Throws
+/// schema_error if it is far larger than any precision.
+void append_avro_decimal(std::string& out, const avro_type& type, std::string_view bytes);
+/// The bytes of a decimal, padded for a fixed. Empty if the text is not a number that fits precision and scale.
+[[nodiscard]] std::optional<std::string> parse_avro_decimal(const avro_type& type, std::string_view text);
+
+/// Appends the JSON of bytes or a fixed: a decimal, a UUID with hyphens, or else base64.
+void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes);
+[[nodiscard]] std::optional<std::string> parse_avro_uuid(std::string_view text);
+
+}  // namespace kafka::cli

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "cli/schemas/json_value.hpp"
+
+namespace kafka::cli {
+
+/// Before 2019, `$ref` replaces the other keywords of its object.
+enum class json_draft : std::uint8_t { four, six_or_seven, from_2019 };
+
+/// Draft 7 if the document has no `$schema`.
+[[nodiscard]] json_draft draft_of(const json_value& document) noexcept;
+
+/// A JSON Schema and its references, in which `$ref` finds its targets. Nothing is downloaded.
+class json_schema_set {
+ public:
+  /// A schema with the document or embedded resource that it is in, against which its references are resolved.
+  struct place {
+    const json_value* schema = nullptr;
+    const json_value* resource = nullptr;
+  };
+
+  json_schema_set() = default;
+  json_schema_set(const json_schema_set&) = delete;
+  json_schema_set& operator=(const json_schema_set&) = delete;
+
+  /// `name` is how other documents refer to this one. Throws schema_error.
+  place add(const std::string& name, std::string text);
+  /// The place of a schema that is directly or indirectly inside `outer`.
+  [[nodiscard]] place enter(const place& outer, const json_value& schema) const;
+  /// Throws schema_error if there is no such schema.
+  [[nodiscard]] place resolve(const place& from, std::string_view reference) const;
+
+  /// Calls `visit` for each `$ref` in or below a schema, with its place.
+  void for_each_reference(const place& in, const std::function<void(const place&, const std::string&)>& visit) const;
+
+ private:
+  void index(const json_value& value, const json_value* resource, json_draft draft);
+
+  std::deque<std::string> texts_;
+  std::deque<json_value> documents_;
+  std::map<std::string, const json_value*, std::less<>> resources_;
+  std::map<const json_value*, std::string> uris_;
+  std::map<std::pair<const json_value*, std::string>, const json_value*> anchors_;
+};
+
+}  // namespace kafka::cli

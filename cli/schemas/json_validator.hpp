@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include <kafka/registry.hpp>
+
+#include "cli/schemas/json_pattern.hpp"
+#include "cli/schemas/json_schema_set.hpp"
+#include "cli/schemas/schema_error.hpp"
+
+namespace kafka::cli {
+
+/// Checks values against a JSON Schema of draft 4 to 2020-12. `format` is not checked. Not thread-safe.
+class json_validator {
+ public:
+  /// Throws schema_error.
+  explicit json_validator(const registry::registered_schema& source);
+
+  /// Throws a schema_error that names the field if the value does not fit. Also throws if the check would need
+  /// `unevaluatedProperties`, `unevaluatedItems`, `$dynamicRef` or `$recursiveRef`, or too many steps.
+  void check(const json_value& value);
+
+ private:
+  using place = json_schema_set::place;
+
+  // These return false after setting `problem_`.
+  bool fits(const place& at, const json_value& value);
+  bool fits(const place& outer, const json_value& schema, const json_value& value);
+  bool fits_keyword(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_combination(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_number(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_string(const json_value& keyword, const json_value& value);
+  bool fits_array(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_items(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_object(const place& at, const json_value& keyword, const json_value& value);
+  bool fits_member(const place& at, const json_value& keyword, const json_value& member);
+  bool has_members(const json_value& names, const json_value& value);
+  bool fits_count(const json_value& keyword, std::size_t count, const char* unit);
+  bool reject(const std::string& why);
+
+  [[nodiscard]] bool matches(const std::string& pattern, std::string_view text);
+  void count_steps(std::size_t steps);
+
+  json_schema_set schemas_;
+  place root_;
+  bool ref_stands_alone_ = true;
+  std::map<std::string, json_pattern, std::less<>> patterns_;
+  field_path path_;
+  std::string problem_;
+  std::size_t depth_ = 0;
+  std::size_t steps_ = 0;
+};
+
+}  // namespace kafka::cli

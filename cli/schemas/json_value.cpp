@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/schemas/json_value.hpp"
+
+#include <algorithm>
+#include <charconv>
+
+#include "cli/schemas/schema_error.hpp"
+#include "cli/text/utf8.hpp"
+
+namespace kafka::cli {
+namespace {
+
+bool is_json_space(char one) noexcept {
+  return one == ' ' || one == '\n' || one == '\t' || one == '\r';
+}
+
+void append_code_point(std::string& out, std::uint32_t code) {
+  const unsigned following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  out += static_cast<char>(following == 0 ? code : (0xFF80U >> following) | code >> (6 * following));
+  for (unsigned left = following; left > 0; --left)
+    out += static_cast<char>(0x80U | (code >> (6 * (left - 1)) & 0x3FU));
+}
+
+/// With a null `out`, its functions only check the text.
+class json_parser {
+ public:
+  explicit json_parser(std::string_view text) : text_(text) {}
+
+  void document(json_value* out) {
+    value(out, 0);
+    skip_spaces();
+    if (at_ != text_.size()) fail("there is more text after the value");
+  }
+
+ private:
+  [[noreturn]] void fail(const char* why) const {
+    throw schema_error("invalid JSON", std::string(why) + " at byte " + std::to_string(at_ + 1));
+  }
+  [[nodiscard]] char peek() const noexcept { return at_ < text_.size() ? text_[at_] : '\0'; }
+  bool take(char one) noexcept { return peek() == one && ++at_ > 0; }
+  bool take(std::string_view word) noexcept { return text_.substr(at_).starts_with(word) && (at_ += word.size()) > 0; }
+  void skip_spaces() noexcept {
+    while (is_json_space(peek())) ++at_;
+  }
+
+  void value(json_value* out, std::size_t depth) {
+    using enum json_value::kind;
+    if (out && ++values_ > json_values_max)
+      throw schema_error("the JSON has more than " + std::to_string(json_values_max) + " values");
+    skip_spaces();
+    const std::size_t begin = at_;
+    json_value::kind is = null;
+    if (peek() == '"') {
+      is = string;
+      characters(out ? &out->text : nullptr);
+    } else if (peek() == '[' || peek() == '{') {
+      is = peek() == '[' ? array : object;
+      items(out, depth + 1);
+    } else if (take("true") || take("false")) {
+      is = boolean;
+    } else if (!take("null")) {
+      is = number;
+      digits_of_number();
+    }
+    if (!out) return;
+    out->is = is;
+    out->raw = text_.substr(begin, at_ - begin);
+  }
+
+  void items(json_value* out, std::size_t depth) {
+    if (depth > json_depth_max)
+      throw schema_error("the JSON is nested more than " + std::to_string(json_depth_max) + " levels deep");
+    const bool is_object = text_[at_++] == '{';
+    skip_spaces();
+    if (take(is_object ? '}' : ']')) return;
+    do {
+      json_value* const item = out ? &out->items.emplace_back() : nullptr;
+      if (is_object) member_name(item);
+      value(item, depth);
+      skip_spaces();
+    } while (take(','));
+    if (!take(is_object ? '}' : ']')) fail(is_object ? "expected , or }" : "expected , or ]");
+    if (out && is_object) check_names(*out);
+  }
+
+  void member_name(json_value* out) {
+    skip_spaces();
+    if (peek() != '"') fail("expected a name in double quotes");
+    characters(out ? &out->name : nullptr);
+    skip_spaces();
+    if (!take(':')) fail("expected :");
+  }
+
+  void check_names(const json_value& object) {
+    names_.clear();
+    for (const json_value& each : object.items) names_.emplace_back(each.name);
+    std::ranges::sort(names_);
+    if (const auto twice = std::ranges::adjacent_find(names_); twice != names_.end())
+      throw schema_error("invalid JSON", "an object has two members named \"" + std::string(*twice) + '"');
+  }
+
+  bool take_digits() noexcept {
+    const std::size_t begin = at_;
+    while (peek() >= '0' && peek() <= '9') ++at_;
+    return at_ > begin;
+  }
+
+  void digits_of_number() {
+    take('-');
+    if (!take('0') && !take_digits()) fail("expected a value");
+    if (take('.') && !take_digits()) fail("expected a digit");
+    if (!take('e') && !take('E')) return;
+    if (!take('+')) take('-');
+    if (!take_digits()) fail("expected a digit");
+  }
+
+  void characters(std::string* out) {
+    for (std::size_t plain = ++at_;;) {
+      const auto byte = static_cast<unsigned char>(peek());
+      if (byte == '"' || byte == '\\') {
+        if (out) out->append(text_, plain, at_ - plain);
+        ++at_;
+        if (byte == '"') return;
+        escape(out);
+        plain = at_;
+      } else if (byte < ' ') {
+        fail(at_ == text_.size() ? "a string does not end" : "a string has a control character");
+      } else {
+        const std::size_t length = byte < 0x80 ? 1 : character_length(text_.substr(at_));
+        if (length == 0) fail("the text is not UTF-8");
+        at_ += length;
+      }
+    }
+  }
+
+  void escape(std::string* out) {
+    constexpr std::string_view names = "\"\\/bfnrt";
+    constexpr std::string_view meanings = "\"\\/\b\f\n\r\t";
+    if (const std::size_t known = names.find(peek()); known != std::string_view::npos) {
+      if (out) *out += meanings[known];
+      ++at_;
+      return;
+    }
+    if (!take('u')) fail("a string has an unknown escape");
+    std::uint32_t code = code_unit();
+    if (!out) return;
+    if (code >= 0xD800 && code < 0xE000) {
+      const std::uint32_t low = code < 0xDC00 && take("\\u") ? code_unit() : 0;
+      if (low < 0xDC00 || low >= 0xE000) fail("a string has half of a surrogate pair");
+      code = 0x10000 + ((code - 0xD800) << 10U) + (low - 0xDC00);
+    }
+    append_code_point(*out, code);
+  }
+
+  std::uint32_t code_unit() {
+    const std::string_view digits = text_.substr(at_, 4);
+    std::uint32_t out = 0;
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), out, 16).ptr - digits.data() != 4)
+      fail("expected four hexadecimal digits");
+    at_ += 4;
+    return out;
+  }
+
+  std::string_view text_;
+  std::size_t at_ = 0;
+  std::size_t values_ = 0;
+  std::vector<std::string_view> names_;
+};
+
+}  // namespace
+
+const json_value* json_value::find(std::string_view member) const noexcept {
+  if (is != kind::object) return nullptr;
+  const auto found = std::ranges::find(items, member, &json_value::name);
+  return found == items.end() ? nullptr : &*found;
+}
+
+std::string_view json_value::text_of(std::string_view member) const noexcept {
+  const json_value* const found = find(member);
+  return found ? found->text : std::string_view();
+}
+
+json_value parse_json(std::string_view text) {
+  json_value out;
+  json_parser(text).document(&out);
+  return out;
+}
+
+void append_compact_json(std::string& out, std::string_view text) {
+  json_parser(text).document(nullptr);
+  std::size_t kept = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '"') {
+      for (++at; text[at] != '"'; ++at) at += text[at] == '\\' ? 1U : 0U;
+    } else if (is_json_space(text[at])) {
+      out.append(text, kept, at - kept);
+      kept = at + 1;
+    }
+  }
+  out.append(text, kept);
+}
+
+}  // namespace kafka::cli

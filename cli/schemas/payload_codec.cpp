@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/schemas/payload_codec.hpp"
+
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "cli/schemas/avro_reader.hpp"
+#include "cli/schemas/avro_scalars.hpp"
+#include "cli/schemas/avro_writer.hpp"
+#include "cli/schemas/json_validator.hpp"
+#include "cli/schemas/protobuf.hpp"
+
+namespace kafka::cli {
+namespace {
+
+class schema_of_one_type : public compiled_schema, public payload_codec {
+ public:
+  payload_codec& at(std::span<const std::int32_t> /*message_indexes*/) override { return *this; }
+  payload_codec& named(std::string_view wanted) override {
+    if (!wanted.empty()) throw schema_error("a message was named, but the schema is not Protobuf");
+    return *this;
+  }
+};
+
+class avro_codec final : public schema_of_one_type {
+ public:
+  explicit avro_codec(const registry::registered_schema& source) {
+    for (const registry::resolved_reference& each : source.dependencies) types_.add(each.schema.text);
+    root_ = &types_.add(source.schema.text);
+  }
+
+  // Confluent's serializers write a value of type bytes without its length.
+  bool decode(std::string_view payload, bool is_key, std::string& out) override {
+    root_->is == avro_type::kind::bytes ? append_avro_bytes(out, *root_, payload)
+                                        : append_avro_as_json(out, *root_, payload, is_key);
+    return true;
+  }
+
+  void encode(const json_value& value, std::string& out) override {
+    if (root_->is != avro_type::kind::bytes) return append_json_as_avro(out, *root_, value);
+    const auto bytes = avro_bytes_of(*root_, value);
+    if (!bytes) throw schema_error("expected " + describe_avro_type(*root_));
+    out += *bytes;
+  }
+
+ private:
+  avro_schema types_;
+  const avro_type* root_ = nullptr;
+};
+
+class json_codec final : public schema_of_one_type {
+ public:
+  explicit json_codec(registry::schema_ptr source) : source_(std::move(source)) {}
+
+  bool decode(std::string_view payload, bool /*is_key*/, std::string& out) override {
+    append_compact_json(out, payload);
+    return true;
+  }
+
+  void encode(const json_value& value, std::string& out) override {
+    if (!validator_) validator_.emplace(*source_);
+    validator_->check(value);
+    append_compact_json(out, value.raw);
+  }
+
+ private:
+  registry::schema_ptr source_;
+  /// Reading does not need the schema, so it works with any.
+  std::optional<json_validator> validator_;
+};
+
+/// FNV-1a with 64 bits, in hexadecimal.
+std::string hash_of(const registry::registered_schema& source) {
+  std::uint64_t hash = 0xCBF29CE484222325U;
+  const auto add = [&hash](std::string_view text) {
+    for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001B3U;
+  };
+  add(registry::to_string(source.schema.type));
+  add(source.schema.text);
+  for (const registry::resolved_reference& each : source.dependencies) add(each.schema.text);
+  char digits[16];
+  return {digits, std::to_chars(digits, digits + sizeof digits, hash, 16).ptr};
+}
+
+std::unique_ptr<compiled_schema> codecs_for(const registry::schema_ptr& source) {
+  if (source->schema.type == registry::schema_type::protobuf) return compile_protobuf(*source);
+  if (source->schema.type == registry::schema_type::json) return std::make_unique<json_codec>(source);
+  return std::make_unique<avro_codec>(*source);
+}
+
+}  // namespace
+
+std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& source) {
+  std::unique_ptr<compiled_schema> out = codecs_for(source);
+  out->hash = hash_of(*source);
+  return out;
+}
+
+}  // namespace kafka::cli

@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+// Converts between JSON and the payloads of Avro, Protobuf and JSON Schema. Nothing here is thread-safe.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/registry.hpp>
+
+#include "cli/schemas/json_value.hpp"
+
+namespace kafka::cli {
+
+/// For one type. Both functions throw schema_error; `out` may then have gained any bytes.
+class payload_codec {
+ public:
+  payload_codec() = default;
+  payload_codec(const payload_codec&) = delete;
+  payload_codec& operator=(const payload_codec&) = delete;
+  virtual ~payload_codec() = default;
+
+  /// Appends JSON without line breaks. Returns false if that omits fields that the schema does not have. For a key, it
+  /// keeps even those differences between Avro values that only their bytes show.
+  virtual bool decode(std::string_view payload, bool is_key, std::string& out) = 0;
+  virtual void encode(const json_value& value, std::string& out) = 0;
+
+  /// Only for Protobuf: the full name of the message, and its path for frames.
+  std::string message;
+  std::vector<std::int32_t> message_indexes;
+};
+
+/// A schema with its references. A Protobuf schema has a codec for each message; the others have only one.
+/// The functions throw schema_error, and their results live as long as this object.
+class compiled_schema {
+ public:
+  compiled_schema() = default;
+  compiled_schema(const compiled_schema&) = delete;
+  compiled_schema& operator=(const compiled_schema&) = delete;
+  virtual ~compiled_schema() = default;
+
+  [[nodiscard]] virtual payload_codec& at(std::span<const std::int32_t> message_indexes) = 0;
+  /// The package may be omitted. Empty: the first message.
+  [[nodiscard]] virtual payload_codec& named(std::string_view message) = 0;
+
+  /// A hash of the texts of the schema and its references. Users store it in the output of `consume --json`, so its
+  /// definition must not change.
+  std::string hash;
+};
+
+/// Throws schema_error.
+[[nodiscard]] std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& source);
+
+}  // namespace kafka::cli

@@ -1,0 +1,179 @@
+# SPDX-License-Identifier: Apache-2.0
+"""How kafka-cli reaches a schema registry: logins, TLS, outages and limits.
+
+Usage: cli_registry_test.py KAFKA_CLI [unittest's own arguments]
+"""
+
+import base64
+import resource
+import signal
+import subprocess
+import threading
+
+import cli_test
+from cli_test import PATIENCE, unused_port
+from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
+
+PASSWORD = "hunter2/@:,x"
+BASIC = "Basic " + base64.b64encode(f"key:{PASSWORD}".encode()).decode()
+
+
+class RegistryLogins(SchemaTest):
+    def authorization_with(self, *lines, url=None):
+        self.run_cli("schemas", "list", *self.properties(f"schema.registry.url={url or self.registry.url}", *lines))
+        return self.registry.headers[-1]["Authorization"]
+
+    def test_each_source_of_basic_credentials_gives_the_same_header(self):
+        jaas = f'sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required username="key" password="{PASSWORD}";'
+        for lines in (["basic.auth.credentials.source=USER_INFO", f"basic.auth.user.info=key:{PASSWORD}"],
+                      [f"schema.registry.basic.auth.user.info=key:{PASSWORD}"],
+                      [f"basic.auth.user.info=${{file:{self.file('secret', f'key:{PASSWORD}')}}}"],
+                      ["basic.auth.credentials.source=SASL_INHERIT", "sasl.mechanism=PLAIN", jaas],
+                      ["basic.auth.credentials.source=SASL_INHERIT", "sasl.username=key", f"sasl.password={PASSWORD}"]):
+            with self.subTest(lines):
+                self.assertEqual(self.authorization_with(*lines), BASIC)
+        for written in (PASSWORD, "hunter2%2F%40%3A%2Cx"):
+            self.assertEqual(self.authorization_with(url=self.registry.url.replace("//", f"//key:{written}@")), BASIC)
+        self.assertIsNone(self.authorization_with())
+
+    def test_a_static_token_is_sent_with_the_cluster_and_the_pool(self):
+        self.assertEqual(self.authorization_with("bearer.auth.credentials.source=STATIC_TOKEN", "bearer.auth.token=abc",
+                                                 "bearer.auth.logical.cluster=lsrc-1", "bearer.auth.identity.pool.id=pool-2"), "Bearer abc")
+        self.assertEqual([self.registry.headers[-1][each] for each in ("target-sr-cluster", "Confluent-Identity-Pool-Id")], ["lsrc-1", "pool-2"])
+
+    def test_a_token_from_a_provider_is_reused_and_replaced_once_if_it_is_rejected(self):
+        provider = self.new_registry()
+        provider.intercept = lambda _: (200, {"access_token": f"token-{len(provider.requests)}", "expires_in": 3600})
+        self.registry.add("s", '"int"')
+        own = ("bearer.auth.credentials.source=OAUTHBEARER", f"bearer.auth.issuer.endpoint.url={provider.url}/token",
+               "bearer.auth.client.id=key", f"bearer.auth.client.secret={PASSWORD}")
+        self.run_cli("schemas", "list", "s", *self.url, *self.properties(*own))
+        self.assertEqual([each["Authorization"] for each in self.registry.headers + provider.headers], ["Bearer token-1"] * 2 + [BASIC])
+        self.registry.intercept = lambda request: (401, {}) if request.headers["Authorization"] == "Bearer token-2" else None
+        self.assertEqual(self.authorization_with(
+            "bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT", f"sasl.oauthbearer.token.endpoint.url={provider.url}/token",
+            "sasl.oauthbearer.client.id=key", f"sasl.oauthbearer.client.secret={PASSWORD}"), "Bearer token-3")
+        self.registry.intercept = lambda _: (401, {})
+        self.run_cli("schemas", "list", *self.url, *self.properties(*own), code=1)
+        self.assertEqual(len(provider.requests), 5)
+
+    def test_errors_contain_no_credentials(self):
+        self.registry.intercept = lambda request: (401, {"error_code": 401, "message": request.headers["Authorization"]})
+        for url, code in ((self.registry.url, 1), (f"http://127.0.0.1:{unused_port()}", 1), ("ftp://x", 2), ("http://a b", 2)):
+            told = self.run_cli("schemas", "list", "--timeout", "0.3", "--registry", url.replace("//", f"//key:{PASSWORD}@"), code=code)[1]
+            self.assertNotRegex(told, f"hunter2|{BASIC[6:16]}")
+
+
+class RegistryTls(SchemaTest):
+    def test_the_registry_has_its_own_truststore(self):
+        pem = str(self.folder / "registry.pem")
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=registry",
+                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", pem + ".key", "-out", pem], capture_output=True, check=True)
+        both = self.file("both.pem", (self.folder / "registry.pem.key").read_text() + (self.folder / "registry.pem").read_text())
+        url = ("--registry", self.new_registry(both).url)
+        told = self.run_cli("schemas", "list", *url, *self.properties(f"ssl.ca.location={pem}"), code=1)[1]
+        self.assertIn("schema.registry.ssl.truststore.location", told)
+        for lines in ([f"schema.registry.ssl.ca.location={pem}"],
+                      ["schema.registry.ssl.truststore.type=PEM", f"schema.registry.ssl.truststore.location={pem}"]):
+            self.run_cli("schemas", "list", *url, *self.properties(*lines))
+
+
+class RegistryOutages(SchemaTest):
+    def test_a_failing_registry_is_named_and_retried(self):
+        self.send(frame(self.registry.add("v", PAY), PAY_BYTES))
+        self.registry.intercept = lambda _: (503, {}) if len(self.registry.requests) <= 3 else None
+        lines, (told,) = self.consume(*self.url)
+        self.assertEqual(lines, [PAY_JSON])
+        self.assertIn(f"{self.registry.url}: GET /schemas/ids/1: HTTP 503; retrying", told)
+
+    def test_the_next_url_is_used_if_one_fails(self):
+        self.registry.add("s", '"int"')
+        self.assertEqual(self.out("schemas", "list", "--registry", f"http://127.0.0.1:{unused_port()}, {self.registry.url}/"), b"s\n")
+
+    def test_an_unavailable_registry_delays_consume_once_and_is_asked_with_pauses(self):
+        self.send(*(frame(number, b"x") for number in range(20, 100)))
+        self.registry.intercept = lambda _: (500, b"<html>")
+        lines, told = self.consume(*self.url, "--timeout", "2")
+        self.assertEqual(len(lines), 80)
+        self.assertIn(f"until the registry responds: schema registry {self.registry.url}", told[-1])
+        self.assertEqual(set(self.registry.requests), {"GET /schemas/ids/20"})
+        self.assertLessEqual(len(self.registry.requests), 6)
+
+    def test_a_signal_ends_the_wait_and_commits_nothing(self):
+        self.send(frame(1, b"x"))
+        asked, ended = threading.Event(), threading.Event()
+        self.addCleanup(ended.set)
+        self.registry.intercept = lambda _: asked.set() or ended.wait(PATIENCE) and None
+        process = self.start("consume", self.name, *self.url, "-g", "waiting", "--timeout", "600")
+        self.assertTrue(asked.wait(PATIENCE))
+        process.send_signal(signal.SIGINT)
+        self.assertEqual((process.communicate(timeout=PATIENCE), process.returncode), ((b"", b""), 130))
+        self.assertEqual(len(self.consume("-g", "waiting")[0]), 1)
+
+
+class SchemaLimits(SchemaTest):
+    def limited(self, *arguments, stdin=b""):
+        """Runs a command with 1 GiB of memory and 20 CPU seconds."""
+        def limit():
+            resource.setrlimit(resource.RLIMIT_CPU, (20, 20))
+            if b"__asan_init" not in program and b"__tsan_init" not in program:
+                resource.setrlimit(resource.RLIMIT_DATA, (1 << 30, 1 << 30))
+
+        with open(cli_test.CLI, "rb") as file:
+            program = file.read()
+        done = subprocess.run([cli_test.CLI, *arguments, self.name, *self.url], input=stdin, capture_output=True, timeout=PATIENCE,
+                              env=self.environment(), preexec_fn=limit, check=False)
+        self.assertIn(done.returncode, (0, 1), done.stderr)
+        return done.stderr.decode()
+
+    @staticmethod
+    def doubling(levels, **more):
+        """Records without data whose value has 2^levels members."""
+        schema = {"type": "record", "name": "R0", "fields": []}
+        for level in range(1, levels):
+            schema = {"type": "record", "name": f"R{level}", "fields": [{"name": "a", "type": schema, **more}, {"name": "b", "type": f"R{level - 1}", **more}]}
+        return schema
+
+    def test_payloads_that_claim_too_much_are_reported(self):
+        huge = b"\xfe" + b"\xff" * 8 + b"\1"
+        linked = {"type": "record", "name": "L", "fields": [{"name": "next", "type": ["null", "L"]}]}
+        cases = (({"type": "array", "items": "null"}, huge, "too large for the size of its payload"),
+                 ({"type": "map", "values": "int"}, huge, "ends inside a value"),
+                 ('"string"', huge, "ends inside a value"),
+                 (self.doubling(60), b"", "too large for the size of its payload"),
+                 (linked, b"\2" * 100_000, "more than 250 levels"),
+                 ({"type": "record", "name": "S", "fields": [{"name": "self", "type": "S"}]}, b"", "more than 250 levels"),
+                 (PAY["fields"][1]["type"], b"\x80\x80\x40" + b"\x7f" * (1 << 19), "larger than its precision"),
+                 ("[" * 100_000, b"", "more than 512 levels"),
+                 ("[" + "0," * 4_000_000 + "0]", b"", "more than 1000000 values"),
+                 (" " * (17 << 20), b"", "larger than 16 MiB"),
+                 (" " * (33 << 20), b"", "larger than 32 MiB"))
+        self.send(*(frame(self.registry.add("s", schema), payload) for schema, payload, _ in cases))
+        told = self.limited("consume", "-e").splitlines()
+        self.assertEqual(len(told), len(cases), told)
+        for line, (_, _, expected) in zip(told, cases):
+            self.assertIn(expected, line)
+
+    def test_references_are_limited_in_depth_and_number_and_cycles_end(self):
+        for level in range(34):
+            deep = self.registry.add(f"deep{level}", '"int"' + " " * level, references=[f"deep{level - 1}"][:level])
+        for each in range(1001):
+            self.registry.subjects[f"wide{each}"] = [1]
+        wide = self.registry.add("wide", '"int"', references=[f"wide{each}" for each in range(1001)])
+        cycle = self.registry.add("cycle", '"int"', references=["cycle"])
+        self.send(*(frame(each, b"\2") for each in (deep, wide, deep - 1, cycle)))
+        first, second = self.limited("consume", "-e").splitlines()
+        self.assertIn("more than 32 levels", first)
+        self.assertIn("more than 1000 references", second)
+
+    def test_short_lines_that_stand_for_endless_work_are_rejected(self):
+        branching = {"$defs": {f"d{n}": {"anyOf": [{"$ref": f"#/$defs/d{n + 1}"}] * 2} for n in range(60)} | {"d60": False}, "$ref": "#/$defs/d0"}
+        for schema, kind, expected in ((self.doubling(60, default={}), None, "too large with its defaults"),
+                                       ({"$ref": "#"}, "JSON", "more than 512 levels"), (branching, "JSON", "too many steps")):
+            with self.subTest(expected):
+                self.assertIn(expected, self.limited("produce", "--schema-id", str(self.registry.add("s", schema, kind)), stdin=b"{}"))
+        self.assertEqual(self.values(), [])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,154 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kafka-cli and Confluent's Python serializers read each other's records, through Apicurio Registry and a real broker.
+
+Needs the Python environment and the registry that scripts/setup installs, and protoc.
+"""
+
+import datetime
+import decimal
+import json
+import os
+import subprocess
+import tempfile
+import time
+import urllib.request
+from pathlib import Path
+
+from confluent_kafka import Consumer, Producer, TopicPartition
+from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
+from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
+from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
+from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
+from confluent_kafka.serialization import SerializationContext
+from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory, timestamp_pb2  # noqa: F401
+from kdc import free_port
+from support import PATIENCE, ClusterTest, main
+
+APICURIO = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "asio-kafka" / "apicurio"
+MONEY = {"type": "record", "name": "Money", "namespace": "common", "fields": [
+    {"name": "amount", "type": {"type": "bytes", "logicalType": "decimal", "precision": 30, "scale": 4}},
+    {"name": "currency", "type": {"type": "enum", "name": "Currency", "symbols": ["EUR", "USD"]}}]}
+INVOICE = {"type": "record", "name": "Invoice", "fields": [
+    {"name": "prices", "type": {"type": "map", "values": ["null", "common.Money"]}},
+    {"name": "due", "type": {"type": "int", "logicalType": "date"}},
+    {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}}]}
+INVOICE_VALUE = {"prices": {"tea": {"amount": decimal.Decimal("-12345678901234567890123.4500"), "currency": "USD"}, "air": None},
+                 "due": datetime.date(2026, 11, 24), "at": datetime.datetime(2026, 1, 1, 0, 0, 0, 7, datetime.UTC)}
+INVOICE_JSON = ('{"prices":{"tea":{"amount":-12345678901234567890123.4500,"currency":"USD"},"air":null},"due":"2026-11-24",'
+                '"at":"2026-01-01T00:00:00.000007Z"}')
+DRAFT = {"$schema": "http://json-schema.org/draft-07/schema#"}
+UNIT = 'syntax = "proto3"; package common; message Unit { int64 cents = 1; }'
+ORDER = """syntax = "proto3"; package shop; import "unit.proto"; import "google/protobuf/timestamp.proto";
+message Empty {}
+message Order {
+  map<string, common.Unit> prices = 1;
+  message Line { string item_name = 1; common.Unit unit = 2; }
+  repeated Line lines = 2;
+  google.protobuf.Timestamp at = 3;
+}"""
+LINE_JSON = '{"itemName":"tea","unit":{"cents":"5"}}'
+ORDER_JSON = f'{{"prices":{{"tea":{{"cents":"5"}}}},"lines":[{LINE_JSON}],"at":"2026-01-01T00:00:00Z"}}'
+
+
+class Schemas(ClusterTest):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
+        port = free_port()
+        log = cls.enterClassContext(open(cls.folder / "log", "wb"))
+        server = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "java", "-Xmx400m", "-XX:TieredStopAtLevel=1", "-Dquarkus.http.host=127.0.0.1",
+                                   f"-Dquarkus.http.port={port}", "-jar", next(APICURIO.glob("*-runner.jar"))], stdout=log, stderr=log, cwd=cls.folder)
+        cls.addClassCleanup(server.wait)
+        cls.addClassCleanup(server.kill)
+        os.environ["no_proxy"] = "*"
+        cls.url = f"http://127.0.0.1:{port}/apis/ccompat/v6"
+        end = time.monotonic() + PATIENCE
+        while True:
+            try:
+                urllib.request.urlopen(cls.url + "/subjects", timeout=PATIENCE).close()
+                break
+            except OSError:
+                if server.poll() is not None or time.monotonic() > end:
+                    raise RuntimeError((cls.folder / "log").read_text()) from None
+                time.sleep(0.2)
+        cls.registry = SchemaRegistryClient({"url": cls.url})
+
+    def file(self, name, content):
+        (self.folder / name).write_text(content if isinstance(content, str) else json.dumps(content), encoding="utf-8")
+        return str(self.folder / name)
+
+    def write(self, topic, serializer, value):
+        producer = Producer({"bootstrap.servers": self.brokers})
+        producer.produce(topic, serializer(value, SerializationContext(topic, "value")))
+        self.assertEqual(producer.flush(PATIENCE), 0)
+
+    def read_last(self, topic, deserializer):
+        consumer = Consumer({"bootstrap.servers": self.brokers, "group.id": "unused", "enable.auto.commit": False})
+        self.addCleanup(consumer.close)
+        consumer.assign([TopicPartition(topic, 0, consumer.get_watermark_offsets(TopicPartition(topic, 0), PATIENCE)[1] - 1)])
+        return deserializer(consumer.poll(PATIENCE).value(), SerializationContext(topic, "value"))
+
+    def check_both_directions(self, topic, serializer, deserializer, value, text, *options):
+        self.write(self.create(topic), serializer, value)
+        self.assertEqual(self.run_cli("consume", topic, "-e", "--registry", self.url), (text.encode() + b"\n", ""))
+        self.run_cli("produce", topic, "--registry", self.url, *options, "-v", text)
+        self.assertEqual(self.read_last(topic, deserializer), value)
+
+    def check_registered(self, topic, deserializer, value, text, *options):
+        """The peer reads what kafka-cli has registered, and kafka-cli finds it again."""
+        self.create(topic)
+        for registers in (["--register"], []):
+            self.run_cli("produce", topic, "--registry", self.url, *options, *registers, "-v", text)
+        self.assertEqual(self.read_last(topic, deserializer), value)
+        self.assertEqual(self.out("consume", topic, "-e", "--registry", self.url).decode().splitlines(), [text] * 2)
+
+    def test_avro_with_a_reference_and_logical_types(self):
+        self.registry.register_schema("money", Schema(json.dumps(MONEY), "AVRO"))
+        schema = Schema(json.dumps(INVOICE), "AVRO", [SchemaReference("common.Money", "money", 1)])
+        reader = AvroDeserializer(self.registry)
+        self.check_both_directions("avro", AvroSerializer(self.registry, schema), reader, INVOICE_VALUE, INVOICE_JSON)
+        self.check_registered("avro-files", reader, INVOICE_VALUE, INVOICE_JSON, "--schema-file", self.file("money.avsc", MONEY),
+                              "--schema-file", self.file("invoice.avsc", INVOICE | {"name": "Other"}))
+        self.assertIn(b"money\n", self.out("schemas", "list", "--registry", self.url))
+        self.assertEqual(json.loads(self.out("schemas", "show", "money", "--registry", self.url))["name"], "Money")
+
+    def test_protobuf_with_imports_maps_and_nested_messages(self):
+        self.file("unit.proto", UNIT)
+        order = self.file("order.proto", ORDER)
+        subprocess.run(["protoc", "-I", self.folder, "--include_imports", "-o", self.folder / "set", order], check=True)
+        pool = descriptor_pool.Default()
+        for each in descriptor_pb2.FileDescriptorSet.FromString((self.folder / "set").read_bytes()).file:
+            if not each.name.startswith("google/"):
+                pool.Add(each)
+        for name, text in (("Order", ORDER_JSON), ("Order.Line", LINE_JSON)):
+            with self.subTest(name):
+                kind = message_factory.GetMessageClass(pool.FindMessageTypeByName(f"shop.{name}"))
+                value, reader = json_format.Parse(text, kind()), ProtobufDeserializer(kind)
+                self.check_both_directions(f"protobuf-{name}", ProtobufSerializer(kind, self.registry), reader, value, text, "--message", name)
+                self.check_registered(f"protobuf-files-{name}", reader, value, text, "--schema-file", order, "--message", name)
+
+    def test_json_schema_with_a_reference(self):
+        count = DRAFT | {"type": "integer", "minimum": 1}
+        cart = DRAFT | {"title": "Cart", "type": "object", "properties": {"counts": {"type": "array", "items": {"$ref": "count.json"}}}}
+        self.registry.register_schema("count", Schema(json.dumps(count), "JSON"))
+        schema = Schema(json.dumps(cart), "JSON", [SchemaReference("count.json", "count", 1)])
+        reader = JSONDeserializer(None, schema_registry_client=self.registry)
+        self.check_both_directions("json", JSONSerializer(schema, self.registry), reader, {"counts": [1, 2]}, '{"counts":[1,2]}')
+        told = self.run_cli("produce", "json", "--registry", self.url, stdin=b'{"counts":[1,0]}', code=1)[1]
+        self.assertIn("line 1: value: field counts[1]: expected at least 1", told)
+        self.check_registered("json-files", reader, {"counts": [3]}, '{"counts":[3]}', "--schema-file", self.file("count.json", count),
+                              "--schema-file", self.file("cart.json", cart | {"title": "Other"}))
+
+    def test_the_errors_of_the_registry_are_typed(self):
+        self.assertIn("The subject does not exist", self.run_cli("schemas", "show", "nothing", "--registry", self.url, code=1)[1])
+        self.assertIn("The schema is not registered", self.run_cli("schemas", "show", "--schema-id", "9999", "--registry", self.url, code=1)[1])
+        self.registry.register_schema("strict", Schema('{"type":"int"}', "AVRO"))
+        self.registry.set_compatibility("strict", "BACKWARD")
+        told = self.run_cli("produce", "unused", "--registry", self.url, "--subject", "strict", "--register", "--schema-file",
+                            self.file("text.avsc", '{"type":"string"}'), code=1)[1]
+        self.assertIn("incompatible with an earlier version", told)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+// Cases that the random comparison with the jsonschema package does not reach.
+#include "cli/schemas/json_validator.hpp"
+
+#include "support/catch.hpp"
+
+namespace kafka::cli {
+namespace {
+
+using Catch::Matchers::Contains;
+
+/// Empty if the value fits.
+std::string misfit_of(const std::string& schema, const std::string& json,
+                      const std::vector<registry::resolved_reference>& references = {}) {
+  try {
+    json_validator({.schema = {.text = schema}, .dependencies = references}).check(parse_json(json));
+    return {};
+  } catch (const schema_error& wrong) {
+    return wrong.what();
+  }
+}
+
+TEST_CASE("JSON Schema compares numbers exactly") {
+  CHECK(misfit_of(R"({"multipleOf":0.01})", "19.99").empty());
+  CHECK(misfit_of(R"({"multipleOf":0.01})", "19.999") == "expected a multiple of 0.01");
+  CHECK(misfit_of(R"({"maximum":9007199254740992})", "9007199254740993") == "expected at most 9007199254740992");
+  CHECK(misfit_of(R"({"maximum":1,"exclusiveMaximum":true})", "1.0") == "expected less than 1");
+}
+
+TEST_CASE("a JSON Schema reference is found by its name, a relative URI, a pointer or an anchor") {
+  const std::vector<registry::resolved_reference> references{
+      {{"name.json"},
+       {.text =
+            R"({"$id":"https://shop.invalid/types/all.json","$ref":"#/$defs/a%20b","$defs":{"a b":{"$anchor":"n","type":"null"}}})"}}};
+  const std::string target = GENERATE("name.json", "../types/all.json", "/types/all.json#n",
+                                      "https://shop.invalid/types/all.json#/$defs/a%20b");
+  const std::string schema =
+      R"({"$id":"https://shop.invalid/main/a.json","properties":{"a":{"$ref":")" + target + R"("}}})";
+  CHECK(misfit_of(schema, R"({"a":null})", references).empty());
+  CHECK(misfit_of(schema, R"({"a":1})", references) == R"(field a: expected the type "null")");
+  CHECK_THAT(misfit_of(schema, R"({"a":null})"), Contains("cannot be resolved"));
+}
+
+TEST_CASE("in draft 4, id names a nested JSON Schema") {
+  const std::string target = GENERATE("#anchor", "part.json");
+  const std::string schema = R"({"$schema":"http://json-schema.org/draft-04/schema#","items":{"$ref":")" + target +
+                             R"("},"definitions":{"a":{"id":")" + target + R"(","type":"null"}}})";
+  CHECK(misfit_of(schema, "[null]").empty());
+  CHECK(misfit_of(schema, "[1]") == R"(field [0]: expected the type "null")");
+}
+
+TEST_CASE("an $id next to $ref changes the base of the reference only after draft 7") {
+  const auto schema_of = [](const std::string& draft) {
+    return R"({"$schema":")" + draft + R"(","$defs":{"a":{"type":"null"}},
+               "items":{"$id":"inner.json","$ref":"#/$defs/a","$defs":{"a":{"type":"integer"}}}})";
+  };
+  CHECK(misfit_of(schema_of("http://json-schema.org/draft-07/schema#"), "[null]").empty());
+  CHECK(misfit_of(schema_of("https://json-schema.org/draft/2019-09/schema"), "[1]").empty());
+}
+
+TEST_CASE("a JSON Schema pattern may have named groups, and a hyphen after a class escape") {
+  const std::string schema = R"({"pattern":"^(?<user>[\\w-.]+)@x$"})";
+  CHECK(misfit_of(schema, R"("a-b.c@x")").empty());
+  CHECK_THAT(misfit_of(schema, R"("a,b@x")"), Contains("does not match"));
+}
+
+TEST_CASE("the error for a nullable object names the field inside it") {
+  CHECK(misfit_of(R"({"oneOf":[{"type":"null"},{"required":["a"],"type":"object"}]})", "{}") ==
+        "field a: it is missing");
+}
+
+TEST_CASE("a value is rejected if a keyword of its JSON Schema cannot be checked") {
+  for (const char* const schema : {R"({"unevaluatedProperties":false})", R"({"not":{"$dynamicRef":"#a"}})",
+                                   R"({"pattern":"\\p{L}"})", R"({"pattern":"("})"})
+    CHECK_THAT(misfit_of(schema, R"("a")"), Contains("not supported"));
+}
+
+}  // namespace
+}  // namespace kafka::cli
