@@ -18,7 +18,7 @@ foreach(test IN ITEMS
     cli_producing_test.Transactions cli_producing_test.Verifiable cli_verifiable_consumer_test.VerifiableConsumer
     cli_consuming_test.Ranges cli_consuming_test.Markers cli_consuming_test.Selections
     cli_doctor_test.Doctor cli_habits_test.Habits cli_profiles_test.Profiles
-    cli_groups_test.Groups cli_groups_test.Offsets cli_groups_test.Resets)
+    cli_groups_test.Groups cli_groups_test.LagInSeconds cli_groups_test.Offsets cli_groups_test.Resets)
   string(REPLACE "." ";" words "${test}")
   list(GET words 0 program)
   list(GET words 1 class)

@@ -364,6 +364,23 @@ class Resets(GroupsTest):
         self.assertIn("no partition 5", told)
 
 
+class LagInSeconds(CliTest):
+    def test_the_lag_in_seconds_is_the_age_of_the_record_at_the_committed_offset(self):
+        name, now = self.topic(partitions=2), int(time.time())
+        lines = (json.dumps({"value": "v" * 9000, "timestamp": (now - 3600 * (9 - each)) * 1000}) for each in range(9))
+        self.run_cli("produce", name, "--json", "-p", "0", "--batch-bytes", "1", stdin="\n".join(lines).encode())
+        self.run_cli("produce", name, "-p", "1", "--transactional-id", "marker", "-v", "v")
+        offsets = {"early": 1, "late": 7, "same": 7, "done": 9}
+        for group, offset in offsets.items():
+            self.run_cli("groups", "reset-offsets", group, "--from-file", "-", "--yes", stdin=f"{name},0,{offset}\n{name},1,1\n".encode())
+        for group in map(json.loads, self.out("groups", "lag", *offsets, "--time", "--json").splitlines()):
+            first, second = group["partitions"]
+            self.assertEqual((first["lag_seconds"] // 3600, group["lag_seconds"]), (9 - offsets[group["group"]], first["lag_seconds"]))
+            self.assertEqual((second["lag"], second["lag_seconds"]), (1, 0))
+        self.assertRegex(self.out("groups", "lag", "late", "--time", "-s"), rb"\Alate\t3\t72\d\d\n\Z")
+        self.assertEqual([len(self.out("groups", "lag", "late", *more).splitlines()[0].split(b"\t")) for more in ((), ("--time",))], [9, 10])
+
+
 class Offsets(GroupsTest):
     def test_the_ends_of_partitions_and_the_offsets_of_times(self):
         topic = self.filled()

@@ -5,12 +5,14 @@
 #include <utility>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/groups/record_times.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/session/group_names.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/lag_filter.hpp"
+#include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 
@@ -28,6 +30,7 @@ struct groups_lag_options {
   bool totals_only = false;
   /// One line per group and topic.
   bool by_topic = false;
+  bool with_time = false;
   watch_options watch = {};
   bool json = false;
   /// The filter as it was given.
@@ -44,6 +47,8 @@ struct partition_lag {
   std::optional<std::int64_t> unfinished;
   /// Where members would reset their position: the number of offsets that the log has.
   std::optional<std::int64_t> unread;
+  /// With --time: the age of the oldest record that the group has not finished.
+  std::optional<std::int64_t> seconds = {};
 
   /// Nothing is committed, or an offset beyond the end, as after a truncation.
   [[nodiscard]] bool needs_reset() const { return end && (!committed || *committed > *end); }
@@ -66,10 +71,13 @@ std::optional<std::int64_t> sum_of(std::optional<std::int64_t> one, std::optiona
 struct lag_sum {
   std::optional<std::int64_t> lag = 0;
   std::optional<std::int64_t> lag_max = 0;
+  /// The largest of the partitions.
+  std::optional<std::int64_t> seconds = 0;
 
   void add(const partition_lag& one) {
     lag = sum_of(lag, one.lag());
     lag_max = sum_of(lag_max, one.lag_max());
+    seconds = seconds && one.seconds ? std::max(seconds, one.seconds) : std::nullopt;
   }
 };
 
@@ -90,7 +98,7 @@ struct group_lag {
       sum.add(each);
       has_any = true;
     }
-    return has_any && undescribed.empty() ? sum : lag_sum{std::nullopt, std::nullopt};
+    return has_any && undescribed.empty() ? sum : lag_sum{std::nullopt, std::nullopt, std::nullopt};
   }
 };
 
@@ -212,12 +220,53 @@ void look_up_ends(admin_session& admin, std::vector<group_lag>& groups, failures
   }
 }
 
+void look_up_times(const cluster_options& cluster, std::vector<group_lag>& groups, interrupts& interrupted,
+                   failures& wrong) {
+  next_records wanted;
+  for (const group_lag& group : groups) {
+    for (const auto& [where, each] : group.partitions) {
+      if (each.lag() > 0 && each.committed && each.end) wanted[where][*each.committed].end = *each.end;
+    }
+  }
+  read_record_times(cluster, wanted, interrupted, wrong);
+  const timestamp_ms now = wall_clock_now();
+  for (group_lag& group : groups) {
+    for (auto& [where, each] : group.partitions) {
+      if (each.lag() == 0) each.seconds = 0;
+      if (each.lag() <= 0 || !each.committed) continue;
+      const next_record& next = wanted[where][*each.committed];
+      const timestamp_ms written = next.timestamp.value_or(now);
+      if (next.is_known && written >= 0) each.seconds = std::max<std::int64_t>(0, now - written) / 1000;
+    }
+  }
+}
+
+cell seconds_cell(std::optional<std::int64_t> seconds, const groups_lag_options& options) {
+  return {"lag_seconds", seconds, options.with_time ? cell::form::both : cell::form::none};
+}
+
+/// With --time, tables have one more column.
+template <class... Names>
+void append_lag_heading(std::string& out, const groups_lag_options& options, Names... names) {
+  options.with_time ? append_heading(out, {names..., "lag_seconds"}) : append_heading(out, {names...});
+}
+
 void append_lines(std::string& out, const group_lag& group, const groups_lag_options& options) {
   for (const auto& [where, each] : group.partitions) {
     if (!options.filter.passes(each.lag_max())) continue;
-    append_row(out, {group.group, where.topic, std::to_string(where.partition), text_of(each.committed),
-                     text_of(each.end), text_of(each.lag()), each.owner ? each.owner->member_id : "",
-                     each.owner ? each.owner->host : "", each.owner ? each.owner->client_id : ""});
+    const described_member nobody;
+    const described_member& owner = each.owner ? *each.owner : nobody;
+    append_line(out, false,
+                {{"", group.group},
+                 {"", where.topic},
+                 {"", where.partition},
+                 {"", each.committed},
+                 {"", each.end},
+                 {"", each.lag()},
+                 {"", owner.member_id},
+                 {"", owner.host},
+                 {"", owner.client_id},
+                 seconds_cell(each.seconds, options)});
   }
 }
 
@@ -225,17 +274,20 @@ void append_lines(std::string& out, const group_lag& group, const groups_lag_opt
 void append_topics(std::string& out, const group_lag& group, const groups_lag_options& options) {
   std::map<std::string, lag_sum> topics;
   for (const auto& [where, each] : group.partitions) topics[where.topic].add(each);
-  for (const std::string& topic : group.undescribed) topics[topic] = {std::nullopt, std::nullopt};
+  for (const std::string& topic : group.undescribed) topics[topic] = {std::nullopt, std::nullopt, std::nullopt};
   for (const auto& [topic, sum] : topics) {
     if (!options.filter.passes(sum.lag_max)) continue;
-    append_line(out, options.json, {{"group", group.group}, {"topic", topic}, {"lag", sum.lag}});
+    append_line(out, options.json,
+                {{"group", group.group}, {"topic", topic}, {"lag", sum.lag}, seconds_cell(sum.seconds, options)});
   }
 }
 
 void append_json_object(std::string& out, const group_lag& group, const groups_lag_options& options) {
   out += '{';
   append_json_text(out, "group", group.group);
-  append_json_number(out, "lag", group.total(options.filter).lag);
+  const lag_sum total = group.total(options.filter);
+  append_json_number(out, "lag", total.lag);
+  if (options.with_time) append_json_number(out, "lag_seconds", total.seconds);
   append_json_name(out, "partitions");
   out += '[';
   bool first = true;
@@ -248,6 +300,7 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
     append_json_number(out, "committed", each.committed);
     append_json_number(out, "end", each.end);
     append_json_number(out, "lag", each.lag());
+    if (options.with_time) append_json_number(out, "lag_seconds", each.seconds);
     if (each.unread) append_json_number(out, "unread", each.unread);
     if (each.owner) {
       append_json_text(out, "member_id", each.owner->member_id);
@@ -266,11 +319,13 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   keep_topics(options.topics, groups);
   add_unread_partitions(admin, groups, wrong);
   look_up_ends(admin, groups, wrong);
+  if (options.with_time) look_up_times(options.cluster, groups, work.interrupted, wrong);
   std::string& out = work.out.text;
-  if (!options.json && options.by_topic) append_heading(out, {"group", "topic", "lag"});
-  if (!options.json && options.totals_only) append_heading(out, {"group", "lag"});
+  if (!options.json && options.by_topic) append_lag_heading(out, options, "group", "topic", "lag");
+  if (!options.json && options.totals_only) append_lag_heading(out, options, "group", "lag");
   if (!options.json && !options.by_topic && !options.totals_only) {
-    append_heading(out, {"group", "topic", "partition", "committed", "end", "lag", "member_id", "host", "client_id"});
+    append_lag_heading(out, options, "group", "topic", "partition", "committed", "end", "lag", "member_id", "host",
+                       "client_id");
   }
   for (const group_lag& each : groups) {
     if (options.by_topic) {
@@ -278,7 +333,8 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
     } else if (options.totals_only) {
       const lag_sum total = each.total({});
       if (options.filter.passes(total.lag_max))
-        append_line(out, options.json, {{"group", each.group}, {"lag", total.lag}});
+        append_line(out, options.json,
+                    {{"group", each.group}, {"lag", total.lag}, seconds_cell(total.seconds, options)});
     } else if (options.json) {
       append_json_object(out, each, options);
     } else {
@@ -325,6 +381,10 @@ void declare_groups_lag(command_set& program) {
   lag.repeatable("-t,--topic", options->topics, "Show only this topic (repeatable)");
   const option summary = lag.flag("-s,--summary", options->totals_only, "Print only the total lag of each group");
   lag.flag("--by-topic", options->by_topic, "Print only the total lag per group and topic").excludes(summary);
+  lag.flag(
+      "--time", options->with_time,
+      "Add a last column with the lag in seconds: the age of the record at the committed offset. A total shows the "
+      "largest. This reads from the topics.");
   declare_watch(lag, options->watch);
   lag.add("--lag", options->filter_text,
           "Show only lines whose lag meets a condition, such as '>0', '>=100', '<5' or '=0'");
