@@ -49,8 +49,8 @@ std::uint64_t partition_chooser::draw(std::uint64_t bound) noexcept {
   return random_source(random_.fetch_add(0x9E3779B97F4A7C15U, std::memory_order_relaxed)).below(bound);
 }
 
-std::int32_t partition_chooser::any_of(const std::vector<std::int32_t>& partitions) noexcept {
-  return partitions[static_cast<std::size_t>(draw(partitions.size()))];
+std::int32_t partition_chooser::next_of(const std::vector<std::int32_t>& partitions) noexcept {
+  return partitions[turn_.fetch_add(1, std::memory_order_relaxed) % partitions.size()];
 }
 
 bool partition_chooser::stays() {
@@ -65,21 +65,22 @@ bool partition_chooser::stays() {
 }
 
 std::int32_t partition_chooser::pick() {
-  if (!adaptive_ || !backlog_) return any_of(near_);
-  std::uint32_t longest = 0;
-  for (const std::int32_t partition : near_) longest = std::max(longest, backlog_(partition));
-  if (longest == 0) return any_of(near_);
-  // A partition's weight is one plus the difference between the longest backlog and its own. Backlogs change while they
-  // are read; that can only make the choice a little less even.
-  std::uint64_t total = 0;
-  for (const std::int32_t partition : near_) total += 1 + longest - std::min(longest, backlog_(partition));
-  std::uint64_t at = draw(total);
+  // Partitions take turns. With batches of a megabyte, random choices would leave some empty for a long time.
+  if (!adaptive_ || !backlog_) return next_of(near_);
+  std::uint32_t shortest = UINT32_MAX, longest = 0;
   for (const std::int32_t partition : near_) {
-    const std::uint64_t weight = 1 + longest - std::min(longest, backlog_(partition));
-    if (at < weight) return partition;
-    at -= weight;
+    const std::uint32_t backlog = backlog_(partition);
+    shortest = std::min(shortest, backlog);
+    longest = std::max(longest, backlog);
   }
-  return near_.back();
+  // A partition's weight is one plus the difference between the longest backlog and its own, and it uses its turn with
+  // a probability in proportion to that. Backlogs change while they are read; that can only make the choice less even.
+  for (std::size_t left = near_.size(); left > 1; --left) {
+    const std::int32_t partition = next_of(near_);
+    if (draw(std::uint64_t{1} + longest - shortest) <= longest - std::min(longest, backlog_(partition)))
+      return partition;
+  }
+  return next_of(near_);
 }
 
 bool partition_chooser::is_sticky(const message& record) const noexcept {
@@ -134,9 +135,9 @@ std::int32_t partition_chooser::choose_one(const message& record) {
     case partitioning::consistent:
       return crc32_partition(record.key, count_);
     case partitioning::round_robin:
-      return available_[turn_.fetch_add(1, std::memory_order_relaxed) % available_.size()];
+      return next_of(available_);
     case partitioning::random:
-      return any_of(available_);
+      return available_[static_cast<std::size_t>(draw(available_.size()))];
     case partitioning::uniform:
     case partitioning::manual:
       break;

@@ -57,7 +57,7 @@ class partition_chooser {
   /// After another 64 KiB: whether the next records go to the same partition.
   [[nodiscard]] bool stays();
   [[nodiscard]] std::uint64_t draw(std::uint64_t bound) noexcept;
-  [[nodiscard]] std::int32_t any_of(const std::vector<std::int32_t>& partitions) noexcept;
+  [[nodiscard]] std::int32_t next_of(const std::vector<std::int32_t>& partitions) noexcept;
 
   partitioning kind_;
   bool adaptive_;

@@ -106,7 +106,7 @@ TEST_CASE("keyless records that come fast fill a batch, and change the partition
     }
     return count;
   };
-  // Now and then, the same partition is drawn again, or the first change is not seen.
+  // The first change may not be seen.
   CHECK(changes(100us, 100) == Approx(10).margin(1));
   CHECK(changes(1ms, 100) == Approx(20).margin(1));
   CHECK(changes(5ms, 100) == Approx(100).margin(2));
@@ -175,6 +175,20 @@ TEST_CASE("partitions with equal backlogs are drawn equally often") {
     REQUIRE(seen.size() == 10);
     for (const auto& [partition, count] : seen) REQUIRE(std::abs(count - 10'000) < 400);  // four standard deviations
   }
+}
+
+TEST_CASE("keyless records reach every idle partition before one gets a second turn") {
+  for (std::uint64_t seed = 0; seed < 100; ++seed) {
+    partition_chooser chooser(with(partitioning::uniform), 7, all(7), [](std::int32_t) { return 0U; }, seed << 32U);
+    REQUIRE(draws(chooser, 7).size() == 7);
+  }
+}
+
+TEST_CASE("an idle partition gets keyless records in every round while the backlogs of the others change") {
+  random_source random(3);
+  const auto backlog = [&](std::int32_t at) { return at == 2 ? 0U : static_cast<std::uint32_t>(random.below(4)); };
+  partition_chooser chooser(with(partitioning::uniform), 4, all(4), backlog, 5);
+  for (int round = 0; round < 1000; ++round) REQUIRE(draws(chooser, 4).contains(2));
 }
 
 TEST_CASE("a partition is drawn the less often the longer its backlog, in the proportion of KIP-794") {
