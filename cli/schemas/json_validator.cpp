@@ -94,6 +94,12 @@ bool json_validator::matches(const std::string& pattern, std::string_view text) 
   return patterns_.try_emplace(pattern, pattern).first->second.finds(text);
 }
 
+const json_validator::place& json_validator::target_of(const place& at, const json_value& reference) {
+  const auto known = targets_.find(&reference);
+  if (known != targets_.end()) return known->second;
+  return targets_.emplace(&reference, schemas_.resolve(at, reference.text)).first->second;
+}
+
 bool json_validator::fits(const place& outer, const json_value& schema, const json_value& value) {
   return fits(schemas_.enter(outer, schema), value);
 }
@@ -114,7 +120,7 @@ bool json_validator::fits(const place& at, const json_value& value) {
 
 bool json_validator::fits_keyword(const place& at, const json_value& keyword, const json_value& value) {
   const std::string& name = keyword.name;
-  if (name == "$ref") return fits(schemas_.resolve(at, keyword.text), value);
+  if (name == "$ref") return fits(target_of(at, keyword), value);
   if (name == "type") return has_type(value, keyword) || reject("expected the type " + shortened(keyword));
   if (name == "const" || name == "enum") {
     count_steps((keyword.raw.size() + value.raw.size()) / 16);

@@ -6,6 +6,7 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <unordered_map>
 
 #include <kafka/registry.hpp>
 
@@ -44,12 +45,15 @@ class json_validator {
   bool reject(const std::string& why);
 
   [[nodiscard]] bool matches(const std::string& pattern, std::string_view text);
+  [[nodiscard]] const place& target_of(const place& at, const json_value& reference);
   void count_steps(std::size_t steps);
 
   json_schema_set schemas_;
   place root_;
   bool ref_stands_alone_ = true;
   std::map<std::string, json_pattern, std::less<>> patterns_;
+  /// By `$ref` keyword. Resolving one searches the definitions, which is too slow for every step.
+  std::unordered_map<const json_value*, place> targets_;
   field_path path_;
   std::string problem_;
   std::size_t depth_ = 0;

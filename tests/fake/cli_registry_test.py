@@ -167,7 +167,8 @@ class SchemaLimits(SchemaTest):
         self.assertIn("more than 1000 references", second)
 
     def test_short_lines_that_stand_for_endless_work_are_rejected(self):
-        branching = {"$defs": {f"d{n}": {"anyOf": [{"$ref": f"#/$defs/d{n + 1}"}] * 2} for n in range(60)} | {"d60": False}, "$ref": "#/$defs/d0"}
+        unused = {f"unused{n}": True for n in range(50_000)}
+        branching = {"$defs": unused | {f"d{n}": {"anyOf": [{"$ref": f"#/$defs/d{n + 1}"}] * 2} for n in range(60)} | {"d60": False}, "$ref": "#/$defs/d0"}
         for schema, kind, expected in ((self.doubling(60, default={}), None, "too large with its defaults"),
                                        ({"$ref": "#"}, "JSON", "more than 512 levels"), (branching, "JSON", "too many steps")):
             with self.subTest(expected):
