@@ -113,7 +113,7 @@ std::optional<std::vector<std::string_view>> split_array(std::string_view json) 
 bool read_references(std::string_view body, std::vector<schema_reference>& out) {
   std::vector<json_field> fields;
   if (!split_json_object(body, fields)) return false;
-  const auto found = std::ranges::find(fields, "references", &json_field::name);
+  const auto found = std::ranges::find(fields, std::string_view("references"), &json_field::name);
   if (found == fields.end() || found->value == "null") return true;
   const auto elements = split_array(found->value);
   if (!elements) return false;
