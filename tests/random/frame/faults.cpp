@@ -116,15 +116,17 @@ void faults::disturb_requests() {
       one_of({fail, fail, drop_connection, swallow, apply_then_drop, apply_then_swallow, apply_then_delay}),
       passing_error(key), up_to(delay_max)};
   if (plan_.applies_late && chance(20)) verdict.what = one_of({delay, drop_then_apply});
+  std::function<void()> on_rejection;
   if (key == api_key::produce && chance(15)) {
     verdict = {apply_then_fail,
                one_of({broker_errc::request_timed_out, broker_errc::not_enough_replicas_after_append})};
   } else if (key == api_key::produce && plan_.rejects_records && chance(20)) {
     verdict = {fail, one_of({broker_errc::topic_authorization_failed, broker_errc::invalid_timestamp})};
+    on_rejection = plan_.on_rejection;
   }
   const bool is_quick = verdict.what == fail || verdict.what == drop_connection;
   const int times = is_quick ? one_of({1, 1, 2, 6}) : between(1, 2);
-  const auto decide = [verdict](fake_request& request) {
+  const auto decide = [verdict, on_rejection](fake_request& request) {
     constexpr const char* names[] = {"pass",
                                      "fail",
                                      "delay",
@@ -137,6 +139,7 @@ void faults::disturb_requests() {
                                      "drop_then_apply"};
     note({"fault: ", to_string(request.key()), " of ", request.client_id(), " at node ", request.node(), ": ",
           names[static_cast<int>(verdict.what)], ", code ", static_cast<int>(verdict.code), ", ", verdict.duration});
+    if (on_rejection) on_rejection();
     return verdict;
   };
   controls_.push_back(cluster_.control(key, decide, static_cast<std::size_t>(times)));

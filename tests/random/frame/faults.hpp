@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <functional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -23,6 +24,8 @@ struct fault_plan {
   bool applies_late = false;
   /// Whether brokers may reject a batch for good, with one of the codes of is_injected_rejection.
   bool rejects_records = false;
+  /// Called on the cluster's thread before it rejects a batch in that way.
+  std::function<void()> on_rejection = {};
 };
 
 [[nodiscard]] bool is_injected_rejection(const error& failure);

@@ -49,7 +49,9 @@ class producer_program {
   }
 
   void run_plain() {
-    faults trouble(cluster_, {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true}, 15);
+    const auto on_rejection = [this] { judge_.note_rejection(); };
+    faults trouble(cluster_, {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true, on_rejection},
+                   15);
     {
       const std::vector<std::jthread> others = start_other_threads(-1);
       for (int steps = between(3, 25); steps > 0; --steps) step(-1);

@@ -159,8 +159,12 @@ void sent_records::judge_failure(const sent_record& record, const error& failure
   if (may_have_waited && failure == broker_errc::unknown_topic_or_partition) return;
   // After a gap in the sequence numbers, a batch that may be written cannot be sent again.
   const auto has_failed_before = [&](const sent_record& other) {
-    // Of a record without a callback, it is only known whether its time is over.
-    return &other != &record && (other.outcome ? !*other.outcome : now() - other.called >= config_.delivery_timeout);
+    if (&other == &record) return false;
+    if (other.outcome) return !*other.outcome;
+    // Of a record without a callback, it is only known whether its time is over, and whether it can have been rejected.
+    const bool may_be_rejected = has_rejection_ && other.is_detached() && !other.is_refused &&
+                                 !expects_outcome(other) && other.topic == record.topic;
+    return may_be_rejected || now() - other.called >= config_.delivery_timeout;
   };
   if (failure.outcome() == write_outcome::unknown && std::ranges::any_of(records_, has_failed_before)) return;
   if (failure == client_errc::connect_failed) {

@@ -2,6 +2,7 @@
 // The judge of producers: what a program sent, what it was told, and what the brokers have.
 #pragma once
 
+#include <atomic>
 #include <deque>
 #include <mutex>
 #include <optional>
@@ -76,6 +77,8 @@ class sent_records {
   [[nodiscard]] delivery_callback callback_for(sent_record& record);
   /// From now on, records may fail because the program purges or closes.
   void allow(client_errc code);
+  /// A broker has rejected a batch for good.
+  void note_rejection() noexcept { has_rejection_ = true; }
 
   /// Runs a flush or close, and checks what its result says about the records before it.
   void judge_flush(const std::function<error()>& flush);
@@ -95,6 +98,7 @@ class sent_records {
   bool by_batch_;
   bool has_hook_ = chance(30);
   int throwing_percent_ = one_of({0, 0, 20});
+  std::atomic<bool> has_rejection_ = false;
   std::mutex mutex_;
   std::deque<sent_record> records_;
   std::vector<client_errc> allowed_;
