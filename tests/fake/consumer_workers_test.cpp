@@ -2,6 +2,7 @@
 // run_parallel: what waits for what, how much memory records in hand take, and what the next owner handles again.
 #include <algorithm>
 #include <atomic>
+#include <condition_variable>
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
@@ -366,16 +367,25 @@ TEST_CASE_METHOD(workers_fixture, "a handler on another thread may close the con
   write(100);
   consumer reader = member();
   error ended;
-  std::atomic<int> handled = 0;
+  std::mutex mutex;
+  std::condition_variable closed;
+  std::int64_t handled = 0, last_started = -1;
   try {
-    reader.run_parallel(3, [&](const record_view&) {
-      if (++handled == 20) (void)reader.close();
+    reader.run_parallel(3, [&](const record_view& record) {
+      // The 20th and 21st calls wait for the 22nd, so that no thread is between two records when it closes.
+      std::unique_lock lock(mutex);
+      if (++handled <= 22) last_started = std::max(last_started, record.offset());
+      if (handled == 22) {
+        (void)reader.close();
+        closed.notify_all();
+      }
+      closed.wait(lock, [&] { return handled < 20 || handled >= 22; });
     });
   } catch (const error& why) {
     ended = why;
   }
   REQUIRE(ended == client_errc::closed);
-  REQUIRE(handled < 30);
+  REQUIRE(handled == last_started + 1);
   REQUIRE(stored() == handled);
 }
 
