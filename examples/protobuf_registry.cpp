@@ -6,6 +6,7 @@
 #include <kafka/kafka.hpp>
 #include <kafka/registry.hpp>
 #include <sstream>
+#include <stdexcept>
 
 #include "order.pb.h"
 
@@ -14,7 +15,7 @@ namespace registry = kafka::registry;
 std::string serialize(const shop::Order& order, std::int32_t schema_id) {
   std::string value;
   registry::append_frame(value, {schema_id}, std::vector{shop::Order::descriptor()->index()});
-  order.AppendToString(&value);
+  if (!order.AppendToString(&value)) throw std::length_error("the order is too large");
   return value;
 }
 
