@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# kafka_add_test(NAME SOURCES a_test.cpp ... [LIBS lib ...] [LABELS label ...] [DEFINITIONS X=1 ...] [TOGETHER])
+# kafka_add_test(NAME SOURCES a_test.cpp ... [APART b_test.cpp ...] [LIBS lib ...] [LABELS label ...] [DEFINITIONS X=1 ...])
 #
 # One Catch2 program, linked with the client library and (once it exists) the fake cluster, with src/ and tests/ as
 # include roots; every test case becomes a ctest test "NAME/its sentence". The label is the folder below tests/.
@@ -27,14 +27,12 @@ target_include_directories(kafka_test_main PUBLIC "${PROJECT_SOURCE_DIR}/tests")
 target_compile_definitions(kafka_test_main PUBLIC $<$<BOOL:${KAFKA_EMULATED}>:KAFKA_TEST_EMULATED>)
 set_target_properties(kafka_test_main PROPERTIES CXX_EXTENSIONS OFF)
 
-# Catch2's own code need not be fast, but its copies of inline functions may be linked: with -O0, simulations take twice as long.
-# For the same reason it is sanitized, too.
+# Tests are compiled once and run for a moment. -Og compiles as quickly as -O0, and simulations run much faster with it.
 if(NOT MSVC)
-  set(catch_options $<IF:$<CONFIG:Release>,-O1,-O0>)
-  set_source_files_properties("${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp" PROPERTIES COMPILE_OPTIONS "${catch_options}")
-
-  # Tests are compiled once and run for a moment: without what -O3 adds they take a third less time in all.
-  set(kafka_test_options $<$<CONFIG:Release>:-O1>)
+  set(kafka_test_options $<$<CONFIG:Release>:-Og>)
+  # Catch2's own code need not be fast. It is sanitized, because its copies of inline functions may be linked.
+  set_source_files_properties("${PROJECT_SOURCE_DIR}/tests/support/catch_main.cpp" PROPERTIES
+    COMPILE_OPTIONS $<IF:$<CONFIG:Release>,-Og,-O0>)
 endif()
 
 if(KAFKA_PCH)
@@ -45,8 +43,8 @@ if(KAFKA_PCH)
   target_compile_options(kafka_test_pch PRIVATE ${kafka_test_options})
   set_target_properties(kafka_test_pch PROPERTIES CXX_EXTENSIONS OFF)
   target_precompile_headers(kafka_test_pch PRIVATE "${PROJECT_SOURCE_DIR}/tests/support/catch.hpp"
-    <algorithm> <array> <chrono> <cstddef> <cstdint> <functional> <map> <memory> <optional> <span> <string> <string_view>
-    <utility> <variant> <vector>)
+    <algorithm> <array> <atomic> <chrono> <cstddef> <cstdint> <deque> <filesystem> <fstream> <functional> <future> <map> <memory>
+    <mutex> <optional> <set> <span> <stop_token> <string> <string_view> <thread> <unordered_map> <utility> <variant> <vector>)
 endif()
 
 # Linking all test programs takes GNU ld several minutes of processor time, and mold a few seconds.
@@ -55,17 +53,20 @@ mark_as_advanced(KAFKA_MOLD)
 set(kafka_fast_linker "")
 if(KAFKA_MOLD AND KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING)
   set(kafka_fast_linker -fuse-ld=mold)
+  # The linker keeps the first copy of an inline function. With the archive first, tests run the code that users get.
+  if(NOT BUILD_SHARED_LIBS)
+    list(APPEND kafka_fast_linker $<$<CONFIG:Release>:$<TARGET_FILE:asio_kafka_client>>)
+  endif()
 elseif(KAFKA_MOLD AND KAFKA_LINUX AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # A cross compiler looks for ld.mold among its own programs only. In this folder, mold is called ld.
   cmake_path(GET KAFKA_MOLD PARENT_PATH mold_folder)
   set(kafka_fast_linker "-B${mold_folder}/../libexec/mold")
 endif()
 
-# TOGETHER compiles six sources at a time as one (CMake's unity build). That is for tests that drive the whole client: what they
-# share takes seconds to compile, each of them a moment. Their names in anonymous namespaces must differ then; a source that
-# needs its own is set SKIP_UNITY_BUILD_INCLUSION.
+# Up to 16 SOURCES are compiled as one (CMake's unity build): what they share takes seconds to compile, each of them a moment. Their
+# names in anonymous namespaces must therefore differ. The sources after APART are compiled one by one.
 function(kafka_add_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "TOGETHER" "" "SOURCES;LIBS;LABELS;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;APART;LIBS;LABELS;DEFINITIONS")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
     message(FATAL_ERROR "kafka_add_test(${name}): SOURCES missing, or not understood: ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -73,8 +74,10 @@ function(kafka_add_test name)
     file(RELATIVE_PATH below "${PROJECT_SOURCE_DIR}/tests" "${CMAKE_CURRENT_SOURCE_DIR}")
     string(REGEX REPLACE "/.*" "" arg_LABELS "${below}")
   endif()
-  add_executable(${name} ${arg_SOURCES})
-  set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ${arg_TOGETHER} UNITY_BUILD_BATCH_SIZE 6)
+  add_executable(${name} ${arg_SOURCES} ${arg_APART})
+  set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 16)
+  set_property(SOURCE ${arg_APART} PROPERTY SKIP_UNITY_BUILD_INCLUSION ON)
+  target_compile_options(${name} PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)  # it takes such sources for headers
   target_link_libraries(${name} PRIVATE ${arg_LIBS} kafka_test_main)
   if(TARGET asio_kafka_fake)
     target_link_libraries(${name} PRIVATE asio_kafka_fake)

@@ -8,6 +8,8 @@ function(kafka_example name)
   add_executable(example_${name} ${name}.cpp)
   set_target_properties(example_${name} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(example_${name} PRIVATE asio_kafka::client ${arg_LIBS})
+  target_compile_options(example_${name} PRIVATE ${kafka_test_options})
+  target_link_options(example_${name} PRIVATE ${kafka_fast_linker})
   # The tests of services send POSIX signals.
   if(arg_SERVICE AND KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32)
     add_test(NAME examples/${name} COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/services_test.py"

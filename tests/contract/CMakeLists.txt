@@ -16,7 +16,8 @@ add_executable(contract_scripts
   topic_scripts.cpp
   transaction_scripts.cpp)
 target_link_libraries(contract_scripts PRIVATE kafka_message_json asio_kafka_fake)
-set_target_properties(contract_scripts PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 7)
+set_target_properties(contract_scripts PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
+target_link_options(contract_scripts PRIVATE ${kafka_fast_linker})
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 file(GENERATE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/programs.cmake" CONTENT

@@ -11,4 +11,4 @@ kafka_add_test(error_table
     silence_watch_test.cpp
     storm_watch_test.cpp
     transactions_test.cpp
-  LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
+  LIBS kafka_test_simulation ZLIB::ZLIB)

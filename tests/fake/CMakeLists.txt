@@ -2,10 +2,6 @@
 # Tests over TCP against the fake cluster.
 kafka_add_test(fake_facades SOURCES
     admin_groups_test.cpp
-    async_arguments_test.cpp
-    async_group_test.cpp
-    async_service_test.cpp
-    async_test.cpp
     consumer_facade_test.cpp
     consumer_group_test.cpp
     consumer_interruption_test.cpp
@@ -15,10 +11,8 @@ kafka_add_test(fake_facades SOURCES
     producer_enqueue_test.cpp
     producer_facade_test.cpp
     producer_outcomes_test.cpp
-    transactional_processor_test.cpp
-  TOGETHER)
-# Coroutines alone take as long as all others.
-set_source_files_properties(async_arguments_test.cpp async_group_test.cpp async_service_test.cpp async_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+    transactional_processor_test.cpp)
+kafka_add_test(fake_async SOURCES async_arguments_test.cpp async_group_test.cpp async_service_test.cpp async_test.cpp)
 kafka_add_test(fake_positions SOURCES
     consumer_choice_test.cpp
     consumer_compaction_test.cpp
@@ -26,18 +20,19 @@ kafka_add_test(fake_positions SOURCES
     consumer_positions_test.cpp
     consumer_racks_test.cpp
     consumer_trouble_test.cpp
-    consumer_whole_topics_test.cpp
-  TOGETHER)
+    consumer_whole_topics_test.cpp)
 # Alone, so that the address sanitizer or valgrind has little to do.
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_waiting SOURCES async_ends_test.cpp producer_waiting_test.cpp)
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp share_loop_test.cpp)
-kafka_trust_strings(fake_facades fake_positions fake_ends fake_share fake_waiting)
-kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp TOGETHER)
+kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)
+kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp)
 kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
-kafka_add_test(fake_registry SOURCES registry_test.cpp ../support/heap_watch.cpp LIBS asio_kafka_registry)
-kafka_add_test(fake_monitoring SOURCES metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp TOGETHER)
-kafka_trust_strings(fake_monitoring)
+kafka_add_test(fake_registry SOURCES registry_test.cpp
+  APART ../support/heap_watch.cpp
+  LIBS asio_kafka_registry)
+kafka_add_test(fake_monitoring SOURCES metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp)
+kafka_trust_strings(fake_monitoring fake_registry)
 find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
 if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)
   kafka_add_test(fake_opentelemetry SOURCES opentelemetry_test.cpp ${PROJECT_SOURCE_DIR}/examples/opentelemetry.cpp
@@ -64,6 +59,5 @@ endif()
 kafka_add_test(fake_volume SOURCES
     consumer_volume_test.cpp
     idle_memory_test.cpp
-    producer_volume_test.cpp
     relayed_headers_test.cpp
-    ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp)
+  APART producer_volume_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp)

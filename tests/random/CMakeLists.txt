@@ -23,7 +23,10 @@ add_executable(random_programs
   producing/sent_records.cpp
   sharing/job_board.cpp
   sharing/share_program.cpp)
-set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF)
+set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 11
+  UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
+target_compile_options(random_programs PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+set_source_files_properties(${world} consuming/processor_program.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(${world} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
 target_include_directories(random_programs PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_link_libraries(random_programs PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})

@@ -16,11 +16,11 @@ kafka_add_test(rdkafka_programs SOURCES
     producing_errors_test.cpp
     producing_statistics_test.cpp
     producing_test.cpp
-    producing_topics_test.cpp
     queue_test.cpp
     rebalance_test.cpp
     settings_test.cpp
     simple_consumer_test.cpp
+  APART producing_topics_test.cpp
   LIBS asio_kafka_rdkafka)
 if(NOT KAFKA_SANITIZE)
   target_sources(rdkafka_programs PRIVATE fork_test.cpp)
@@ -31,7 +31,7 @@ target_compile_options(rdkafka_c_program PRIVATE -Wall -Wextra -Wpedantic -Werro
 target_link_libraries(rdkafka_c_program PRIVATE asio_kafka_rdkafka)
 target_link_libraries(rdkafka_programs PRIVATE rdkafka_c_program)
 
-kafka_add_test(rdkafka_functions TOGETHER SOURCES
+kafka_add_test(rdkafka_functions SOURCES
     admin_access_test.cpp
     admin_groups_test.cpp
     admin_topics_test.cpp

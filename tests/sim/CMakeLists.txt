@@ -14,7 +14,7 @@ kafka_add_test(sim_client
     producer_sim_test.cpp
     reader_sim_test.cpp
     transaction_sim_test.cpp
-  LIBS kafka_test_simulation TOGETHER)
+  LIBS kafka_test_simulation)
 
 # One client at a time, step by step.
 kafka_add_test(sim_core
@@ -42,14 +42,14 @@ kafka_add_test(sim_core
     core_transaction_sequence_test.cpp
     core_transaction_test.cpp
     core_unsent_test.cpp
-  LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
+  LIBS kafka_test_simulation ZLIB::ZLIB)
 
 # Members that handle records on several threads.
 kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)
 
 kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.cpp share_queue_test.cpp
   share_records_test.cpp share_sim_test.cpp
-  LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
+  LIBS kafka_test_simulation ZLIB::ZLIB)
 
 kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
 

@@ -6,7 +6,7 @@ add_library(kafka_test_simulation OBJECT silence_watch.cpp simulated_client.cpp 
 target_link_libraries(kafka_test_simulation PRIVATE asio_kafka_client asio_kafka_fake Catch2::Catch2 asio_kafka_internal)
 target_include_directories(kafka_test_simulation PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 target_compile_definitions(kafka_test_simulation PRIVATE $<TARGET_PROPERTY:kafka_test_main,INTERFACE_COMPILE_DEFINITIONS>)
-set_target_properties(kafka_test_simulation PROPERTIES CXX_EXTENSIONS OFF)
+set_target_properties(kafka_test_simulation PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON)
 if(KAFKA_PCH)
   target_precompile_headers(kafka_test_simulation REUSE_FROM kafka_test_pch)
 endif()

@@ -2,13 +2,14 @@
 kafka_add_test(unit_config
   SOURCES "${PROJECT_SOURCE_DIR}/tests/unit/client/config/config_table_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/every_setting_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/java_settings_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/librdkafka_settings_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/properties_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/file_layout_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/provider_files_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/spring_settings_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/value_references_test.cpp")
+          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/value_references_test.cpp"
+  APART
+    "${PROJECT_SOURCE_DIR}/tests/unit/client/config/java_settings_test.cpp"
+    "${PROJECT_SOURCE_DIR}/tests/unit/client/config/file_layout_test.cpp")
 
 if(TARGET kafka_cli_parts)
   kafka_add_test(unit_cli
@@ -18,14 +19,10 @@ if(TARGET kafka_cli_parts)
       text/csv_record_test.cpp
       commands/demo_records_test.cpp
       commands/followed_topics_test.cpp
-      commands/member_ends_test.cpp
-      commands/offset_reset_plan_test.cpp
       commands/reassignment_plan_test.cpp
       commands/record_input_test.cpp
       commands/record_search_test.cpp
       commands/verifiable_config_test.cpp
-      commands/verifiable_events_test.cpp
-      commands/setting_test.cpp
       legacy_words_test.cpp
       options_test.cpp
       other_tools_test.cpp
@@ -46,15 +43,9 @@ if(TARGET kafka_cli_parts)
       text/moment_test.cpp
       text/name_filter_test.cpp
       text/offsets_file_test.cpp
-      options_test.cpp
-      session/outage_test.cpp
       session/profiles_test.cpp
-      session/rate_limit_test.cpp
-      session/reading_range_test.cpp
       text/record_filter_test.cpp
       text/record_format_test.cpp
-      commands/record_input_test.cpp
-      commands/record_search_test.cpp
       text/shown_time_test.cpp
       text/starting_point_test.cpp
       text/table_test.cpp
@@ -62,21 +53,19 @@ if(TARGET kafka_cli_parts)
       text/unpacking_source_test.cpp
       text/utf8_source_test.cpp
       text/value_program_test.cpp
-      commands/verifiable_config_test.cpp
-      commands/verifiable_events_test.cpp
       system/decimal_test.cpp
       system/portable_regex_test.cpp
       system/user_files_test.cpp
-    LIBS kafka_cli_parts TOGETHER)
-  set_source_files_properties(commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
-    PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+    APART commands/member_ends_test.cpp commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
+    LIBS kafka_cli_parts)
+  kafka_trust_strings(unit_cli)
   if(WIN32)
     add_executable(responding_program text/responding_program_windows.cpp)
     add_dependencies(unit_cli responding_program)
     target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
   endif()
 
-  kafka_add_test(unit_cli_schemas SOURCES schemas/avro_test.cpp schemas/json_validator_test.cpp LIBS kafka_cli_parts TOGETHER)
+  kafka_add_test(unit_cli_schemas SOURCES schemas/avro_test.cpp schemas/json_validator_test.cpp LIBS kafka_cli_parts)
 
   # The same source as it is built without the libraries.
   kafka_add_test(unit_cli_without_codecs
@@ -84,4 +73,3 @@ if(TARGET kafka_cli_parts)
     DEFINITIONS KAFKA_CLI_GZIP=0 KAFKA_CLI_ZSTD=0)
   target_include_directories(unit_cli_without_codecs PRIVATE "${PROJECT_SOURCE_DIR}")
 endif()
-kafka_trust_strings(text/table_test.cpp)

@@ -8,18 +8,17 @@ kafka_add_test(unit_client
     engine/group_inbox_test.cpp
     engine/partition_table_test.cpp
     consume/skip_filter_test.cpp
-    cluster/broker_directory_test.cpp
     cluster/bootstrap_timeout_test.cpp
     cluster/broker_identity_test.cpp
     cluster/login_gate_test.cpp
-    cluster/metadata_test.cpp
     cluster/pacer_test.cpp
-    cluster/outage_reporter_test.cpp
     runtime/alarm_test.cpp
     runtime/runtime_loop_test.cpp
     runtime/traffic_meter_test.cpp
-  LIBS kafka_test_simulation TOGETHER)
-kafka_add_test(unit_login SOURCES config/bootstrap_servers_test.cpp diagnosis/diagnosis_test.cpp config/jaas_test.cpp config/login_settings_test.cpp runtime/token_source_test.cpp)
+  APART cluster/broker_directory_test.cpp cluster/metadata_test.cpp cluster/outage_reporter_test.cpp
+  LIBS kafka_test_simulation)
+kafka_add_test(unit_login SOURCES config/bootstrap_servers_test.cpp diagnosis/diagnosis_test.cpp config/jaas_test.cpp runtime/token_source_test.cpp
+  APART config/login_settings_test.cpp)
 kafka_add_test(unit_kerberos SOURCES config/kerberos_settings_test.cpp runtime/kerberos_test.cpp)
 kafka_add_test(unit_schedule SOURCES consume/processed_ranges_test.cpp consume/key_schedule_test.cpp consume/offset_lookups_test.cpp loops/claimed_records_test.cpp)
 if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
@@ -29,7 +28,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
       consume/fetch_budget_test.cpp
       consume/fetch_session_test.cpp
       engine/unpacking_test.cpp
-    LIBS kafka_test_simulation TOGETHER)
+    LIBS kafka_test_simulation)
   kafka_add_test(unit_admin
     SOURCES
       admin/group_changes_test.cpp
@@ -38,20 +37,19 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
       admin/group_offset_changes_test.cpp
       admin/group_offset_lists_test.cpp
       admin/coordinated_operation_test.cpp
-    LIBS kafka_test_simulation TOGETHER)
+    LIBS kafka_test_simulation)
 endif()
 kafka_add_test(unit_producer
   SOURCES
     produce/batch_division_test.cpp
-    produce/partition_chooser_test.cpp
-    produce/partition_line_test.cpp
     produce/partitioners_test.cpp
     produce/produce_limits_test.cpp
-    produce/produce_metrics_test.cpp
     produce/produce_verdict_test.cpp
+  APART
+    produce/partition_chooser_test.cpp
+    produce/partition_line_test.cpp
+    produce/produce_metrics_test.cpp
     produce/producer_identity_test.cpp
-  LIBS kafka_test_simulation ZLIB::ZLIB TOGETHER)
-set_source_files_properties(cluster/broker_directory_test.cpp cluster/metadata_test.cpp produce/partition_chooser_test.cpp produce/partition_line_test.cpp produce/produce_metrics_test.cpp produce/producer_identity_test.cpp
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  LIBS kafka_test_simulation ZLIB::ZLIB)
 
 kafka_trust_strings(cluster/metadata_test.cpp)

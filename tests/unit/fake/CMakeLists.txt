@@ -10,16 +10,12 @@ kafka_add_test(unit_fake SOURCES
   expirations_test.cpp
   fetch_sessions_test.cpp
   groups/group_coordinator_test.cpp
-  groups/group_offsets_test.cpp
   hostile_test.cpp
   log/log_cleaner_test.cpp
   login_test.cpp
   log/partition_log_test.cpp
   log/partition_transactions_test.cpp
   log/producer_state_test.cpp
-  sasl_server_test.cpp
-  groups/server_assignor_test.cpp
-  tcp_server_test.cpp
   topic_settings_test.cpp
   transaction_coordinator_test.cpp
   handlers/admin_test.cpp
@@ -32,10 +28,7 @@ kafka_add_test(unit_fake SOURCES
   handlers/metadata_test.cpp
   handlers/newest_versions_test.cpp
   handlers/offsets_test.cpp
-  handlers/produce_test.cpp
   handlers/transaction_tools_test.cpp
   handlers/transactions_test.cpp
-  TOGETHER)
-set_source_files_properties(groups/group_offsets_test.cpp sasl_server_test.cpp groups/server_assignor_test.cpp tcp_server_test.cpp
-  PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  APART handlers/produce_test.cpp groups/group_offsets_test.cpp sasl_server_test.cpp groups/server_assignor_test.cpp tcp_server_test.cpp)
 kafka_trust_strings(unit_fake)

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 add_compile_options(${KAFKA_ACCESS_CHECKS})  # see cmake/kafka_build.cmake
 kafka_add_test(unit_net SOURCES
-  ../../support/heap_watch.cpp
   connection_pool_test.cpp
   connection_end_test.cpp
   dialer_test.cpp
@@ -9,9 +8,7 @@ kafka_add_test(unit_net SOURCES
   inflight_test.cpp
   resolver_test.cpp
   session_login_test.cpp
-  session_test.cpp
-  TOGETHER)
-set_source_files_properties(../../support/heap_watch.cpp session_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  APART ../../support/heap_watch.cpp session_test.cpp)
 kafka_add_test(unit_routes SOURCES routes_test.cpp)
 if(KAFKA_HAVE_TLS)
   set(scram_test sasl/aws_login_test.cpp sasl/aws_profile_test.cpp sasl/sasl_scram_test.cpp)
@@ -20,11 +17,9 @@ else()
 endif()
 kafka_add_test(unit_sasl SOURCES
   sasl/dates_test.cpp
-  sasl/http_proxy_test.cpp
-  sasl/oidc_request_test.cpp
   sasl/sasl_test.cpp
-  sasl/secret_file_test.cpp
-  ${scram_test})
+  ${scram_test}
+  APART sasl/oidc_request_test.cpp sasl/secret_file_test.cpp sasl/http_proxy_test.cpp)
 kafka_add_test(unit_oidc_methods SOURCES sasl/oidc_methods_test.cpp)
 if(KAFKA_HAVE_TLS)
   kafka_add_test(unit_tls SOURCES

@@ -7,10 +7,9 @@ kafka_add_test(unit_messages
     ${CMAKE_CURRENT_LIST_DIR}/api_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/broker_errors_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/decoder_test.cpp
-    ${CMAKE_CURRENT_LIST_DIR}/encoder_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/messages_golden_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/printer_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/registry_test.cpp
     ${CMAKE_CURRENT_LIST_DIR}/schema_test.cpp
-    ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp
+  APART ${CMAKE_CURRENT_LIST_DIR}/encoder_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp
   LIBS kafka_message_json ZLIB::ZLIB)

@@ -10,5 +10,5 @@ kafka_add_test(unit_assignors
     range_test.cpp
     round_robin_test.cpp
     sticky_test.cpp
-  LIBS ZLIB::ZLIB kafka_boost_json TOGETHER)
+  LIBS ZLIB::ZLIB kafka_boost_json)
 kafka_trust_strings(unit_assignors)
