@@ -82,6 +82,9 @@ if(opentelemetry-cpp_FOUND)
   kafka_example(opentelemetry_main EXPECT "send orders.*Producer.*processing three apples.*process orders.*Consumer"
     LIBS opentelemetry-cpp::ostream_span_exporter)
   target_sources(example_opentelemetry_main PRIVATE opentelemetry.cpp)
+  if(KAFKA_BUILD_TESTS)
+    set_tests_properties(examples/opentelemetry_main PROPERTIES LABELS slow)
+  endif()
 endif()
 
 # Schemas. The test also reads the example's record with kafka-cli.
@@ -94,7 +97,9 @@ endif()
 if(TARGET protobuf::protoc AND NOT CMAKE_CROSSCOMPILING)
   add_custom_command(OUTPUT order.pb.cc order.pb.h DEPENDS order.proto
     COMMAND protobuf::protoc --cpp_out=. -I "${CMAKE_CURRENT_SOURCE_DIR}" order.proto VERBATIM)
+  add_custom_target(example_messages DEPENDS order.pb.h)
   kafka_example(protobuf_registry LIBS asio_kafka::registry protobuf::libprotobuf)
+  add_dependencies(example_protobuf_registry example_messages)
   target_sources(example_protobuf_registry PRIVATE order.pb.cc)
   target_include_directories(example_protobuf_registry SYSTEM PRIVATE "${CMAKE_CURRENT_BINARY_DIR}")
   if(KAFKA_BUILD_TESTS AND NOT WIN32)

@@ -1,5 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
-include(public_headers.cmake)
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME package/the_demo_says_what_to_install COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/demo_test.py")
 set_tests_properties(package/the_demo_says_what_to_install PROPERTIES LABELS package TIMEOUT 300)

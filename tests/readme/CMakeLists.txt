@@ -27,7 +27,3 @@ add_test(NAME readme/links_lead_somewhere_and_each_example_is_listed
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" links)
 set_tests_properties(readme/the_table_of_apis_is_the_codes readme/the_pages_show_lines_of_the_examples
   readme/links_lead_somewhere_and_each_example_is_listed PROPERTIES LABELS readme)
-
-add_test(NAME readme/the_api_reference_describes_the_main_classes_and_has_no_broken_link
-  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/reference_test.py")
-set_tests_properties(readme/the_api_reference_describes_the_main_classes_and_has_no_broken_link PROPERTIES LABELS readme TIMEOUT 300)

@@ -1,20 +1,39 @@
 # SPDX-License-Identifier: Apache-2.0
+# What scripts/lint runs. These checks need a configured build, and only the target tidy_inputs of it.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
+set(python "${Python3_EXECUTABLE}" -B)
+set(here "${CMAKE_CURRENT_SOURCE_DIR}")
+set(cached ${python} "${here}/cached.py")
+
+add_custom_target(tidy_inputs)
+if(TARGET example_messages)
+  add_dependencies(tidy_inputs example_messages)
+endif()
+
+# tidy_check(NAME COMMAND...)
+function(tidy_check name)
+  add_test(NAME tidy/${name} COMMAND ${ARGN})
+  set_tests_properties(tidy/${name} PROPERTIES LABELS tidy SKIP_RETURN_CODE 77 TIMEOUT 3600)
+endfunction()
 
 foreach(rule IN ITEMS include_law portable_code banned_words unfinished_work machine_names searched_errors
-                      licence_line header_form listed_sources folder_size test_names clang_format)
-  add_test(NAME tidy/${rule} COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/tidy.py" ${rule})
-  set_tests_properties(tidy/${rule} PROPERTIES LABELS tidy)
+                      licence_line header_form listed_sources folder_size test_names)
+  tidy_check(${rule} ${cached} --reads . -- ${python} "${here}/tidy.py" ${rule})
 endforeach()
-add_test(NAME tidy/self_test COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/self_test.py" "${CMAKE_CXX_COMPILER}")
-set_tests_properties(tidy/self_test PROPERTIES LABELS tidy)
 
+# These cache their results per file.
+tidy_check(clang_format ${python} "${here}/tidy.py" clang_format)
+set_tests_properties(tidy/clang_format PROPERTIES SKIP_REGULAR_EXPRESSION "the formatting is unchecked")
 foreach(kind IN ITEMS cpp python shell)
-  add_test(NAME tidy/lint_${kind} COMMAND nice -n 19 $<TARGET_FILE:Python3::Interpreter> -B "${CMAKE_CURRENT_SOURCE_DIR}/lint.py"
-    --build "${CMAKE_BINARY_DIR}" --only ${kind})
-  set_tests_properties(tidy/lint_${kind} PROPERTIES LABELS tidy SKIP_RETURN_CODE 77)
+  tidy_check(lint_${kind} ${python} "${here}/lint.py" --build "${CMAKE_BINARY_DIR}" --only ${kind})
 endforeach()
-# clang-tidy works for minutes: begun first, it takes what the tests on real brokers leave of the processors.
-set_tests_properties(tidy/lint_cpp PROPERTIES COST 1000 TIMEOUT 3600)
-add_test(NAME tidy/lint_test COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/lint_test.py")
-set_tests_properties(tidy/lint_test PROPERTIES LABELS tidy)
+
+# scripts/setup has the versions of the linters.
+set(own_inputs --reads tests/tidy .clang-format .clang-tidy ruff.toml scripts/setup --runs clang-format-19 shellcheck)
+tidy_check(self_test ${cached} ${own_inputs} -- ${python} "${here}/self_test.py" "${CMAKE_CXX_COMPILER}")
+tidy_check(lint_test ${cached} ${own_inputs} -- ${python} "${here}/lint_test.py")
+
+tidy_check(the_api_reference_describes_the_main_classes_and_has_no_broken_link
+  ${cached} --reads . --runs doxygen cmark-gfm -- ${python} "${PROJECT_SOURCE_DIR}/tests/readme/reference_test.py")
+
+include(public_headers.cmake)

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Runs the linters on files that were added to the project since they came: clang-tidy, ruff and mypy, shellcheck.
 
-With FILEs exactly these are checked, also those that git does not know yet. Ends with 77, which ctest reports as
+A file that has passed is checked again only if it, a file that it includes, its options or the linter have changed.
+With FILEs exactly these are checked. Ends with 77, which ctest reports as
 skipped, where git cannot say what is new: in a shallow clone, or in sources without their history. All other tests can
 run there.
 """
@@ -17,8 +18,11 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
-from functools import cached_property
+from functools import cache, cached_property
 from pathlib import Path
+
+from cached import CACHE, Results, identity_of, record_pass
+from checkout import Tree
 
 SKIPPED = 77
 CPP = (".cpp", ".hpp")
@@ -27,7 +31,7 @@ WINDOWS_ONLY = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$")
 # How many sources are checked at a time, at most.
 TOGETHER = 20
 # Where scripts/setup puts them.
-INSTALLED = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "asio-kafka/linters/bin"
+INSTALLED = CACHE / "linters/bin"
 
 
 class Unavailable(Exception):
@@ -37,7 +41,7 @@ class Unavailable(Exception):
 def program(name: str) -> str:
     found = shutil.which(name, path=str(INSTALLED)) or shutil.which(name)
     if found is None:
-        raise Unavailable(f"{name} is not installed: scripts/setup --for test brings it")
+        raise Unavailable(f"{name} is not installed: scripts/setup --for lint brings it")
     return found
 
 
@@ -49,9 +53,21 @@ def files_added(root: Path, since: str) -> list[str] | None:
 
     if shutil.which("git") is None or git("merge-base", "--is-ancestor", since, "HEAD").returncode != 0:
         return None
-    listed = git("diff", "-M", "--diff-filter=A", "--name-only", "-z", since)
-    listed.check_returncode()
-    return [name for name in listed.stdout.split("\0") if (root / name).is_file()]
+
+    def listed(*words: str) -> list[str]:
+        done = git(words[0], "-z", *words[1:])
+        done.check_returncode()
+        return [word for word in done.stdout.split("\0") if word.strip()]
+
+    # Commit by commit: after enough edits, a renamed file no longer resembles its original.
+    renamed = ("-M", "-l0", "--diff-filter=R", "--name-status")
+    renames = listed("log", *renamed, "--format=", "--topo-order", "--reverse", f"{since}..HEAD") + listed("diff", *renamed, "HEAD")
+    exempt = set(listed("ls-tree", "-r", "--name-only", since))
+    for before, after in zip(renames[1::3], renames[2::3]):
+        if before in exempt:
+            exempt.add(after)
+    added = listed("diff", "-M", "-l0", "--diff-filter=A", "--name-only", since) + listed("ls-files", "--others", "--exclude-standard")
+    return [name for name in added if name not in exempt and (root / name).is_file()]
 
 
 def has_interpreter(path: Path, pattern: str) -> bool:
@@ -65,6 +81,7 @@ class Build:
     def __init__(self, root: Path, folder: Path) -> None:
         self.root = root
         self.folder = folder
+        self.included: dict[str, set[str]] = {}
 
     @cached_property
     def commands(self) -> dict[str, tuple[Path, str]]:
@@ -93,20 +110,21 @@ class Build:
         raise Unavailable(f"{self.folder} does not compile {source}: configure it again")
 
     @cached_property
-    def included(self) -> dict[str, set[str]]:
-        """The files of ours that each source and header names."""
-        found: dict[str, set[str]] = {}
-        waiting = [*self.commands, *(f"tests/fuzz/{each.name}" for each in self.root.glob("tests/fuzz/*.cpp"))]
-        while waiting:
-            name = waiting.pop()
-            if name in found or not (self.root / name).is_file():
-                continue
-            headers = re.findall(r'(?m)^#include ["<](.+)[">]', (self.root / name).read_text(encoding="utf-8"))
-            folders = ("src", "include", "tests", "", Path(name).parent)
-            places = {os.path.normpath(Path(folder, header)) for header in headers for folder in folders}
-            found[name] = {place for place in places if (self.root / place).is_file()}
-            waiting += found[name]
-        return found
+    def include_folders(self) -> set[str]:
+        """The folders of ours in which any source looks for headers."""
+        named = {folder for _, command in self.commands.values() for folder in re.findall(r'(?:-I|-isystem )("[^"]+"|\S+)', command)}
+        paths = [Path(folder.strip('"')) for folder in named]
+        return {os.path.relpath(path, self.root) for path in paths if path.is_relative_to(self.root)} | {"tests", "."}
+
+    def included_by(self, name: str) -> set[str]:
+        """The files of ours that a source or header names."""
+        if name not in self.included:
+            path = self.root / name
+            headers = re.findall(r'(?m)^# *include ["<](.+?)[">]', path.read_text(encoding="utf-8")) if path.is_file() else []
+            folders = (*self.include_folders, os.path.dirname(name) or ".")
+            places = {os.path.normpath(f"{folder}/{header}") for header in headers if "." in header for folder in folders}
+            self.included[name] = {place for place in places if os.path.isfile(f"{self.root}/{place}")}
+        return self.included[name]
 
     def parts_of(self, source: str) -> set[str]:
         """The files of ours that are compiled with `source`."""
@@ -116,12 +134,11 @@ class Build:
             name = waiting.pop()
             if name not in seen:
                 seen.add(name)
-                waiting += self.included.get(name, ())
+                waiting += self.included_by(name)
         return seen
 
-    def sources_for(self, wanted: list[str]) -> Iterator[list[str]]:
-        """The wanted sources, and for each wanted header that none of them includes another one that does. Those of a part
-        that are compiled alike come together, because what they include takes most of the time."""
+    def sources_for(self, wanted: list[str]) -> list[str]:
+        """The wanted sources, and for each wanted header that none of them includes another one that does."""
         sources = [name for name in wanted if name.endswith(".cpp")]
         headers = {name for name in wanted if name.endswith(".hpp")}.difference(*map(self.parts_of, sources))
         parts = {name: self.parts_of(name) for name in self.commands} if headers else {}
@@ -131,6 +148,10 @@ class Build:
                 sources.append(name)
         if headers:
             raise Unavailable(f"no source includes {', '.join(sorted(headers))}")
+        return sources
+
+    def units_of(self, sources: list[str]) -> Iterator[list[str]]:
+        """Sources of a part that are compiled alike come together, because what they include takes most of the time."""
         together: dict[tuple[str, ...], list[str]] = {}
         for name in sources:
             # What only other configurations compile may define what others do.
@@ -142,6 +163,7 @@ class Build:
             yield from (group[part::parts_count] for part in range(parts_count))
 
 
+@cache
 def understood(command: str) -> list[str]:
     """Definitions, folders, the standard and warnings; without what is for g++ alone, such as precompiled headers."""
     kept = []
@@ -162,6 +184,16 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
         return True
     tidy = program("clang-tidy")
     shown = json.dumps([{"name": str(root / name)} for name in wanted])
+    results = Results(root)
+    # The compiler brings the standard library's headers.
+    tools = [identity_of(tidy), identity_of("c++")]
+
+    def entry_of(source: str) -> Path:
+        parts = build.parts_of(source)
+        words = [*tools, *understood(build.command_of(source)[1]), *sorted(parts.intersection(wanted))]
+        return results.entry(words, [*parts, ".clang-tidy", __file__])
+
+    entries = {source: entry_of(source) for source in build.sources_for(wanted)}
 
     def check(sources: list[str]) -> tuple[bool, str]:
         with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
@@ -169,38 +201,52 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
             unit.writelines(f'#undef main\n#define main main_{number}\n#include "{root / source}"\n'
                             for number, source in enumerate(sources))
             unit.flush()
-            # A local name of one source may be another's.
-            merged = ["-Wno-shadow", "-Wno-return-type"] if len(sources) > 1 else []
+            # A local name of one source may be another's, and the result must not depend on which sources are cached.
+            merged = ["-Wno-shadow", "-Wno-return-type"]
             words = [tidy, "--quiet", f"--config-file={root / '.clang-tidy'}", "--header-filter=.*",
                      f"--line-filter={shown}", unit.name, "--", *understood(build.command_of(sources[0])[1]), *merged]
             done = subprocess.run(words, cwd=root, capture_output=True, text=True)
-        if merged and "[clang-diagnostic-error]" in done.stdout:  # perhaps a name that two of them have
+        if len(sources) > 1 and "[clang-diagnostic-error]" in done.stdout:  # perhaps a name that two of them have
             halves = [check(sources[: len(sources) // 2]), check(sources[len(sources) // 2 :])]
             return all(right for right, _ in halves), "".join(text for _, text in halves)
+        if done.returncode == 0:
+            for source in sources:
+                record_pass(entries[source])
         # Standard error counts what is not shown; it matters where nothing else says what is wrong.
         return done.returncode == 0, done.stdout or ("" if done.returncode == 0 else done.stderr)
 
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        results = list(pool.map(check, build.sources_for(wanted)))
-    print("".join(dict.fromkeys(text for _, text in results)), end="")
-    return all(right for right, _ in results)
+        outcomes = list(pool.map(check, build.units_of([source for source, entry in entries.items() if not entry.exists()])))
+    print("".join(dict.fromkeys(text for _, text in outcomes)), end="")
+    return all(right for right, _ in outcomes)
+
+
+def passes(root: Path, command: list[str], reads: list[str], environment: dict[str, str] | None = None) -> bool:
+    entry = Results(root).entry([*command, identity_of(command[0])], reads)
+    if not entry.exists():
+        if subprocess.run(command, cwd=root, env=environment).returncode != 0:
+            return False
+        record_pass(entry)
+    return True
 
 
 def lint_python(root: Path, names: list[str], _build: Build) -> bool:
     wanted = [name for name in names if name.endswith(".py") or has_interpreter(root / name, r"python\d?")]
     if not wanted:
         return True
-    commands = [[program("ruff"), "check", "--quiet", "--no-cache", *wanted]]
+    is_clean = passes(root, [program("ruff"), "check", "--quiet", "--no-cache", *wanted], [*wanted, "ruff.toml"])
     typed = [program("mypy"), "--no-error-summary", "--disallow-untyped-defs", "--ignore-missing-imports"]
-    with tempfile.TemporaryDirectory() as cache:  # most of the time goes into the standard library's types
+    modules = [name for name in Tree(root).files(".py") if not name.startswith("tests/")]
+    with tempfile.TemporaryDirectory() as types:  # most of the time goes into the standard library's
+        environment = os.environ | {"MYPY_CACHE_DIR": types}
         # One at a time: programs without an ending are all the module __main__.
-        commands += [[*typed, f"--cache-dir={cache}", name] for name in wanted if not name.startswith("tests/")]
-        return all([subprocess.run(command, cwd=root).returncode == 0 for command in commands])
+        return all([is_clean, *(passes(root, [*typed, name], [name, *modules], environment)
+                                for name in wanted if not name.startswith("tests/"))])
 
 
 def lint_shell(root: Path, names: list[str], _build: Build) -> bool:
     wanted = [name for name in names if name.endswith(".sh") or has_interpreter(root / name, "(ba|da)?sh")]
-    return not wanted or subprocess.run([program("shellcheck"), "-x", *wanted], cwd=root).returncode == 0
+    return not wanted or passes(root, [program("shellcheck"), "-x", *wanted], [*wanted, *Tree(root).files(".sh")])
 
 
 def main() -> int:

@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """lint.py is shown what it must refuse and what it must let pass, in a small project with a history of its own."""
 import json
+import os
 import subprocess
 import sys
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
 LINT = Path(__file__).with_name("lint.py")
 ROOT = LINT.parents[2]
@@ -23,6 +25,8 @@ class Lint(unittest.TestCase):
         folder = tempfile.TemporaryDirectory()
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name)
+        self.cache = self.root / "build/cache"
+        self.enterContext(mock.patch.dict(os.environ, KAFKA_LINT_CACHE=str(self.cache)))
         for name in (".clang-tidy", "ruff.toml"):
             self.write(name, (ROOT / name).read_text())
         self.write("src/old.cpp", USED_AFTER_MOVE)
@@ -66,6 +70,39 @@ class Lint(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn("scripts/new", text)
         self.assertNotIn("moved", text)
+
+    def test_an_old_file_stays_exempt_after_it_is_renamed_and_rewritten(self):
+        self.git("mv", "scripts/old", "scripts/moved")
+        self.commit()
+        self.write("scripts/moved", "#!/usr/bin/env sh\nls $2\nls $3\n")
+        self.commit()
+        self.assertEqual(self.lint(), (0, ""))
+
+    def test_a_source_that_passed_is_checked_again_only_after_a_header_changes(self):
+        self.write("src/inner.hpp", "using result = int;\n")
+        self.write("src/outer.hpp", '#include "inner.hpp"  // for "result"\n')
+        self.write("src/user.cpp", '#include "outer.hpp"\nresult none() { return 0; }\n')
+        self.compiled("src/user.cpp")
+        self.assertEqual(self.lint(), (0, ""))
+        (entry,) = self.cache.iterdir()
+        os.utime(entry, (0, 0))
+        self.assertEqual(self.lint(), (0, ""))
+        self.assertEqual([each.stat().st_mtime for each in self.cache.iterdir()], [0])
+        self.write("src/inner.hpp", "using result = int*;\n")
+        for _ in range(2):
+            self.assertIn("modernize-use-nullptr", self.lint()[1])
+
+    def test_a_cached_command_runs_again_only_after_a_failure_or_a_change(self):
+        def run():
+            done = subprocess.run([sys.executable, "-B", LINT.with_name("cached.py"), "--root", self.root, "--reads", "src", "--",
+                                   "sh", "-c", "echo ran; test ! -e src/bad"], cwd=self.root, capture_output=True, text=True)
+            return done.returncode, done.stdout
+
+        self.assertEqual([run(), run()], [(0, "ran\n"), (0, "")])
+        self.write("src/old.cpp", "")
+        self.assertEqual(run(), (0, "ran\n"))
+        self.write("src/bad", "")
+        self.assertEqual([run(), run()], [(1, "ran\n")] * 2)
 
     def test_sources_and_headers_are_checked_as_they_are_compiled(self):
         self.write("src/new.hpp", "#pragma once\n" + USED_AFTER_MOVE)

@@ -1,55 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 """The house rules. Each takes a Tree and yields (path, line, message)."""
-import os
 import re
 import shutil
 import subprocess
-from pathlib import Path
 
+from cached import Results, identity_of, record_pass
+from checkout import BUILD, CODE
 from cpp_text import code_only, without_comments
-
-SKIPPED_FOLDERS = {".git", ".cache", ".ccache", "build", "__pycache__"}
-CODE = (".cpp", ".hpp")
-BUILD = (".cmake", "CMakeLists.txt")
-
-
-class Tree:
-    """The files of a checkout, by path relative to its root."""
-
-    def __init__(self, root):
-        self.root = Path(root)
-        self._texts = {}
-
-    def files(self, *endings):
-        found = []
-        for folder, below, names in os.walk(self.root):
-            # Not looked into: compilers may be at work there, and what is seen is gone the next moment.
-            below[:] = [each for each in below if each not in SKIPPED_FOLDERS]
-            found += [Path(folder, name) for name in names if name not in SKIPPED_FOLDERS]
-        for path in sorted(found):
-            if path.is_file() and not path.is_symlink():
-                name = path.relative_to(self.root).as_posix()
-                if not endings or name.endswith(endings):
-                    yield name
-
-    def text(self, name):
-        """The file's text; None when it is no text."""
-        if name not in self._texts:
-            try:
-                self._texts[name] = (self.root / name).read_text(encoding="utf-8")
-            except UnicodeDecodeError:
-                self._texts[name] = None
-        return self._texts[name]
-
-    def is_script(self, name):
-        text = self.text(name)
-        return text is not None and text.startswith("#!")
-
-    def ours(self):
-        """Sources, build files and scripts."""
-        for name in self.files():
-            if name.endswith(CODE + BUILD + (".py", ".sh")) or self.is_script(name):
-                yield name
 
 
 def _matches(pattern, text):
@@ -354,12 +311,17 @@ def clang_format(tree, program="clang-format-19"):
     if program is None:
         print("clang-format-19 is not installed: the formatting is unchecked")
         return
-    names = list(tree.files(*CODE))
+    results, styles = Results(tree.root), list(tree.files(".clang-format"))
+    entries = {name: results.entry([identity_of(program)], [name, *styles]) for name in tree.files(*CODE)}
+    names = [name for name, entry in entries.items() if not entry.exists()]
     for start in range(0, len(names), 50):
         run = subprocess.run([program, "--dry-run", *names[start : start + 50]], cwd=tree.root, capture_output=True, text=True)
         lines = re.findall(r"(?m)^(\S+?):(\d+):\d+: (?:warning|error): (.*)$", run.stderr)
         if run.returncode != 0 and not lines:
             yield ".clang-format", 1, run.stderr.strip()
+        if run.returncode == 0 and not lines:
+            for name in names[start : start + 50]:
+                record_pass(entries[name])
         seen = set()
         for name, line, message in lines:
             if name not in seen:

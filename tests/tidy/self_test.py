@@ -7,6 +7,7 @@ import unittest
 from pathlib import Path
 
 import rules
+from checkout import Tree
 
 SPDX = "// SPDX-License-Identifier: Apache-2.0\n"
 
@@ -199,7 +200,7 @@ class EachRule(unittest.TestCase):
             (root / "CMakeLists.txt").write_text("add_library(y ${PROJECT_SOURCE_DIR}/src/x/listed_by_folder.cpp)\n")
             (root / path).parent.mkdir(parents=True, exist_ok=True)
             (root / path).write_text(text)
-            return [fault for fault in rule(rules.Tree(root)) if fault[0] == path]
+            return [fault for fault in rule(Tree(root)) if fault[0] == path]
 
     def test_every_rule_is_tested(self):
         self.assertEqual({rule.__name__ for rule in rules.ALL}, set(REFUSED))
@@ -227,7 +228,7 @@ class EachRule(unittest.TestCase):
 
 
 class HeadersAlone(unittest.TestCase):
-    """The build compiles each public header alone (tests/tidy/CMakeLists.txt); here, that such a compilation can fail."""
+    """public_headers.cmake compiles each public header alone; here, that such a compilation can fail."""
 
     compiler = None
 

@@ -5,6 +5,7 @@ import sys
 from pathlib import Path
 
 import rules
+from checkout import Tree
 
 
 def main():
@@ -16,7 +17,7 @@ def main():
     unknown = set(arguments.rules) - set(by_name)
     if unknown:
         parser.error(f"no such rule: {', '.join(sorted(unknown))}")
-    tree = rules.Tree(arguments.root)
+    tree = Tree(arguments.root)
     faults = 0
     for name in arguments.rules or by_name:
         for path, line, message in by_name[name](tree):

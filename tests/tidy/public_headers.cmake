@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A quick check that the public headers compile with libc++ and with MinGW. `scripts/test --on TARGET` checks everything else.
+# The public headers compile alone, with libc++ and with MinGW. `scripts/test --on TARGET` checks everything else.
 file(GLOB headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/kafka/*.hpp")
 set(ours "")
 set(others "")
@@ -17,13 +17,24 @@ list(GET boost_folders 0 boost_folder)
 file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/only_boost")
 file(CREATE_LINK "${boost_folder}/boost" "${CMAKE_CURRENT_BINARY_DIR}/only_boost/boost" SYMBOLIC)
 
+# check_syntax(NAME COMPILER ARGUMENT...): as a user compiles, without src/ and without precompiled headers.
+function(check_syntax name)
+  tidy_check(${name} ${cached} --reads include "${boost_folder}/boost/version.hpp" -- ${ARGN} -std=c++20 -fsyntax-only
+    ${KAFKA_WARNINGS} -Werror "-I${PROJECT_SOURCE_DIR}/include" -isystem "${CMAKE_CURRENT_BINARY_DIR}/only_boost")
+endfunction()
+
 # compiles(NAME SOURCE_TEXT COMPILER OPTION...)
 function(compiles name text)
   file(CONFIGURE OUTPUT ${name}.cpp CONTENT "${text}" @ONLY)
-  add_test(NAME package/${name} COMMAND ${ARGN} -std=c++20 -fsyntax-only ${KAFKA_WARNINGS} -Werror "-I${PROJECT_SOURCE_DIR}/include"
-    -isystem "${CMAKE_CURRENT_BINARY_DIR}/only_boost" "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
-  set_tests_properties(package/${name} PROPERTIES LABELS package TIMEOUT 300)
+  check_syntax(${name} ${ARGN} "${CMAKE_CURRENT_BINARY_DIR}/${name}.cpp")
 endfunction()
+
+set(units "")
+foreach(header IN LISTS headers)
+  file(CONFIGURE OUTPUT ${header}.cpp CONTENT "#include <@header@>\n#include <@header@>\n" @ONLY)
+  list(APPEND units "${CMAKE_CURRENT_BINARY_DIR}/${header}.cpp")
+endforeach()
+check_syntax(each_public_header_compiles_alone_and_twice "${CMAKE_CXX_COMPILER}" ${KAFKA_PUBLIC_OPTIONS} ${units})
 
 compiles(the_public_headers_compile_with_libcxx "${ours}" clang++-19 -stdlib=libc++ -fexperimental-library)
 
