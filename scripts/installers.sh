@@ -10,6 +10,12 @@ if grep -qs '^VERSION_CODENAME=bookworm$' /etc/os-release; then boost=libboost1.
 # shellcheck disable=SC2034  # for the scripts that source this one
 libraries=("$boost" zlib1g-dev liblz4-dev libzstd-dev libsnappy-dev libssl-dev libcli11-dev)
 
+# announce TEXT: says what is about to be installed. In a dry run, it lists that on standard output instead, and fails.
+announce() {
+  if [[ -n ${dry_run-} ]]; then echo "  $1" && return 1; fi
+  echo "setup: installing $1" >&2
+}
+
 # install_debian PACKAGE[:PROGRAM]...: with a program, the package is skipped if that program is in PATH.
 install_debian() {
   local each missing=() as_root=() apt
@@ -22,7 +28,7 @@ install_debian() {
     [[ $(dpkg-query -W -f '${db:Status-Status}' "${each%%:*}" 2>/dev/null) == installed ]] || missing+=("${each%%:*}")
   done
   ((${#missing[@]})) || return 0
-  echo "setup: installing ${missing[*]}" >&2
+  announce "with apt-get: ${missing[*]}" || return 0
   ((EUID == 0)) || as_root=(sudo)
   apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -q -y -o DPkg::Lock::Timeout=300)
   "${apt[@]}" update >&2
@@ -34,6 +40,7 @@ install_python() {
   local folder=$cache/$1
   shift
   if [[ ! -e "$folder/$*" ]]; then
+    announce "in $folder: $*" || return 0
     python3 -m venv "$folder"
     "$folder/bin/pip" install --quiet --disable-pip-version-check "$@" >&2
     touch "$folder/$*"
@@ -49,7 +56,7 @@ install_conda() {
     echo "setup: micromamba is not in PATH. Install it as described in the Mamba manual (\"Micromamba Installation\")" >&2
     return 1
   fi
-  echo "setup: installing $*" >&2
+  announce "in $folder: $*" || return 0
   rm -rf "$folder"
   micromamba create --quiet --yes --override-channels --channel conda-forge --prefix "$folder" "$@" >&2
   echo "$*" >"$folder/arguments"
@@ -59,7 +66,7 @@ install_conda() {
 unpack_maven() {
   local root=$cache/$1
   [[ ! -e $root/unpacked ]] || [[ $(<"$root/unpacked") != "$2" ]] || return 0
-  echo "setup: unpacking $2" >&2
+  announce "in $root: $2" || return 0
   rm -rf "$root"
   mkdir -p "$root"
   (cd "$root" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.6.1:unpack -Dartifact="$2" -DoutputDirectory=. \
@@ -77,7 +84,7 @@ unpack_packages() {
     echo "setup: apt-get was not found; install any of these manually if they are missing: $*" >&2
     return
   fi
-  echo "setup: unpacking $*" >&2
+  announce "in $root: $*" || return 0
   work=$(mktemp -d)
   chmod 755 "$work"  # apt reads it as another user
   mkdir -p "$work"/{lists/partial,cache,packages}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Each job runs scripts/test, which installs what it needs. To reproduce a failure, run the job's last command.
+# Each job runs a script that installs what it needs. To reproduce a failure, run the job's last command.
 name: test
 
 on:
@@ -23,15 +23,15 @@ defaults:
 
 jobs:
   linux:
-    name: scripts/test ${{ matrix.options }}
+    name: ${{ matrix.options && format('scripts/test {0}', matrix.options) || '.ci/run' }}
     strategy:
       fail-fast: false
       matrix:
-        # The normal run for each change; the others every night, or on request.
+        # .ci/run for each change; the others every night, or on request.
         options: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' || '[
-          "--sanitized", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang", "--on libcxx", "--on musl", "--on musl32",
-          "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
+          "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
+          "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 180
     container:
@@ -50,7 +50,7 @@ jobs:
         if: contains(matrix.options, 'newest') || contains(matrix.options, 'windows')
         with:
           init-shell: none
-      - run: scripts/test ${{ matrix.options }}
+      - run: ${{ matrix.options && format('scripts/test {0}', matrix.options) || '.ci/run' }}
 
   native:
     name: scripts/test --on native (${{ matrix.system }})

@@ -36,7 +36,7 @@ class Kdc:
                                 PATH=f"{PROGRAMS}/usr/sbin:{PROGRAMS}/usr/bin:{os.environ['PATH']}",
                                 LD_LIBRARY_PATH=":".join(map(str, libraries)))
         if not shutil.which("krb5kdc", path=self.environment["PATH"]):
-            raise RuntimeError("krb5kdc was not found: run scripts/setup --for test")
+            raise RuntimeError("krb5kdc was not found: run scripts/setup --for slow")
         self.run("kdb5_util", "create", "-s", "-r", REALM, "-P", "master-secret")
 
     def client_config(self, name, *defaults, port=None):

@@ -12,6 +12,13 @@ endif()
 include("${CMAKE_CURRENT_LIST_DIR}/../support/test_methods.cmake")
 string(REPLACE " " ";" integration_versions "${integration_versions}")
 
+# mark_slow(PREFIX NAME...): scripts/test runs the tests PREFIX/NAME only with --all or --slow.
+function(mark_slow prefix)
+  foreach(name IN LISTS ARGN)
+    set_tests_properties("${prefix}/${name}" PROPERTIES LABELS "integration;slow")
+  endforeach()
+endfunction()
+
 foreach(version IN LISTS integration_versions)
   set(fixture "integration/${version}")
   set(classes written.Written written.Placement read.ReadKcat read.ReadJava read.Deleted positions.Positions
@@ -78,6 +85,8 @@ if(integration_newest IN_LIST integration_versions)
   add_test(integration/SchemaPeers ${with_serializers} "${integration_tests}/schema_peers_test.py" "${integration_cli}")
   set_tests_properties(integration/${integration_newest}/Schemas integration/SchemaPeers PROPERTIES LABELS integration TIMEOUT 600)
   set_tests_properties(integration/${integration_newest}/Schemas PROPERTIES FIXTURES_REQUIRED integration/${integration_newest})
+  mark_slow(integration/${integration_newest} Faults VerifiableProducer Telemetry Schemas)
+  mark_slow(integration SchemaPeers)
   # It says how soon refusals are told: nothing else may hold them up.
   set_tests_properties(integration/${integration_newest}/Security PROPERTIES RUN_SERIAL ON)
 endif()
