@@ -99,7 +99,8 @@ function(kafka_add_test name)
   endif()
   # A test that checks nothing must fail, and so must a name that matches no test.
   catch_discover_tests(${name} TEST_PREFIX "${name}/"
-    PROPERTIES LABELS "${arg_LABELS}" TIMEOUT 300 FAIL_REGULAR_EXPRESSION "No tests ran|assertions: - none -")
+    PROPERTIES LABELS "${arg_LABELS}" TIMEOUT 300 FAIL_REGULAR_EXPRESSION "No tests ran|assertions: - none -"
+    ENVIRONMENT KAFKA_TEST_REPORT_SKIP=1 SKIP_RETURN_CODE 4)
 endfunction()
 
 # kafka_trust_strings(a_test.cpp ... | a_target): gcc 12 warns of copies and uses of std::string that do not happen.

@@ -14,6 +14,7 @@
 
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/skip.hpp"
 
 namespace kafka {
 namespace {
@@ -60,7 +61,7 @@ std::string sorted_lines(const std::string& text) {
 
 bool kcat_is_here() {
   static const bool here = std::system("timeout 60 kcat -V >/dev/null 2>&1") == 0;
-  if (!here) WARN("skipped: kcat or timeout is not installed; scripts/setup installs them");
+  if (!here) test::skip("kcat or timeout is not installed; scripts/setup installs them");
   CHECK((here || std::getenv("KAFKA_TEST_NEEDS_KCAT") == nullptr));
   return here;
 }

@@ -42,7 +42,7 @@ class Administration(ClusterTest):
         if self.version > (3, 0):  # our 2.8 runs without the Log4j that it asks for its loggers
             self.assertIn(b"broker logger 1\troot\t", self.out("configs", "get", "logger:1", "--all"))
         if self.version < (4, 0):
-            return
+            self.skipTest("groups have configurations since 4.0")
         self.run_cli("configs", "set", "group:readers", "consumer.session.timeout.ms=50000")
         self.wait_until(lambda: self.out("configs", "get", "group:readers") ==
                         b"group readers\tconsumer.session.timeout.ms\t50000\tgroup\n", "the change")
@@ -92,7 +92,7 @@ class Administration(ClusterTest):
 
     def test_a_scram_user_that_is_set_is_visible_to_kafkas_own_tools(self):
         if self.version < (3, 5):
-            return  # without ZooKeeper, brokers store passwords since then
+            self.skipTest("without ZooKeeper, brokers store passwords since 3.5")
         self.run_cli("users", "set", "carol", "--password-file", "-", "--iterations", "4096", stdin=b"a new secret\n")
         self.wait_until(lambda: self.out("users", "list") == b"carol\tSCRAM-SHA-512\t4096\n", "the user")
         if self.has_new_tools():
@@ -140,7 +140,7 @@ class Administration(ClusterTest):
 
     def test_an_open_transaction_is_listed_described_and_aborted(self):
         if self.version < (3, 0):
-            return
+            self.skipTest("brokers list transactions since 3.0")
         self.create("opened")
         producer = subprocess.Popen([self.cli, "produce", "opened", "--transactional-id", "left-open", "--linger", "0"],
                                     stdin=subprocess.PIPE, stderr=subprocess.DEVNULL, env=self.environment())

@@ -157,9 +157,9 @@ class Groups(MembersTest):
 
     def test_partitions_that_were_added_while_no_member_ran_are_read_from_their_beginning(self):
         for name, how in (("classic", MEMBER), ("consumer", NEW_PROTOCOL)):
-            if name == "consumer" and self.version < (4, 0):
-                continue
             with self.subTest(name):
+                if name == "consumer" and self.version < (4, 0):
+                    self.skipTest("the consumer protocol needs 4.0")
                 topic = self.create(f"g-grown-{name}", partitions=2)
                 self.send(topic, 0, 20)
                 latest = (*how, "--from", "newest")

@@ -23,6 +23,7 @@ from outages import complaints  # noqa: E402,F401  pylint: disable=wrong-import-
 
 # Longer than any healthy run takes on a busy machine, shorter than ctest's own limit.
 PATIENCE = 90
+SKIPPED = 77  # ctest's SKIP_RETURN_CODE
 CODECS = ("none", "gzip", "snappy", "lz4", "zstd")  # by their number in a batch's attributes
 
 
@@ -232,4 +233,9 @@ def main():
     del sys.argv[1:5]
     ClusterTest.cli = os.path.abspath(cli)
     ClusterTest.cluster = Cluster(os.path.abspath(script), folder, version)
-    unittest.main(verbosity=2)
+    result = unittest.main(verbosity=2, exit=False).result
+    if not result.wasSuccessful() or not (result.testsRun or result.skipped):
+        sys.exit(1)
+    # Only subtests have a test_case. The rest of their test has run.
+    skipped = sum(not hasattr(test, "test_case") for test, _ in result.skipped)
+    sys.exit(SKIPPED if skipped >= result.testsRun else 0)

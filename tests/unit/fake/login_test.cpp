@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "net/sasl/sasl.hpp"
+#include "support/skip.hpp"
 #include "unit/fake/script.hpp"
 
 namespace kafka::fake {
@@ -230,10 +231,7 @@ std::vector<std::byte> sized(std::string_view token) {
 }
 
 TEST_CASE("after a version 0 handshake, SASL tokens are exchanged without headers") {
-  if (net::check_mechanism("SCRAM-SHA-256")) {
-    SUCCEED("no SCRAM without OpenSSL");
-    return;
-  }
+  if (net::check_mechanism("SCRAM-SHA-256")) return kafka::test::skip("SCRAM needs OpenSSL");
   script cluster(with_users());
   const auto client = cluster.connect();
   (void)cluster.ask(client, mechanism("SCRAM-SHA-256"), 0);

@@ -8,6 +8,7 @@
 
 #include "net/sasl/sasl.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka;
 using namespace std::string_literals;
@@ -63,7 +64,7 @@ TEST_CASE("a user with the correct password authenticates, whatever characters t
   const std::string mechanism = GENERATE("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
   if (net::check_mechanism(mechanism)) {
     CHECK_FALSE(fake::make_sasl_server(mechanism, accounts, "nonce"));
-    return;
+    return kafka::test::skip("SCRAM needs OpenSSL");
   }
   CAPTURE(mechanism);
   CHECK(log_in(user(mechanism, "alice", "secret-1")).user == "alice");
@@ -102,7 +103,7 @@ TEST_CASE("malformed SASL messages are rejected with Kafka's error texts") {
   CHECK(answer("OAUTHBEARER", "n,,auth=Bearer good.token") == general + "OAUTHBEARER");
   CHECK(answer("OAUTHBEARER", "\x01") == general + "OAUTHBEARER");
   CHECK_FALSE(fake::make_sasl_server("GSSAPI", accounts, "nonce"));
-  if (net::check_mechanism("SCRAM-SHA-256")) return;
+  if (net::check_mechanism("SCRAM-SHA-256")) return kafka::test::skip("SCRAM needs OpenSSL");
   for (const char* bytes : {"", "y,,n=alice,r=x", "n,,n=alice", "n,,n=,r=x", "n,,n=al=ice,r=x", "n,,n=\xC3\xA9,r=x"}) {
     CHECK(answer("SCRAM-SHA-256", bytes) == general + "SCRAM-SHA-256");
   }

@@ -8,6 +8,7 @@
 #include "base/backoff.hpp"
 #include "golden/golden.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka::protocol;
 
@@ -57,7 +58,7 @@ TEST_CASE("crc32c gives what Kafka gives for every golden line") {
 }
 
 TEST_CASE("the processor's crc32c equals the table's for every length and alignment") {
-  if (by_hardware().empty()) WARN("this processor has no CRC32C instruction");
+  if (by_hardware().empty()) return kafka::test::skip("this processor has no CRC32C instruction");
   const std::vector<std::byte> bytes = random_bytes(8192 + 8);
   const std::vector<std::byte> large = random_bytes(100'003);
   for (std::size_t alignment = 0; alignment < 8; ++alignment) {

@@ -3,6 +3,7 @@
 
 #include "fake/log/records.hpp"
 #include "protocol/records/record_batch_reader.hpp"
+#include "support/skip.hpp"
 #include "unit/fake/script.hpp"
 
 namespace kafka::fake {
@@ -170,7 +171,7 @@ TEST_CASE_METHOD(cleaned_log, "what is too young, and all behind it, is left alo
 }
 
 TEST_CASE_METHOD(cleaned_log, "compressed batches stay compressed") {
-  if (!protocol::compression_supported(compression::gzip)) return;
+  if (!protocol::compression_supported(compression::gzip)) return kafka::test::skip("this build has no gzip");
   write({"a=1", "b=1"}, {}, compression::gzip);
   write({"a=2"});
   write({"z=1"});

@@ -19,6 +19,7 @@
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 #include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
 
@@ -320,7 +321,7 @@ TEST_CASE("a PKCS#12 file with legacy encryption is read if OpenSSL still suppor
     CHECK_THAT(why_no_identity(given(file, "wrong")), Contains("THE PASSWORD does not decrypt the file"));
     OSSL_PROVIDER_unload(old);
   } else {
-    SUCCEED("this OpenSSL has no legacy provider");
+    kafka::test::skip("this OpenSSL has no legacy provider");
   }
   OSSL_PROVIDER_unload(common);
 }

@@ -8,6 +8,7 @@
 
 #include "base/backoff.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka;
 using namespace kafka::protocol;
@@ -75,6 +76,7 @@ outcome decompressed(compression codec, const std::string& input, std::size_t by
 bool built(compression codec) {
   if (compression_supported(codec)) return true;
   CHECK(decompressed(codec, "x").failure == compression_unsupported(codec));
+  kafka::test::skip("this build lacks the codec");
   return false;
 }
 

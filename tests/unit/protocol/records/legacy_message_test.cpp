@@ -13,6 +13,7 @@
 #include "protocol/compression/compression.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka;
 using namespace kafka::protocol;
@@ -95,6 +96,7 @@ outcome read(const std::string& set, const read_limits& limits = {}) {
 bool gzip_is_built() {
   if (compression_supported(compression::gzip)) return true;
   CHECK(read(bytes_of({.attributes = 1, .value = "x"})).failure == client_errc::unsupported_feature);
+  kafka::test::skip("this build has no gzip");
   return false;
 }
 

@@ -11,6 +11,7 @@
 #include "protocol/compression/compression.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka;
 using namespace kafka::protocol;
@@ -127,7 +128,7 @@ TEST_CASE("records borrow from the set when they are not compressed, and from th
   CHECK(plain.owner.bytes().pinned_bytes() == set.pinned_bytes());
   CHECK(plain.records[0].value.data() > plain.records[0].key.data());
 
-  if (!compression_supported(compression::gzip)) return;
+  if (!compression_supported(compression::gzip)) return kafka::test::skip("this build has no gzip");
   record_batch_writer second(pool);
   REQUIRE(second.append(1, "key", "value"));
   REQUIRE_FALSE(second.seal({.codec = compression::gzip}, sealed));

@@ -10,6 +10,7 @@
 #include "protocol/crc32c.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 
 using namespace kafka;
 using namespace kafka::protocol;
@@ -248,7 +249,7 @@ TEST_CASE("a compressed batch does not hold the room its worst case needed") {
 }
 
 TEST_CASE("what does not compress is sent compressed all the same, as Kafka's producer does") {
-  if (!compression_supported(compression::lz4)) return;
+  if (!compression_supported(compression::lz4)) return kafka::test::skip("this build has no lz4");
   buffer_pool pool;
   record_batch_writer writer(pool);
   REQUIRE(writer.append(7, nullptr, "x"));
