@@ -2,12 +2,11 @@
 #include "bench/payload.hpp"
 
 #include <cstdio>
-#include <filesystem>
-#include <fstream>
 #include <set>
 #include <stdexcept>
 
 #include "support/catch.hpp"
+#include "support/scratch_file.hpp"
 
 using kafka::bench::payload;
 using kafka::bench::payload_cursor;
@@ -51,8 +50,8 @@ TEST_CASE("values of no bytes are empty and not null") {
 }
 
 TEST_CASE("a file's bytes are cut into values, and what is left at its end is not used") {
-  const std::string path = (std::filesystem::temp_directory_path() / "asio-kafka-payload-test").string();
-  std::ofstream(path, std::ios::binary) << "abcdefgh";
+  const kafka::scratch_file file("abcdefgh");
+  const std::string path = file.path();
   const payload values(path, 3, 100);
   CHECK(values.count() == 2);
   payload_cursor cursor(values, 1);

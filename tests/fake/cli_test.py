@@ -19,6 +19,10 @@ import tempfile
 import termios
 import time
 import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from ports import unused_port
 
 CLI = "kafka-cli"
 # Longer than any healthy run takes, shorter than ctest's own limit.
@@ -38,12 +42,6 @@ class Fake:
         code = self.process.wait(PATIENCE)
         self.process.stdout.close()
         return code
-
-
-def unused_port():
-    with socket.socket() as listener:
-        listener.bind(("127.0.0.1", 0))
-        return listener.getsockname()[1]
 
 
 class CliTest(unittest.TestCase):

@@ -6,25 +6,23 @@ import shutil
 import signal
 import socket
 import subprocess
+import sys
 import time
 from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from ports import unused_port
 
 REALM = "TEST.EXAMPLE"
 PROGRAMS = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "asio-kafka" / "kerberos"
 PATIENCE = 90
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 class Kdc:
     def __init__(self, folder):
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
-        self.folder, self.port, self.process = folder, free_port(), None
+        self.folder, self.port, self.process = folder, unused_port(), None
         self.config = self.client_config("krb5.conf")
         libraries = [*PROGRAMS.glob("usr/lib/*-linux-*"), *PROGRAMS.glob("lib/*-linux-*")]
         modules = f"[dbmodules]\ndb_module_dir={libraries[0]}/krb5/plugins/kdb\n" if libraries else ""

@@ -17,7 +17,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
 
-from kdc import REALM, Kdc, free_port
+from kdc import REALM, Kdc, unused_port
 from support import PATIENCE, ClusterTest, main
 
 MODULE = "com.sun.security.auth.module.Krb5LoginModule required"
@@ -86,7 +86,7 @@ class KerberosTest(ClusterTest):
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=localhost",
                         "-addext", "subjectAltName=DNS:localhost", "-keyout", key, "-out", cls.certificate], capture_output=True, check=True)
         key.write_bytes(key.read_bytes() + cls.certificate.read_bytes())
-        cls.port, cls.tls_port, cls.second_port = free_port(), free_port(), free_port()
+        cls.port, cls.tls_port, cls.second_port = unused_port(), unused_port(), unused_port()
         jaas = f'{MODULE} useKeyTab=true storeKey=true keyTab="{broker_keytab}" principal="kafka/localhost@{REALM}";'
         second_jaas = f'{MODULE} useKeyTab=true storeKey=true keyTab="{cls.kdc.add("kafka/second.test")}" principal="kafka/second.test@{REALM}";'
         settings = (

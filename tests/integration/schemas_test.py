@@ -21,7 +21,7 @@ from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSe
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
 from confluent_kafka.serialization import SerializationContext
 from google.protobuf import descriptor_pb2, descriptor_pool, json_format, message_factory, timestamp_pb2  # noqa: F401
-from kdc import free_port
+from kdc import unused_port
 from support import PATIENCE, ClusterTest, main
 
 APICURIO = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "asio-kafka" / "apicurio"
@@ -55,7 +55,7 @@ class Schemas(ClusterTest):
     def setUpClass(cls):
         super().setUpClass()
         cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        port = free_port()
+        port = unused_port()
         log = cls.enterClassContext(open(cls.folder / "log", "wb"))
         server = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "java", "-Xmx400m", "-XX:TieredStopAtLevel=1", "-Dquarkus.http.host=127.0.0.1",
                                    f"-Dquarkus.http.port={port}", "-jar", next(APICURIO.glob("*-runner.jar"))], stdout=log, stderr=log, cwd=cls.folder)
