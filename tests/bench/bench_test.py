@@ -197,7 +197,7 @@ class Consume(BenchTest):
         values = [f"{number}" * 3 for number in range(20_000)]
         topic = self.filled(values, 3)
         wanted = (20_000, sum(map(len, values)), sum(ord(value[-1]) for value in values))
-        for options in ((), ("-n", "20000"), ("--threads", "2"), ("--group", "all", "--timeout", "20"),
+        for options in ((), ("-n", "20000"), ("--threads", "2"), ("--group", "all", "--timeout", "60"),
                         ("-X", "max.poll.records=7"), ("-X", "max.partition.fetch.bytes=1000")):
             line = self.figures("consume", "-t", topic, *options)
             self.assertEqual((line["records"], line["bytes"], line["checksum"]), wanted, options)
@@ -377,7 +377,7 @@ class Endings(BenchTest):
             for job in ("produce", "latency"):
                 began = time.monotonic()
                 out, told = self.run_bench(job, "-t", "t", "-n", "100", "--timeout", "0.5", "--json", brokers=address, code=1)
-                self.assertLess(time.monotonic() - began, 10)
+                self.assertLess(time.monotonic() - began, 30)
                 line = self.checked(json.loads(out))
                 self.assertEqual((line["records"], line["failed"]), (0, 100), job)
                 self.assertIn(address, line["error"])

@@ -96,10 +96,9 @@ class Doctor(CliTest):
             process = self.start("doctor", "-b", server, "--timeout", "1000")
             silent.accept()[0].close()  # the first one's
             with silent.accept()[0]:
-                begun = time.monotonic()
                 process.send_signal(signal.SIGINT)
                 self.assertEqual(process.wait(PATIENCE), 130)
-                self.assertLess(time.monotonic() - begun, 4)  # sooner than a process that has to be ended
+                self.assertNotIn(cli_test.FORCED_EXIT, process.stderr.read())
 
     def test_doctor_names_a_silent_token_endpoint_before_the_timeout(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
@@ -112,10 +111,11 @@ class Doctor(CliTest):
             self.assertIn("sasl.oauthbearer.token.endpoint.url", found[0]["mend"])
             found = self.of_step("login", "-X", "sasl.login.read.timeout.ms=300", *settings, code=1)
             self.assertIn(f"{endpoint}: the token endpoint did not respond within 300 ms", found[0]["text"])
+            settings += ["-X", "sasl.login.connect.timeout.ms=60000", "-X", "sasl.login.read.timeout.ms=60000"]
             for command in (("topics", "list"), ("produce", "t", "-v", "x"), ("consume", "t", "-e")):
                 begun = time.monotonic()
                 told = self.run_cli(*command, "--timeout", "0.5", *settings, code=1)[1]
-                self.assertLess(time.monotonic() - begun, 8)  # the endpoint itself has 20 seconds
+                self.assertLess(time.monotonic() - begun, cli_test.PROMPTLY)
                 self.assertIn(f"{endpoint} has not responded", told)
                 self.assertNotIn("hidden", told)
 

@@ -103,8 +103,8 @@ class Json(ProducingTest):
         name = self.topic(partitions=2)
         lines = b'{"value":"a","partition":1}\n{"value":"b","partition":5}\n{"value":"c","partition":0}\n'
         began = time.monotonic()
-        _, told = self.run_cli("produce", name, "--json", "--keep-partition", stdin=lines, code=1)
-        self.assertLess(time.monotonic() - began, 5)
+        _, told = self.run_cli("produce", name, "--json", "--keep-partition", *cli_test.LONG_MAX_BLOCK, stdin=lines, code=1)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
         self.assertIn(f"standard input: line 2: topic {name} has 2 partitions, so there is no partition 5", told)
         self.assertIn(f"kafka-cli topics add-partitions {name}", told)
         self.run_cli("topics", "add-partitions", name, "6")
@@ -222,7 +222,7 @@ class Delivery(ProducingTest):
         began = time.monotonic()
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 130)
-        self.assertLess(time.monotonic() - began, 10)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
         self.assertEqual(self.values(name)[41:], ["first"])
         self.assertEqual(process.stderr.read().decode().splitlines()[-1],
                          "kafka-cli: produce: interrupted: records delivered: 1, failed: 0, read but not sent: 3")
@@ -319,10 +319,9 @@ class Outages(ProducingTest):
         while b"first" not in self.quietly(fake, "consume", "logs", "-e"):
             pass
         fake.end()
-        began = time.monotonic()
         process.stdin.write(b"second\n")
         told = process.stderr.readline().decode()
-        self.assertLess(time.monotonic() - began, 2)
+        # The notice comes before the delivery timeout, after which no further line would be read.
         self.assertIn("brokers are unreachable; records are waiting to be sent: ", told)
         self.assertIn(fake.brokers, told)
         # The line that was waited for is still taken, the next one is not.
@@ -520,7 +519,7 @@ class Verifiable(ProducingTest):
         began = time.monotonic()
         process.send_signal(signal.SIGTERM)
         out, _ = process.communicate(timeout=PATIENCE)
-        self.assertLess(time.monotonic() - began, 12)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
         self.assertEqual(process.returncode, 143)
         self.check_frame([json.loads(line) for line in lines + out.splitlines()])
 
@@ -536,7 +535,7 @@ class Verifiable(ProducingTest):
             process.wait(1)  # messages pile up
         process.send_signal(signal.SIGTERM)
         out, _ = process.communicate(timeout=PATIENCE)
-        self.assertLess(time.monotonic() - began, 15)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
         _, failed = self.check_frame([json.loads(line) for line in lines + out.splitlines()])
         self.assertGreater(len(failed), 0)
         for event in failed:

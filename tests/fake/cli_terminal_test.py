@@ -177,14 +177,21 @@ class WebServer(socketserver.BaseRequestHandler):
 
 
 class Refusals(TerminalTest):
+    def prompt_failure(self, *arguments, **more):
+        """The error of a command that must fail without waiting for its timeout."""
+        timeouts = cli_test.LONG_API_TIMEOUT + (cli_test.LONG_MAX_BLOCK if arguments[0] == "produce" else ())
+        began = time.monotonic()
+        _, told = self.run_cli(*arguments, *timeouts, code=1, **more)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
+        self.assertNotIn(": timed_out: ", told)
+        return told
+
     def test_a_command_ends_soon_if_nobody_listens_and_names_each_address_once(self):
         addresses = [f"127.0.0.1:{unused_port()}" for _ in range(2)]
         for command, *arguments in (("topics list",), ("topics describe", "a", "b"), ("topics delete", "a", "--yes"),
                                     ("groups lag",), ("produce", "a"), ("produce", "a", "-v", "1"), ("produce", "a", "-p", "3"),
                                     ("consume", "a", "-e"), ("consume", "a", "-g", "g")):
-            began = time.monotonic()
-            _, told = self.run_cli(*command.split(), *arguments, "-b", ",".join(addresses), stdin=b"1\n2\n", code=1)
-            self.assertLess(time.monotonic() - began, 5)
+            told = self.prompt_failure(*command.split(), *arguments, "-b", ",".join(addresses), stdin=b"1\n2\n")
             self.assertTrue(told.startswith(f"kafka-cli: {command}: connect_failed: "), told)
             self.assertIn("check that the broker is running", told)
             self.assertEqual(told.count("\n"), 1, told)
@@ -195,17 +202,16 @@ class Refusals(TerminalTest):
         with socketserver.ThreadingTCPServer(("127.0.0.1", 0), WebServer) as server:
             threading.Thread(target=server.serve_forever, daemon=True).start()
             for arguments in (("topics", "list"), ("produce", "a"), ("consume", "a", "-e")):
-                began = time.monotonic()
-                _, told = self.run_cli(*arguments, "-b", f"127.0.0.1:{server.server_address[1]}", stdin=b"1\n", code=1)
-                self.assertLess(time.monotonic() - began, 5)
+                told = self.prompt_failure(*arguments, "-b", f"127.0.0.1:{server.server_address[1]}", stdin=b"1\n")
                 self.assertIn("this is the port of a web server", told)
                 self.assertEqual(told.count("\n"), 1, told)
 
     def test_a_command_connects_to_a_silent_server_only_once(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
-            began = time.monotonic()
-            _, told = self.run_cli("produce", "a", "-b", f"127.0.0.1:{silent.getsockname()[1]}", stdin=b"1\n", code=1)
-            self.assertLess(time.monotonic() - began, 5)
+            told = self.prompt_failure("produce", "a", "-b", f"127.0.0.1:{silent.getsockname()[1]}", stdin=b"1\n")
+            silent.setblocking(False)
+            silent.accept()[0].close()
+            self.assertRaises(BlockingIOError, silent.accept)
             self.assertIn("timed out waiting for a response; check the port in bootstrap.servers", told)
             self.assertEqual(told.count("\n"), 1, told)
 
@@ -213,9 +219,7 @@ class Refusals(TerminalTest):
         endpoint = f"127.0.0.1:{unused_port()}"
         settings = {"security.protocol": "SASL_PLAINTEXT", "sasl.mechanism": "OAUTHBEARER", "sasl.oauthbearer.client.id": "me",
                     "sasl.oauthbearer.token.endpoint.url": endpoint, "sasl.oauthbearer.client.secret": "hidden"}
-        began = time.monotonic()
-        _, told = self.run_cli("topics", "list", *(word for each in settings.items() for word in ("-X", "=".join(each))), code=1)
-        self.assertLess(time.monotonic() - began, 5)
+        told = self.prompt_failure("topics", "list", *(word for each in settings.items() for word in ("-X", "=".join(each))))
         self.assertIn(f"getting a token for OAUTHBEARER: {endpoint}: Connection refused", told)
         self.assertIn("check sasl.oauthbearer.token.endpoint.url", told)
         self.assertEqual(told.count("\n"), 1, told)

@@ -27,6 +27,13 @@ from ports import unused_port
 CLI = "kafka-cli"
 # Longer than any healthy run takes, shorter than ctest's own limit.
 PATIENCE = 60
+# A command that ends within PROMPTLY seconds has not waited for one of the long timeouts. Unlike --timeout, they do not
+# change which errors a command retries.
+PROMPTLY = 30
+LONG_API_TIMEOUT = ("-X", "default.api.timeout.ms=60000")
+LONG_MAX_BLOCK = ("-X", "max.block.ms=60000")
+# What a command prints if a signal did not end its wait, so that the process had to exit without it.
+FORCED_EXIT = b"timed out waiting for pending operations"
 
 
 class Fake:
@@ -269,9 +276,9 @@ class Produce(CliTest):
         name = self.topic()
         began = time.monotonic()
         for words in (("-v", "x"), ()):
-            _, told = self.run_cli("produce", name, "-p", "7", *words, stdin=b"x\n", code=1)
+            _, told = self.run_cli("produce", name, "-p", "7", *words, *LONG_MAX_BLOCK, stdin=b"x\n", code=1)
             self.assertIn(f"topic {name} has 1 partition, so there is no partition 7", told)
-        self.assertLess(time.monotonic() - began, 9)
+        self.assertLess(time.monotonic() - began, PROMPTLY)
 
     def test_ctrl_c_ends_after_what_was_read_is_delivered(self):
         name = self.topic()
@@ -411,22 +418,20 @@ class Consume(CliTest):
         process = self.start("consume", "numbers")
         for _ in range(30):
             process.stdout.readline()
-        began = time.monotonic()
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 130)
-        self.assertLess(time.monotonic() - began, 5)
         self.assertEqual(process.stdout.read(), b"")
         self.assertEqual(process.stderr.read(), b"")
 
 
 class Interruptions(CliTest):
-    """One signal ends any command within five seconds, whatever it waits for."""
+    """One signal ends any command, whatever it waits for. interrupts_test.cpp checks the limit of five seconds."""
 
     def end(self, process, number=signal.SIGTERM):
         began = time.monotonic()
         process.send_signal(number)
         self.assertEqual(process.wait(PATIENCE), 128 + number)
-        self.assertLess(time.monotonic() - began, 5.5)
+        self.assertLess(time.monotonic() - began, PROMPTLY)
 
     def test_a_full_pipe_keeps_no_command(self):
         name = self.topic()
@@ -543,11 +548,11 @@ class Endings(CliTest):
                           ("topics", "delete", name, "--yes"), ("produce", name, "-v", "x"), ("consume", name, "-e")):
             began = time.monotonic()
             out, told = self.run_cli(*arguments, "--timeout", "0.5", brokers=address, code=1)
-            self.assertLess(time.monotonic() - began, 5)
+            self.assertLess(time.monotonic() - began, PROMPTLY)
             self.assertEqual(out, b"")
             self.assertEqual(told.count("\n"), 1, told)
             command = " ".join(arguments[:2] if arguments[0] == "topics" else arguments[:1])
-            self.assertTrue(told.startswith(f"kafka-cli: {command}: "), told)
+            self.assertTrue(told.startswith(f"kafka-cli: {command}: timed_out: "), told)
             self.assertIn(address, told)
         _, told = self.run_cli("produce", name, "--timeout", "0.5", brokers=address, stdin=b"x\ny\n", code=1)
         self.assertIn(address, told)
@@ -556,14 +561,15 @@ class Endings(CliTest):
     def test_ctrl_c_ends_the_wait_for_a_broker(self):
         address = f"127.0.0.1:{unused_port()}"
         for arguments in (("topics", "list"), ("produce", "t", "-v", "x"), ("consume", "t")):
-            process = subprocess.Popen([CLI, *arguments, "--timeout", "50", "--log", "debug"], stdout=subprocess.PIPE,
+            process = subprocess.Popen([CLI, *arguments, "--timeout", "60", "--log", "debug"], stdout=subprocess.PIPE,
                                        stderr=subprocess.PIPE, env=self.environment(address))
             self.addCleanup(self.put_away, process)
             process.stderr.readline()  # it tries
             began = time.monotonic()
             process.send_signal(signal.SIGINT)
             self.assertEqual(process.wait(PATIENCE), 130, arguments)
-            self.assertLess(time.monotonic() - began, 10)
+            self.assertLess(time.monotonic() - began, PROMPTLY)
+            self.assertNotIn(FORCED_EXIT, process.stderr.read())
 
     def test_what_is_no_broker_is_named(self):
         with socket.socket() as listener:

@@ -78,7 +78,8 @@ class Tokens(CliTest):
         """Logs in with a token from there, and gives what is said of it."""
         properties = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=OAUTHBEARER", "sasl.oauthbearer.client.id=me",
                       "sasl.oauthbearer.client.secret=hidden", f"sasl.oauthbearer.token.endpoint.url={url}", *settings)
-        told = self.run_cli("topics", "list", "--timeout", "4", *(word for each in properties for word in ("-X", each)), code=code)[1]
+        timeout = "4" if code else "60"
+        told = self.run_cli("topics", "list", "--timeout", timeout, *(word for each in properties for word in ("-X", each)), code=code)[1]
         self.assertNotIn("hidden", told)
         self.assertNotIn("p@ss", told)
         return told

@@ -208,7 +208,7 @@ class VerifiableConsumer(CliTest):
         began = time.monotonic()
         code, _ = member.end(signal.SIGTERM, PATIENCE)
         self.assertEqual(code, 143)
-        self.assertLess(time.monotonic() - began, 15)
+        self.assertLess(time.monotonic() - began, cli_test.PROMPTLY)
         self.assertEqual(member.names(), ["startup_complete", "shutdown_requested", "shutdown_complete"])
 
     def test_it_ends_when_nobody_reads_it_any_more(self):

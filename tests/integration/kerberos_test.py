@@ -285,7 +285,7 @@ class Kerberos(KerberosTest):
         start = time.monotonic()
         producers.do("close", "waiting")
         producers.finish()
-        self.assertLess(time.monotonic() - start, 10)  # the library waits for about a minute
+        self.assertLess(time.monotonic() - start, 30)  # the library waits for about a minute
 
     def test_a_closed_kdc_port_is_reported_and_retried(self):
         self.kdc.stop()

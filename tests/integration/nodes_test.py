@@ -189,8 +189,8 @@ class Forgotten(NodesTest):
 class Reassigned(NodesTest):
     """Partitions move to other nodes while they are written and read."""
 
-    # Seconds. The cluster takes three to notice that a node hangs, clients would wait thirty for an answer.
-    switched_within = 12
+    # Seconds. The cluster takes three to notice that a node hangs, clients would wait sixty for a response.
+    switched_within = 30
 
     def create_placed(self, topic, replicas):
         self.tool("topics", "--bootstrap-server", self.brokers, "--create", "--topic", topic, "--replica-assignment",
@@ -219,8 +219,8 @@ class Reassigned(NodesTest):
     def test_clients_follow_partitions_to_other_nodes(self):
         topic = "reassigned"
         self.create_placed(topic, ((1, 2), (2, 1)))
-        self.load = self.start_verifiable(topic, 300, repeating_keys=50)
-        self.reader = self.start(self.cli, "consume", topic, "--json")
+        self.load = self.start_verifiable(topic, 300, repeating_keys=50, properties={"request.timeout.ms": 60000})
+        self.reader = self.start(self.cli, "consume", topic, "--json", "-X", "request.timeout.ms=60000")
         self.await_both("before")
         self.place(topic, ((2, 3), (3, 1)))
         self.await_both("moved")

@@ -16,8 +16,8 @@ from support import PATIENCE, ClusterTest, main
 from token_endpoint import TokenEndpoint
 
 LOGIN_SECONDS = 10  # how long a login lasts
-# How long a client may take to say what is wrong. Brokers that only close the connection are asked several times, with pauses.
-FAILURE_SECONDS = 4
+# How long a client may take to say what is wrong. One that retries until its timeout takes twice as long.
+FAILURE_SECONDS = 30
 
 
 def settings_in(path):
@@ -122,14 +122,14 @@ class Security(ClusterTest):
     def assert_refused(self, file, pattern):
         """One line says what is wrong and what to do, at once."""
         begun = time.monotonic()
-        self.run_with(self.clients / "ssl.conf", "topics", "list")
-        healthy = time.monotonic() - begun
-        code, out, complaints = self.run_with(file, "topics", "list")
-        took = time.monotonic() - begun - healthy
+        code, out, complaints = self.run_with(file, "topics", "list", "-X", "default.api.timeout.ms=60000",
+                                              "-X", "socket.connection.setup.timeout.ms=60000",
+                                              "-X", "socket.connection.setup.timeout.max.ms=60000")
+        took = time.monotonic() - begun
         text = complaints.decode()
         self.assertEqual((code, out, text.count("\n")), (1, b"", 1), text)
         self.assertRegex(text, re.compile(pattern, re.IGNORECASE))
-        self.assertLess(took, healthy + FAILURE_SECONDS, text)
+        self.assertLess(took, FAILURE_SECONDS, text)
 
     def assert_all_refused(self, cases):
         for name, (file, pattern) in cases.items():

@@ -125,7 +125,7 @@ class Failures(ClusterTest):
                               ("produce", "t", "-v", "x"), ("consume", "t", "-e")):
                 began = time.monotonic()
                 self.complaint(*arguments, "--timeout", "1", parts=(address,), brokers=address)
-                self.assertLess(time.monotonic() - began, 20)
+                self.assertLess(time.monotonic() - began, 30)
             # One that is not there does no harm beside one that is.
             # Other tests create topics meanwhile, so two lists may differ.
             topic = self.create("listed-either-way")

@@ -9,7 +9,7 @@ from chaos import ChaosTest, Transactions
 from support import main
 
 PARTITIONS = 3
-FENCED_WITHIN = 5  # seconds
+FENCED_WITHIN = 30  # seconds; half of the shortest timeout of the old producer
 
 
 class TransactionTest(ChaosTest):
@@ -85,7 +85,7 @@ class Fenced(TransactionTest):
 
     def test_a_second_producer_of_the_same_id_ends_the_first(self):
         topic = self.create("fenced", partitions=PARTITIONS)
-        old = self.move(topic, "fenced", 0, 1_000_000, "--per-transaction", "20")
+        old = self.move(topic, "fenced", 0, 1_000_000, "--per-transaction", "20", "-X", "request.timeout.ms=60000")
         self.assertTrue(old.wait_for(lambda told: self.outcomes(told) >= 20), old.lines)
         new = self.move(topic, "fenced", 1_000_000, 500)
         self.assertTrue(new.wait_for(bool), new.lines)
@@ -95,7 +95,7 @@ class Fenced(TransactionTest):
 
     def test_a_producer_that_slept_through_its_replacement_changes_nothing(self):
         topic = self.create("slept", partitions=PARTITIONS)
-        old = self.move(topic, "slept", 0, 10_000, "--idle", "2000", "--idle-at", "within")
+        old = self.move(topic, "slept", 0, 10_000, "--idle", "2000", "--idle-at", "within", "-X", "request.timeout.ms=60000")
         self.assertTrue(old.wait_for(lambda told: told and "step" in told[-1]), old.lines)
         self.wait_until(lambda: self.kcat_records(topic, "-X", "isolation.level=read_uncommitted"), "half a transaction")
         old.process.send_signal(signal.SIGSTOP)
@@ -141,9 +141,7 @@ class TooSlow(TransactionTest):
 
 
 class LeftOpen(TransactionTest):
-    """A producer died in its transaction, which the coordinator aborts when it has lasted too long."""
-
-    patience = 6  # seconds; long enough to look at the topic before
+    """A producer died in its transaction, which the coordinator aborts when a successor starts."""
 
     def send(self, topic, first, count):
         self.run_cli("produce", topic, stdin=b"".join(b"%d\n" % number for number in range(first, first + count)))
@@ -155,7 +153,7 @@ class LeftOpen(TransactionTest):
         topic = self.create("left-open")
         self.send(topic, 0, 10)
         dying = self.move(topic, "dies", 1000, 20, "--per-transaction", "20", "--idle", "60000", "--idle-at", "within", "-X",
-                          f"transaction.timeout.ms={self.patience * 1000}")
+                          "transaction.timeout.ms=600000")
         self.wait_until(lambda: len(self.cli_records(topic)) == 20, "half a transaction")
         self.assertEqual(dying.finish(signal.SIGKILL), (-signal.SIGKILL, ""))
         # What comes behind it is not to be seen either, though it is committed.
@@ -168,7 +166,8 @@ class LeftOpen(TransactionTest):
         self.assertEqual(self.committed(topic), list(range(10)), "the end of what is committed is the transaction's begin")
         self.assert_same(self.kcat_records(topic, "-X", "isolation.level=read_committed"), self.cli_records(topic, "--read-committed"))
         self.assertEqual([len(reader.lines) for reader in readers], [10, 10])
-        self.wait_until(lambda: len(self.committed(topic)) > 10, "the coordinator's patience is over")
+        self.run_cli("produce", topic, "--transactional-id", "dies", "--timeout", "60", stdin=b"")
+        self.wait_until(lambda: len(self.committed(topic)) > 10, "the abort marker")
         self.assertEqual(self.committed(topic), list(range(30)))
         for reader in readers:
             self.assertTrue(reader.wait_for(lambda told: len(told) >= 30), reader.lines)

@@ -9,6 +9,10 @@
 namespace kafka::cli {
 namespace {
 
+TEST_CASE("the deadline for exiting after a signal is below the documented five seconds") {
+  CHECK(kafka::cli::interrupts::process_patience < std::chrono::seconds(5));
+}
+
 TEST_CASE("a listener that sees a signal itself and leaves at once is still called, and no other") {
   [[maybe_unused]] const test::blocked_signals restored_afterwards;
   for (int attempt = 0; attempt < 50; ++attempt) {
