@@ -33,7 +33,7 @@ struct fixture {
     config.auto_commit = false;
     consumer out(config);
     out.subscribe({"t"});
-    REQUIRE_FALSE(out.poll(20s).empty());
+    REQUIRE_FALSE(out.poll(30s).empty());
     return out;
   }
 

@@ -64,7 +64,7 @@ struct any_handler {
 };
 
 void run_until_called(asio::io_context& context, const outcome& seen) {
-  const auto until = std::chrono::steady_clock::now() + 20s;
+  const auto until = std::chrono::steady_clock::now() + 30s;
   context.restart();
   while (seen.calls == 0 && context.run_one_until(until) > 0) {
   }
@@ -336,7 +336,7 @@ struct waiting_operation {
     cluster.stop_node(1);
     all.reset();
     context->restart();
-    context->run_for(20s);
+    context->run_for(30s);
     REQUIRE(context->stopped());
     REQUIRE(seen->calls == 1);
     REQUIRE(seen.use_count() == 1);

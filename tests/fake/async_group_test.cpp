@@ -165,7 +165,7 @@ TEST_CASE_METHOD(async_group_fixture, "members share, the listener hears it, and
       }
     };
     const auto until = [&](const std::function<bool()>& done) -> asio::awaitable<void> {
-      const auto end = std::chrono::steady_clock::now() + 20s;
+      const auto end = std::chrono::steady_clock::now() + 30s;
       while (!done() && std::chrono::steady_clock::now() < end) {
         asio::steady_timer wait(context, 2ms);
         co_await wait.async_wait(asio::use_awaitable);
@@ -206,12 +206,12 @@ TEST_CASE_METHOD(async_group_fixture, "heartbeats go out while a handler is busy
         return std::count_if(all.begin(), all.end(), [](const auto& one) { return one.key == api_key::heartbeat; });
       };
       const auto before = beats();
-      const auto end = std::chrono::steady_clock::now() + 20s;
+      const auto end = std::chrono::steady_clock::now() + 30s;
       while (beats() < before + 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
       done.set_value(beats() >= before + 3);
     });
     REQUIRE(done.get_future().get());
-    reader.async_close(20s, asio::use_future).get();
+    reader.async_close(30s, asio::use_future).get();
   }
   pool.join();
 }
@@ -263,7 +263,7 @@ TEST_CASE_METHOD(async_group_fixture, "polls that are cancelled from another thr
       if (code == asio::error::operation_aborted) ++cancelled;
       if (code && code != asio::error::operation_aborted) FAIL(code.message());
     }
-    reader.async_close(20s, asio::use_future).get();
+    reader.async_close(30s, asio::use_future).get();
   }
   pool.join();
   REQUIRE(seen.size() == count);
@@ -316,9 +316,9 @@ TEST_CASE_METHOD(async_group_fixture, "a second async_close ends with the first"
     (void)co_await reader.async_poll();
     int closed = 0;
     for (int call = 0; call < 2; ++call) {
-      reader.async_close(20s, [&](boost::system::error_code code) { closed += code ? 0 : 1; });
+      reader.async_close(30s, [&](boost::system::error_code code) { closed += code ? 0 : 1; });
     }
-    co_await reader.async_close(20s);
+    co_await reader.async_close(30s);
     REQUIRE(closed == 2);
   });
 }

@@ -98,7 +98,7 @@ TEST_CASE("producer operations that start after close fail with closed") {
   fake_cluster cluster;
   cluster.create_topic("t");
   run([&](asio::io_context& context) -> asio::awaitable<void> {
-    async::producer sender(context, {.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 1s});
+    async::producer sender(context, {.bootstrap_servers = cluster.bootstrap_servers()});
     CHECK_FALSE(sender.try_send({.topic = "t", .value = "v"}));
     co_await sender.async_close();
     error room;

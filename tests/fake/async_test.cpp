@@ -431,12 +431,12 @@ TEST_CASE("an offset that cannot be told is an error of the operation, and it ca
     return why;
   };
   const error missing = failure_of(
-      [&](error& why, auto done) { reader.async_end_offsets({{"t", 0}, {"t", 7}}, 5s, &why, std::move(done)); });
+      [&](error& why, auto done) { reader.async_end_offsets({{"t", 0}, {"t", 7}}, 30s, &why, std::move(done)); });
   REQUIRE(missing == broker_errc::unknown_topic_or_partition);
   REQUIRE(missing.message().find("t-7") != std::string::npos);
   REQUIRE(others == 1);  // what is known of t-0 is told all the same
   REQUIRE(failure_of([&](error& why, auto done) {
-            reader.async_offsets_for_times({{{"t", 0}, -1}}, 5s, &why, std::move(done));
+            reader.async_offsets_for_times({{{"t", 0}, -1}}, 30s, &why, std::move(done));
           }) == client_errc::invalid_argument);
   cluster.stop_node(1);
   REQUIRE(failure_of([&](error& why, auto done) {

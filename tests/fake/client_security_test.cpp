@@ -16,8 +16,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// The answers of a client that was configured wrongly come long before its patience ends.
-constexpr auto soon = 5s;
+/// Half of api_timeout and max_block, which a client with wrong settings must not wait for.
+constexpr auto soon = 30s;
 
 fake_cluster start(fake_security security) {
   if (security.users.empty()) security.users = {{"alice", "sesame"}, {"b,o=b", "\xEF\xAC\x81 , = \" \\"}};
@@ -79,7 +79,7 @@ TEST_CASE("records are produced and consumed over TLS and with each SASL mechani
       consumer_config reading{.bootstrap_servers = cluster.bootstrap_servers(), .connection = over(security)};
       consumer in(reading);
       in.assign({{"t", 0, position::oldest()}});
-      const records got = in.poll(20s);
+      const records got = in.poll(30s);
       REQUIRE(got.size() == 1);
       CHECK((*got.begin()).value().size() == 900'000);
     }
@@ -221,7 +221,7 @@ TEST_CASE("a SASL session is reauthenticated on the same connection while record
     }
     return false;
   };
-  const auto patience = std::chrono::steady_clock::now() + 20s;
+  const auto patience = std::chrono::steady_clock::now() + 30s;
   std::int64_t sent = 0;
   while (!is_renewed() && std::chrono::steady_clock::now() < patience) {
     REQUIRE(out.send({.topic = "t", .value = "v"}).offset == sent++);

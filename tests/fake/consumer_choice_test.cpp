@@ -34,14 +34,14 @@ struct choice_fixture : group_cluster {
   }
   static lines read(consumer& from, std::size_t count) {
     lines out;
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (out.size() < count && std::chrono::steady_clock::now() < end) {
       for (const record_view& record : from.poll(20ms)) out.insert(record.value().str());
     }
     return out;
   }
   static bool until(consumer& polled, const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (!done() && std::chrono::steady_clock::now() < end) (void)polled.poll(10ms);
     return done();
   }
@@ -159,7 +159,7 @@ TEST_CASE_METHOD(choice_fixture,
   consumer reader(config);
   reader.subscribe({"t"});
   (void)reader.poll(0ms);
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!given && std::chrono::steady_clock::now() < end) std::this_thread::yield();
   REQUIRE(given);  // and no poll has heard of it
   reader.unsubscribe();
@@ -178,7 +178,7 @@ TEST_CASE_METHOD(choice_fixture, "a group's refusal does not keep its member fro
       cluster.control(api_key::join_group, [](auto& one) { return one.fail(broker_errc::group_authorization_failed); });
   reader.subscribe({"t"});
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)reader.poll(20ms, failure);
   REQUIRE(failure == broker_errc::group_authorization_failed);
   REQUIRE(reader.is_refused());

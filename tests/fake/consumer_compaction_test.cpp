@@ -22,7 +22,7 @@ struct compacted_topic {
     consumer reader(config);
     reader.assign({{"t", 0, position::at(offset)}});
     strings out;
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (!reader.is_at_end(compacted_partition) && std::chrono::steady_clock::now() < end) {
       for (const record_view& one : reader.poll(50ms)) out.push_back(one.key().str() + "=" + one.value().str());
     }
@@ -83,7 +83,7 @@ TEST_CASE_METHOD(compacted_topic, "a log that is compacted while it is read give
   std::int64_t before = -1;
   int polls = 0;
   while (!reader.is_at_end(compacted_partition)) {
-    for (const record_view& one : reader.poll(10s)) {
+    for (const record_view& one : reader.poll(30s)) {
       REQUIRE(one.offset() > before);
       before = one.offset();
       seen.insert_or_assign(one.key().str(), one.value().str());

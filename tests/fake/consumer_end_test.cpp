@@ -123,7 +123,7 @@ TEST_CASE_METHOD(end_fixture, "a consumer may be destroyed by each of its callba
     (void)reader->close();
     reader->commit_async([&](const error&) { destroy(); });
   } else {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (reader && std::chrono::steady_clock::now() < end) {
       if (reader->poll(100ms).empty()) continue;
       if (where == "lost") (void)until([] { return false; }, 500ms);
@@ -148,7 +148,7 @@ TEST_CASE_METHOD(end_fixture, "close completes even if a listener destroys the c
     reader->subscribe({"t"});
     std::optional<boost::system::error_code> closed;
     reader->async_poll([&](boost::system::error_code, const records&) {
-      reader->async_close(10s, [&](boost::system::error_code result) { closed = result; });
+      reader->async_close(30s, [&](boost::system::error_code result) { closed = result; });
     });
     context.run();
     REQUIRE(closed);

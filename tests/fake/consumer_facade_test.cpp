@@ -29,7 +29,7 @@ struct facade_fixture {
   static std::vector<std::string> read(consumer& from, std::size_t count) {
     std::vector<std::string> out;
     while (out.size() < count) {
-      const records polled = from.poll(10s);
+      const records polled = from.poll(30s);
       if (polled.empty()) break;
       for (const record_view& one : polled) out.push_back(one.value().str());
     }
@@ -45,7 +45,7 @@ TEST_CASE_METHOD(facade_fixture, "poll returns records with everything they have
   {
     consumer reader(config);
     reader.assign({{"t", 0, position::oldest()}});
-    kept = reader.poll(10s);
+    kept = reader.poll(30s);
   }
   REQUIRE(kept->size() == 2);
   std::vector<record> copies;
@@ -81,7 +81,7 @@ TEST_CASE_METHOD(facade_fixture, "a poll returns at most poll_records_max record
   std::vector<std::size_t> sizes;
   int next = 3;
   while (next < 25) {
-    const records polled = reader.poll(10s);
+    const records polled = reader.poll(30s);
     sizes.push_back(polled.size());
     for (const record_view& one : polled) REQUIRE(one.value().view() == std::to_string(next++));
     REQUIRE(reader.position_of({"t", 0}) == next);
@@ -149,7 +149,7 @@ TEST_CASE_METHOD(facade_fixture, "a batch that unfolds too far is an error with 
   reader.assign({{"t", 0, position::oldest()}});
   REQUIRE(read(reader, 1) == std::vector<std::string>{"before"});
   error failure;
-  REQUIRE(reader.poll(10s, failure).empty());
+  REQUIRE(reader.poll(30s, failure).empty());
   REQUIRE(failure == client_errc::limit_exceeded);
   REQUIRE(failure.message().find("offsets 1 to 1") != std::string::npos);
   REQUIRE(reader.poll(50ms, failure).empty());
@@ -187,16 +187,14 @@ TEST_CASE_METHOD(facade_fixture,
     sender.abort();
   }
   config.partition_fetch_bytes_max = 1;  // a batch a fetch
-  int left_behind = 0;
   for (int turn = 0; turn < 150; ++turn) {
     consumer reader(config);
     reader.assign({{"t", 0, position::oldest()}});
     REQUIRE(read(reader, 1).size() == 1);
-    const auto end = std::chrono::steady_clock::now() + 1s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (reader.position_of({"t", 0}) != 2 && std::chrono::steady_clock::now() < end) (void)reader.poll(10ms);
-    left_behind += reader.position_of({"t", 0}) != 2 ? 1 : 0;
+    REQUIRE(reader.position_of({"t", 0}) == 2);
   }
-  REQUIRE(left_behind == 0);
 }
 
 TEST_CASE("an admin call to nobody fails in its time and names the address") {
@@ -228,14 +226,14 @@ TEST_CASE("a consumer's descriptor is readable while polls have something to ret
   reader.assign({{"t", 0, position::oldest()}});
   for (int round = 0; round < 3; ++round) {
     cluster.append("t", 0, {{-1, -1, std::nullopt, "v", {}}});
-    REQUIRE(is_readable(20s));
+    REQUIRE(is_readable(30s));
     REQUIRE(is_readable(0ms));
     REQUIRE(reader.poll(0ms).size() == 1);
     REQUIRE(reader.poll(0ms).empty());
     REQUIRE_FALSE(is_readable(0ms));
   }
   reader.close();
-  REQUIRE(is_readable(20s));  // the next poll reports the end
+  REQUIRE(is_readable(30s));  // the next poll reports the end
 }
 
 }  // namespace

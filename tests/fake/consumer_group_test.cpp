@@ -43,7 +43,7 @@ struct group_fixture : group_cluster {
   /// Polls all members in turn until so many records came, or a long time has passed.
   static lines read(const std::vector<consumer*>& members, std::size_t count) {
     lines out;
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (out.size() < count && std::chrono::steady_clock::now() < end) {
       for (consumer* one : members) {
         for (const record_view& record : one->poll(20ms)) out.insert(record.value().str());
@@ -52,7 +52,7 @@ struct group_fixture : group_cluster {
     return out;
   }
   static bool until(const std::vector<consumer*>& members, const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (!done() && std::chrono::steady_clock::now() < end) {
       for (consumer* one : members) (void)one->poll(10ms);
     }
@@ -451,7 +451,7 @@ TEST_CASE_METHOD(group_fixture, "a group that has stored nothing, and shall not 
   with_both_protocols();
   consumer reader = member(settings(offset_reset::none));
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)reader.poll(100ms, failure);
   REQUIRE(failure == client_errc::no_such_offset);
 }
@@ -462,7 +462,7 @@ TEST_CASE_METHOD(group_fixture, "a member that may not ask what is stored says s
                   [](auto& request) { return request.fail(broker_errc::group_authorization_failed); });
   consumer reader = member(settings());
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)reader.poll(100ms, failure);
   REQUIRE(failure == broker_errc::group_authorization_failed);
 }
@@ -503,7 +503,7 @@ TEST_CASE_METHOD(group_fixture, "an assignor that the coordinator does not have 
   config.remote_assignor = "no-such";
   consumer reader = member(config);
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)reader.poll(100ms, failure);
   REQUIRE(failure == broker_errc::unsupported_assignor);
 }
@@ -533,7 +533,7 @@ TEST_CASE("automatic is classic where the broker has nothing else") {
   old.protocol = group_protocol::consumer;
   consumer modern = old.member(old.settings());
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)modern.poll(100ms, failure);
   REQUIRE(failure == client_errc::unsupported_version);
 }
@@ -571,7 +571,7 @@ TEST_CASE_METHOD(older_group_fixture, "a coordinator that cannot match leaves it
   consumer other(settings());
   other.subscribe_matching("(?i)t");  // of RE2 only
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)other.poll(100ms, failure);
   REQUIRE(failure == client_errc::invalid_argument);
 }
@@ -584,7 +584,7 @@ TEST_CASE_METHOD(group_fixture, "a pattern that is none is refused at once, or b
   consumer modern(settings());
   modern.subscribe_matching("t(");
   error failure;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!failure && std::chrono::steady_clock::now() < end) (void)modern.poll(100ms, failure);
   REQUIRE(failure == broker_errc::invalid_regular_expression);
   consumer_config alone = settings();

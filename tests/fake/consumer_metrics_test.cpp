@@ -100,7 +100,7 @@ TEST_CASE_METHOD(metrics_fixture, "metrics of a member tell of its group and its
   REQUIRE(seen.partitions_lost == 0);
 
   cluster.control(api_key::heartbeat, [](auto& one) { return one.fail(broker_errc::illegal_generation); }, 1);
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (reader.metrics().generations < 2 && std::chrono::steady_clock::now() < end) (void)reader.poll(20ms);
   seen = reader.metrics();
   REQUIRE(seen.generations == 2);
@@ -113,7 +113,7 @@ TEST_CASE_METHOD(metrics_fixture, "metrics tell which broker is gone and why") {
   std::size_t records = 0;
   while (records < 14) records += reader.poll(20s).size();
   cluster.stop_node(2);
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!reader.metrics().brokers[2].last_error && std::chrono::steady_clock::now() < end) (void)reader.poll(10ms);
   consumer_metrics seen = reader.metrics();
   REQUIRE(seen.brokers[1].connected);
@@ -146,7 +146,7 @@ TEST_CASE_METHOD(metrics_fixture, "an asynchronous consumer counts the same") {
   reader.assign({{"u", 0, position::at(0)}});
   std::size_t records = 0;
   reader.async_poll([&](boost::system::error_code, const kafka::records& polled) { records = polled.size(); });
-  while (records == 0 && context.run_one_for(20s) != 0) {
+  while (records == 0 && context.run_one_for(30s) != 0) {
   }
   const consumer_metrics seen = reader.metrics();
   REQUIRE(records == 3);

@@ -23,7 +23,7 @@ namespace {
 using namespace std::chrono_literals;
 using lines = std::multiset<std::string>;
 
-constexpr auto patience = 20s;
+constexpr auto patience = 30s;
 constexpr auto short_session = "400";
 
 /// One partition; "first" reads four records of it, and is lost while "second" reads ten.
@@ -176,7 +176,7 @@ TEST_CASE_METHOD(ownership_fixture, "nor does an asynchronous commit store it") 
       REQUIRE(reported == broker_errc::illegal_generation);
       REQUIRE(stored() == 10);
     }
-    first.async_close(5s, boost::asio::use_future).wait();
+    first.async_close(30s, boost::asio::use_future).wait();
   }
   pool.join();
   REQUIRE(stored() == 10);

@@ -30,7 +30,7 @@ struct fixture {
   /// Polls until that many records came, or a long time has passed; errors go to `failures`.
   strings read(consumer& from, std::size_t count) {
     strings out;
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (out.size() < count && std::chrono::steady_clock::now() < end) {
       error failure;
       for (const record_view& one : from.poll(50ms, failure)) out.push_back(one.value().str());
@@ -39,7 +39,7 @@ struct fixture {
     return out;
   }
   bool until(consumer& polled, const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (!done()) {
       if (std::chrono::steady_clock::now() > end) return false;
       error failure;
@@ -73,7 +73,7 @@ TEST_CASE_METHOD(fixture, "a partition that does not exist is an error of the lo
   cluster.create_topic("t");
   consumer reader(config);
   try {
-    (void)reader.end_offsets({{"t", 7}}, 5s);
+    (void)reader.end_offsets({{"t", 7}}, 30s);
     FAIL("nothing was thrown");
   } catch (const error& thrown) {
     REQUIRE(thrown == broker_errc::unknown_topic_or_partition);
@@ -218,7 +218,7 @@ TEST_CASE(
     self.write({"x", "y", "z"});  // as long as it was, and longer: the offset alone tells nothing
     consumer next = self.member(offset_reset::none);
     error failure;
-    while (!failure) REQUIRE(next.poll(10s, failure).empty());
+    while (!failure) REQUIRE(next.poll(30s, failure).empty());
     REQUIRE(failure == client_errc::log_truncated);
     REQUIRE(failure.message().find("t-0") != std::string::npos);
     next.seek(first, position::at(1));
@@ -256,7 +256,7 @@ struct unreported_recreation : watched_commits {
     wait_for_fetch();
   }
   void wait_for_fetch() const {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     const auto is_fetched = [&] { return reader.end_offset_of(first) == 5 && reader.metrics().records_waiting > 0; };
     while (!is_fetched() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
     REQUIRE(is_fetched());
@@ -371,7 +371,7 @@ TEST_CASE_METHOD(fixture, "a paused partition whose records were dropped skips n
   config.poll_records_max = 1;
   consumer reader(config);
   reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (reader.metrics().prefetch_bytes_used < 8000 && std::chrono::steady_clock::now() < end) {
     std::this_thread::yield();
   }
@@ -448,7 +448,7 @@ TEST_CASE_METHOD(fixture, "a consumer gets more records while its user keeps tho
   std::vector<records> kept;
   std::size_t count = 0;
   while (count < 50) {
-    kept.push_back(reader.poll(10s));
+    kept.push_back(reader.poll(30s));
     REQUIRE_FALSE(kept.back().empty());
     count += kept.back().size();
   }

@@ -125,7 +125,7 @@ TEST_CASE_METHOD(progress_fixture, "each key ends with its last value if a membe
   config.auto_commit = ending == "close";
   {
     consumer polling = subscribes ? member(config) : assigned(config);
-    const records polled = polling.poll(20s);
+    const records polled = polling.poll(30s);
     REQUIRE(polled.size() == 10);
     CHECK(committed().metadata.empty());
     for (const record_view& record : polled) apply(record);
@@ -141,7 +141,7 @@ TEST_CASE_METHOD(progress_fixture, "a consumer that polls after its own run_para
   consumer reader = member();
   fail_at(reader, 0, 49);
   REQUIRE_FALSE(reader.committed(std::vector{only}).at(0).metadata.empty());
-  REQUIRE_FALSE(reader.poll(20s).empty());
+  REQUIRE_FALSE(reader.poll(30s).empty());
   CHECK(committed().metadata.empty());
 }
 
@@ -165,7 +165,7 @@ TEST_CASE_METHOD(progress_fixture, "poll returns records even if it may not remo
   cluster.control(api_key::offset_commit, [](auto& request) { return request.fail(broker_errc::unknown_member_id); });
   consumer_config config = settings();
   config.auto_commit = false;
-  CHECK_FALSE(assigned(config).poll(20s).empty());
+  CHECK_FALSE(assigned(config).poll(30s).empty());
 }
 
 TEST_CASE_METHOD(progress_fixture, "poll returns no records while the removal of the ranges is retried") {
@@ -177,7 +177,7 @@ TEST_CASE_METHOD(progress_fixture, "poll returns no records while the removal of
   config.auto_commit = false;
   config.max_poll_interval = 200ms;  // less than the retries take
   consumer reader = assigned(config);
-  REQUIRE_FALSE(reader.poll(20s).empty());
+  REQUIRE_FALSE(reader.poll(30s).empty());
   CHECK(committed().metadata.empty());
 }
 
@@ -285,10 +285,10 @@ TEST_CASE_METHOD(progress_fixture,
   config.auto_commit_interval = 1ms;
   append(10, own_key);
   consumer reader = member(config);
-  for (std::size_t count = 0; count < 10;) count += reader.poll(20s).size();
+  for (std::size_t count = 0; count < 10;) count += reader.poll(30s).size();
   truncate(5);
   append(1, own_key, "new ");
-  REQUIRE(reader.poll(20s).size() == 1);
+  REQUIRE(reader.poll(30s).size() == 1);
   const std::uint64_t commits = reader.metrics().commits;
   REQUIRE(until([&] { return reader.keep_alive(), reader.metrics().commits > commits + 3; }));
   const group_offset last = committed();

@@ -83,7 +83,7 @@ struct racks_fixture {
     for (const auto& one : members) (void)one->poll(5ms);
   }
   bool until(const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (!done() && std::chrono::steady_clock::now() < end) poll_all();
     return done();
   }

@@ -54,6 +54,18 @@ struct outage_fixture : group_cluster {
     return out;
   }
 
+  /// The same, but continues for up to 30 s until there are `count` errors.
+  std::vector<error> heard_at_least(std::size_t count, consumer& reader, std::chrono::milliseconds time) {
+    std::vector<error> out = heard(reader, time);
+    (void)until([&] {
+      error failure;
+      if (out.size() < count) records += reader.poll(50ms, failure).size();
+      if (failure) out.push_back(failure);
+      return out.size() >= count;
+    });
+    return out;
+  }
+
   std::size_t records = 0;
   std::size_t polls = 0;
 };
@@ -69,13 +81,13 @@ TEST_CASE_METHOD(
       cluster.control(joining(), [](auto& request) { return request.fail(broker_errc::group_authorization_failed); });
   consumer reader(settings());
   reader.subscribe({"t"});
-  const std::vector<error> reported = heard(reader, 2s);
+  const std::vector<error> reported = heard_at_least(1, reader, 2s);
   REQUIRE(reported.size() == 1);
   REQUIRE(reported[0] == broker_errc::group_authorization_failed);
   REQUIRE(polls <= 45);
   REQUIRE(reader.is_refused());
   cluster.remove_control(refusing);
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (records == 0 && std::chrono::steady_clock::now() < end) REQUIRE(heard(reader, 100ms).empty());
   REQUIRE(records == 1);
   REQUIRE_FALSE(reader.is_refused());
@@ -91,13 +103,13 @@ TEST_CASE_METHOD(outage_fixture,
       cluster.control(joining(), [](auto& request) { return request.fail(broker_errc::fenced_instance_id); });
   consumer reader(config);
   reader.subscribe({"t"});
-  const std::vector<error> reported = heard(reader, 1s);
+  const std::vector<error> reported = heard_at_least(2, reader, 1s);
   REQUIRE(reported.size() >= 2);
   REQUIRE(polls <= 25);
   REQUIRE_THROWS_AS(reader.run([](const record_view&) {}), error);
   cluster.remove_control(fencing);
   reader.subscribe({"t"});
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (records == 0 && std::chrono::steady_clock::now() < end) REQUIRE(heard(reader, 100ms).empty());
   REQUIRE(records == 1);
 }
@@ -129,7 +141,7 @@ TEST_CASE_METHOD(outage_fixture,
   cluster.stop_node(1);
   consumer reader(settings());
   reader.subscribe({"t"});
-  const std::vector<error> reported = heard(reader, 4s);
+  const std::vector<error> reported = heard_at_least(1, reader, 4s);
   REQUIRE(reported.size() == 1);
   REQUIRE(reported[0].retriable());
   consumer other(settings());
@@ -148,7 +160,7 @@ TEST_CASE_METHOD(outage_fixture, "missing topics and partitions are reported, wh
   SECTION("a partition that is assigned") {
     reader.assign({{"t", 7, position::oldest()}});
   }
-  const std::vector<error> reported = heard(reader, 4s);
+  const std::vector<error> reported = heard_at_least(1, reader, 4s);
   REQUIRE(reported.size() == 1);
   REQUIRE(reported[0] == broker_errc::unknown_topic_or_partition);
 }
@@ -166,7 +178,7 @@ TEST_CASE_METHOD(outage_fixture,
   bool is_over = false;
   reader.async_poll(failure, [&](boost::system::error_code, const kafka::records&) { is_reported = true; });
   other.async_poll([&](boost::system::error_code, const kafka::records&) { is_over = true; });
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!is_reported && std::chrono::steady_clock::now() < end) context.run_one_for(100ms);
   REQUIRE(is_reported);
   REQUIRE(failure.retriable());
@@ -176,7 +188,7 @@ TEST_CASE_METHOD(outage_fixture,
 
 // --- answers that lead no further
 
-/// Calls `run` with what the loops of consumers take, until an error is told or 12 s have passed. Returns all errors.
+/// Calls `run` with what the loops of consumers take, until an error is told or 30 s have passed. Returns all errors.
 std::vector<error> heard_by(
     const std::function<void(std::stop_token stop, const std::function<void(const error&)>& on_error)>& run) {
   std::stop_source stop;
@@ -185,7 +197,7 @@ std::vector<error> heard_by(
     std::mutex mutex;
     std::condition_variable_any ended;
     std::unique_lock lock(mutex);
-    ended.wait_for(lock, over, 12s, [] { return false; });
+    ended.wait_for(lock, over, 30s, [] { return false; });
     stop.request_stop();
   });
   run(stop.get_token(), [&](const error& failure) {
@@ -195,7 +207,8 @@ std::vector<error> heard_by(
   return reported;
 }
 
-TEST_CASE_METHOD(outage_fixture, "each loop and each poll with an error argument reports a stall within ten seconds") {
+// core_stalls_test.cpp checks in simulated time how soon.
+TEST_CASE_METHOD(outage_fixture, "each loop and each poll with an error argument reports a stall") {
   write(0, 1);
   cluster.control(api_key::fetch, [](auto& request) { return request.fail(broker_errc::fenced_leader_epoch); });
   const auto make = [this] {
@@ -249,7 +262,7 @@ TEST_CASE_METHOD(outage_fixture, "poll without an error argument does not throw 
   cluster.control(api_key::fetch, [](auto& request) { return request.fail(broker_errc::unknown_server_error); }, 2);
   consumer reader(settings());
   reader.assign({{"t", 0, position::oldest()}});
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (records == 0 && std::chrono::steady_clock::now() < end) records += reader.poll(100ms).size();
   REQUIRE(records == 1);
 }
@@ -263,7 +276,7 @@ TEST_CASE_METHOD(outage_fixture,
   store(0, 3);
   consumer reader(settings());
   reader.assign({{.topic = "t", .partition = 0}, {.topic = "t", .partition = 1}});
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (records < 5 && std::chrono::steady_clock::now() < end) REQUIRE(heard(reader, 50ms).empty());
   REQUIRE(heard(reader, 200ms).empty());
   REQUIRE(records == 5);  // one, and by the policy all four
@@ -283,7 +296,7 @@ TEST_CASE_METHOD(outage_fixture, "unchanged positions are committed again period
   });
   consumer reader(settings());
   reader.subscribe({"t"});
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (records == 0 && std::chrono::steady_clock::now() < end) (void)heard(reader, 50ms);
   SECTION("by polls") {
     (void)heard(reader, 300ms);
@@ -317,6 +330,10 @@ TEST_CASE_METHOD(outage_fixture,
   config.offset_reset = offset_reset::latest;
   consumer reader(config);
   reader.subscribe({"t"});
+  REQUIRE(until([&] {
+    (void)heard(reader, 10ms);
+    return reader.assigned().size() == 2;
+  }));
   (void)heard(reader, 2s);
   REQUIRE(reader.assigned().size() == 2);
   REQUIRE(records == 0);
@@ -345,7 +362,7 @@ TEST_CASE_METHOD(outage_fixture, "invalid consumer arguments are rejected immedi
   async::consumer other(context.get_executor(), settings());
   error failure;
   other.async_commit(std::vector<group_offset>{refused[0]}, failure, [](boost::system::error_code) {});
-  context.run_for(1s);
+  while (!failure && context.run_one_for(30s) != 0) continue;
   REQUIRE(failure == client_errc::invalid_argument);
 }
 

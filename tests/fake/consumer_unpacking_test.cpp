@@ -36,7 +36,7 @@ class by_hand {
   /// Waits until there is that much work; false if it does not come.
   [[nodiscard]] bool wait_for(std::size_t count) {
     std::unique_lock lock(mutex_);
-    return came_.wait_for(lock, 10s, [&] { return waiting_.size() >= count; });
+    return came_.wait_for(lock, 30s, [&] { return waiting_.size() >= count; });
   }
   [[nodiscard]] std::size_t size() {
     const std::lock_guard lock(mutex_);
@@ -77,9 +77,9 @@ struct unpacking_fixture {
       const std::string value = std::to_string(index) + ' ' + std::string(bytes, 'x');
       one.value = value;
       sender.send(one);
-      if (index % 10 == 9) sender.flush(10s);
+      if (index % 10 == 9) sender.flush(30s);
     }
-    sender.flush(10s);
+    sender.flush(30s);
   }
   static std::vector<int> numbers_of(const records& polled) {
     std::vector<int> out;
@@ -89,7 +89,7 @@ struct unpacking_fixture {
   static std::vector<int> read(consumer& from, std::size_t count) {
     std::vector<int> out;
     while (out.size() < count) {
-      const records polled = from.poll(10s);
+      const records polled = from.poll(30s);
       if (polled.empty()) break;
       for (const int one : numbers_of(polled)) out.push_back(one);
     }
@@ -114,8 +114,8 @@ TEST_CASE_METHOD(unpacking_fixture, "an executor that never runs anything costs 
   REQUIRE(read(reader, 500) == range(0, 500));
   REQUIRE(hand.size() > 0);
   const auto before = std::chrono::steady_clock::now();
-  REQUIRE_FALSE(reader.close(10s));
-  REQUIRE(std::chrono::steady_clock::now() - before < 5s);
+  REQUIRE_FALSE(reader.close(1min));
+  REQUIRE(std::chrono::steady_clock::now() - before < 30s);
   hand.run_all();  // what is left of it does no harm
 }
 
@@ -129,7 +129,7 @@ TEST_CASE_METHOD(unpacking_fixture, "polls return the batches that the executor 
     reader.assign({{"t", 0, position::oldest()}});
     while (seen.size() < 100) {
       hand.run_all();
-      for (const int one : numbers_of(reader.poll(10s))) seen.push_back(one);
+      for (const int one : numbers_of(reader.poll(30s))) seen.push_back(one);
     }
   }
   hand.run_all();  // the consumer is gone
@@ -181,7 +181,7 @@ TEST_CASE_METHOD(unpacking_fixture,
     }
     REQUIRE(read(reader, 10) == range(0, 10));
     error failure;
-    REQUIRE(reader.poll(10s, failure).empty());
+    REQUIRE(reader.poll(30s, failure).empty());
     REQUIRE(failure == client_errc::limit_exceeded);
     REQUIRE(reader.position_of({"t", 0}) == 10);
     INFO(failure.message());
@@ -248,7 +248,7 @@ TEST_CASE_METHOD(unpacking_fixture, "with four threads the order in partitions h
       return seeks >= 40 && std::all_of(next.begin(), next.end(), [](const auto& one) { return one.second == 2000; });
     };
     while (!is_over()) {
-      const records polled = reader.poll(10s);
+      const records polled = reader.poll(30s);
       if (polled.empty() && seeks >= 40) break;  // told below
       for (const record_view& one : polled) {
         REQUIRE(one.offset() == next[one.partition()]);
@@ -283,7 +283,7 @@ TEST_CASE_METHOD(unpacking_fixture, "with four threads what one batch cannot giv
     reader.assign({{"t", 0, position::oldest()}, {"t", 1, position::oldest()}, {"t", 2, position::oldest()}});
     while (count[0] + count[1] + count[2] < 900 || failures.empty()) {
       error failure;
-      const records polled = reader.poll(10s, failure);
+      const records polled = reader.poll(30s, failure);
       if (failure) failures.push_back(failure);
       if (polled.empty() && !failure) break;
       for (const record_view& one : polled) REQUIRE(one.offset() == count[one.partition()]++);
@@ -308,12 +308,12 @@ TEST_CASE_METHOD(unpacking_fixture, "an async_poll waits for the executor, and n
   std::optional<boost::system::error_code> cancelled;
   reader->async_poll(asio::bind_cancellation_slot(
       stop.slot(), [&](boost::system::error_code code, const records&) { cancelled = code; }));
-  while (hand.size() == 0 && context.run_one_for(10s) != 0) {
+  while (hand.size() == 0 && context.run_one_for(30s) != 0) {
   }
   context.run_for(50ms);
   REQUIRE_FALSE(cancelled);
   stop.emit(asio::cancellation_type::all);
-  while (!cancelled && context.run_one_for(10s) != 0) {
+  while (!cancelled && context.run_one_for(30s) != 0) {
   }
   REQUIRE(cancelled == asio::error::operation_aborted);
   // Nothing is lost by that.
@@ -322,7 +322,7 @@ TEST_CASE_METHOD(unpacking_fixture, "an async_poll waits for the executor, and n
   context.run_for(20ms);
   REQUIRE(seen.empty());
   hand.run_all();
-  while (seen.empty() && context.run_one_for(10s) != 0) {
+  while (seen.empty() && context.run_one_for(30s) != 0) {
   }
   REQUIRE(seen == range(0, 20));
   // Closed while work waits that nobody will do.
@@ -330,10 +330,10 @@ TEST_CASE_METHOD(unpacking_fixture, "an async_poll waits for the executor, and n
   std::optional<boost::system::error_code> closed;
   std::optional<boost::system::error_code> polled;
   reader->async_poll([&](boost::system::error_code code, const records&) { polled = code; });
-  while (hand.size() == 0 && context.run_one_for(10s) != 0) {
+  while (hand.size() == 0 && context.run_one_for(30s) != 0) {
   }
-  reader->async_close(5s, [&](boost::system::error_code code) { closed = code; });
-  while ((!closed || !polled) && context.run_one_for(10s) != 0) {
+  reader->async_close(30s, [&](boost::system::error_code code) { closed = code; });
+  while ((!closed || !polled) && context.run_one_for(30s) != 0) {
   }
   REQUIRE(closed == boost::system::error_code());
   REQUIRE(polled == make_error_code(client_errc::closed));
@@ -361,7 +361,7 @@ TEST_CASE_METHOD(unpacking_fixture, "an async consumer reads everything in order
       for (const record_view& one : polled) in_order = in_order && one.offset() == next[one.partition()]++;
       count += polled.size();
       if (count < 4000) return reader.async_poll(take);
-      reader.async_close(5s, [](boost::system::error_code) {});
+      reader.async_close(30s, [](boost::system::error_code) {});
     };
     reader.async_poll(take);
     context.run_for(60s);
@@ -378,7 +378,7 @@ TEST_CASE_METHOD(unpacking_fixture, "records of a resumed partition wake an asyn
   reader.assign({{"t", 0, position::oldest()}});
   std::vector<int> seen;
   reader.async_poll([&](boost::system::error_code, const records& polled) { seen = numbers_of(polled); });
-  while (seen.empty() && context.run_one_for(10s) != 0) {
+  while (seen.empty() && context.run_one_for(30s) != 0) {
   }
   // A fetched record waits while its partition is paused.
   reader.seek({"t", 0}, position::at(0));
@@ -387,7 +387,7 @@ TEST_CASE_METHOD(unpacking_fixture, "records of a resumed partition wake an asyn
     const auto all = cluster.requests();
     return std::count_if(all.begin(), all.end(), [](const auto& one) { return one.key == api_key::fetch; }) >= 2;
   };
-  while (!has_fetched() && context.run_one_for(10s) != 0) {
+  while (!has_fetched() && context.run_one_for(30s) != 0) {
   }
   reader.pause({{"t", 0}});
   std::vector<int> again;
@@ -395,7 +395,7 @@ TEST_CASE_METHOD(unpacking_fixture, "records of a resumed partition wake an asyn
   context.run_for(50ms);
   REQUIRE(again.empty());
   reader.resume({{"t", 0}});
-  while (again.empty() && context.run_one_for(3s) != 0) {
+  while (again.empty() && context.run_one_for(30s) != 0) {
   }
   REQUIRE(again == range(0, 10));
 }

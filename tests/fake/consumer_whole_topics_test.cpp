@@ -33,7 +33,7 @@ struct whole_topics_fixture {
   }
   static found read(consumer& from, std::size_t count) {
     found out;
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (out.size() < count && std::chrono::steady_clock::now() < end) {
       for (const record_view& record : from.poll(20ms)) out.insert(record.value().str());
     }
@@ -41,7 +41,7 @@ struct whole_topics_fixture {
   }
   /// Polls until the positions of this many partitions are known.
   static void wait_for_positions(consumer& polled, std::size_t partitions) {
-    const auto end = std::chrono::steady_clock::now() + 20s;
+    const auto end = std::chrono::steady_clock::now() + 30s;
     while (polled.metrics().positions.size() < partitions && std::chrono::steady_clock::now() < end) {
       REQUIRE(polled.poll(10ms).empty());
     }
@@ -157,7 +157,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "poll throws if the consumer has no permi
   consumer reader(settings());
   reader.assign_topics({"orders"}, position::oldest());
   error heard;
-  const auto end = std::chrono::steady_clock::now() + 20s;
+  const auto end = std::chrono::steady_clock::now() + 30s;
   while (!heard && std::chrono::steady_clock::now() < end) heard = refusal_of([&] { (void)reader.poll(20ms); });
   REQUIRE(heard == broker_errc::topic_authorization_failed);
 }
@@ -166,7 +166,7 @@ TEST_CASE_METHOD(whole_topics_fixture, "a consumer lists the partitions of a top
   consumer reader(settings());
   REQUIRE(reader.partitions_of("orders") == std::vector<topic_partition>{{"orders", 0}, {"orders", 1}});
   try {
-    (void)reader.partitions_of("unknown", 5s);
+    (void)reader.partitions_of("unknown", 30s);
     FAIL("an unknown topic has partitions");
   } catch (const error& refused) {
     REQUIRE(refused == broker_errc::unknown_topic_or_partition);
@@ -176,11 +176,11 @@ TEST_CASE_METHOD(whole_topics_fixture, "a consumer lists the partitions of a top
   boost::asio::io_context context;
   async::consumer other(context.get_executor(), settings());
   std::vector<topic_partition> reported;
-  other.async_partitions_of("orders", 20s, nullptr, [&](boost::system::error_code failure, auto partitions) {
+  other.async_partitions_of("orders", 30s, nullptr, [&](boost::system::error_code failure, auto partitions) {
     REQUIRE_FALSE(failure);
     reported = std::move(partitions);
   });
-  while (reported.empty() && context.run_one_for(20s) != 0) {
+  while (reported.empty() && context.run_one_for(30s) != 0) {
   }
   REQUIRE(reported.size() == 2);
 }

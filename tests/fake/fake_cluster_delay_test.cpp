@@ -50,7 +50,7 @@ TEST_CASE("with a delay, requests in flight overlap and keep their order") {
   fake_cluster cluster({.delay = round_trip});
   const uuid topic = cluster.create_topic("t");
   wire_connection client(cluster.port(1));
-  constexpr int count = 1000;
+  constexpr int count = 3000;  // one after the other, they would take a minute in each direction
   const auto before = steady_clock::now();
   for (int number = 0; number < count; ++number) client.send(producing(topic, std::to_string(number)));
   for (int number = 0; number < count; ++number) {
@@ -67,7 +67,7 @@ TEST_CASE("with a delay, a waiting fetch holds up the next request, and gets a n
   wire_connection client(cluster.port(1));
   client.send(fetching(topic, 0, 60s));
   client.send(producing(topic, "second"));
-  REQUIRE(fetch_arrived.wait_for(20s) == std::future_status::ready);
+  REQUIRE(fetch_arrived.wait_for(30s) == std::future_status::ready);
   (void)wire_connection(cluster.port(1)).ask(protocol::metadata_request{});
   CHECK(cluster.end_offset("t", 0) == 0);
 
@@ -83,7 +83,7 @@ TEST_CASE("with a delay, a request that is in flight when its client disconnects
   const uuid topic = cluster.create_topic("t");
   auto arrived = arrival_of(cluster, api_key::produce);
   wire_connection(cluster.port(1)).send(producing(topic, "last words"));
-  REQUIRE(arrived.wait_for(20s) == std::future_status::ready);
+  REQUIRE(arrived.wait_for(30s) == std::future_status::ready);
   CHECK(cluster.end_offset("t", 0) == 1);
 }
 
@@ -92,7 +92,7 @@ TEST_CASE("with a delay, a stopped node's responses in flight arrive before the 
   auto arrived = arrival_of(cluster, api_key::metadata);
   wire_connection client(cluster.port(1));
   client.send(protocol::metadata_request{});
-  REQUIRE(arrived.wait_for(20s) == std::future_status::ready);
+  REQUIRE(arrived.wait_for(30s) == std::future_status::ready);
   const auto stopping = steady_clock::now();
   cluster.stop_node(1);
   CHECK(client.take<protocol::metadata_response>().brokers.size() == 1);

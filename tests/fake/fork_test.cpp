@@ -103,7 +103,7 @@ TEST_CASE("a child destroys an asynchronous producer after notify_fork, and the 
     sender->async_send({.topic = "t", .value = "x"}, [&](boost::system::error_code failure, const delivery& sent) {
       offset = failure ? -1 : sent.offset;
     });
-    while (!offset && context->run_one_for(20s) != 0) {
+    while (!offset && context->run_one_for(30s) != 0) {
     }
     return offset;
   };

@@ -32,6 +32,7 @@ struct group_cluster {
   [[nodiscard]] consumer_config settings(group_protocol by) const {
     consumer_config out;
     out.bootstrap_servers = cluster.bootstrap_servers();
+    out.connection.request_timeout = std::chrono::minutes(1);  // longer than a test waits
     out.group_id = std::string("g");
     out.offset_reset = offset_reset::earliest;
     out.group_protocol = by;
@@ -60,8 +61,7 @@ struct group_cluster {
   [[nodiscard]] std::int64_t stored(std::int32_t partition = 0) const {
     return cluster.committed_offset("g", "t", partition).value_or(-1);
   }
-  static bool until(const std::function<bool()>& done,
-                    std::chrono::milliseconds patience = std::chrono::milliseconds(20'000)) {
+  static bool until(const std::function<bool()>& done, std::chrono::milliseconds patience = std::chrono::seconds(30)) {
     const auto end = std::chrono::steady_clock::now() + patience;
     while (!done() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
     return done();

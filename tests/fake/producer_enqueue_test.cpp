@@ -66,7 +66,7 @@ TEST_CASE("a record that cannot be sent fails through its callback, on the IO th
   sender.enqueue({.topic = "t", .value = large}, report_to(0));
   sender.enqueue({.topic = "", .value = "v"}, report_to(1));
   sender.enqueue({.topic = "missing", .value = "v"}, report_to(2));
-  REQUIRE_FALSE(sender.close(10s));
+  REQUIRE_FALSE(sender.close(30s));
   REQUIRE(elsewhere == 3);
   REQUIRE(failures[0] == client_errc::record_too_large);
   REQUIRE(failures[1] == client_errc::invalid_argument);
@@ -77,7 +77,8 @@ TEST_CASE("a callback may enqueue again, even after a record timed out while wai
   fake_cluster cluster({.auto_create_topics = false});
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 100ms});
-  sender.send({.topic = "t", .value = "first"});  // the topic is known from here on
+  // Connecting may take longer than max_block.
+  while (!sender.try_send({.topic = "t", .value = "first"})) std::this_thread::yield();
   std::promise<error> last;
   bool is_inside = false;
   bool was_inside = false;
@@ -100,8 +101,8 @@ TEST_CASE("without a callback, the next flush reports that an enqueued record fa
   fake_cluster cluster({.auto_create_topics = false});
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 100ms});
   sender.enqueue({.topic = "missing", .value = "v"}, nullptr);
-  REQUIRE(sender.flush(10s) == client_errc::timed_out);
-  REQUIRE_FALSE(sender.flush(10s));
+  REQUIRE(sender.flush(30s) == client_errc::timed_out);
+  REQUIRE_FALSE(sender.flush(30s));
 }
 
 TEST_CASE("a transaction contains the records enqueued during it, and the next transaction contains none of them") {
@@ -162,9 +163,9 @@ TEST_CASE("on_delivery is called for records that were enqueued without a callba
   config.on_delivery = [&](const delivery_batch& batch) { delivered += batch.count(); };
   producer sender(config);
   for (int count = 0; count != 3; ++count) sender.enqueue({.topic = "t", .value = "v"});
-  REQUIRE_FALSE(sender.flush(10s));
+  REQUIRE_FALSE(sender.flush(30s));
   sender.enqueue({.topic = "t", .value = "v"}, detached);
-  REQUIRE_FALSE(sender.flush(10s));
+  REQUIRE_FALSE(sender.flush(30s));
   REQUIRE(delivered == 4);
 }
 
@@ -175,7 +176,7 @@ TEST_CASE("a record that waits for its topic keeps the time at which it was enqu
   sender.enqueue({.topic = "new", .value = "v", .partition = 0}, nullptr);
   const auto now =
       std::chrono::duration_cast<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch());
-  REQUIRE_FALSE(sender.flush(10s));
+  REQUIRE_FALSE(sender.flush(30s));
   REQUIRE(cluster.records("new", 0).at(0).timestamp <= now.count());
 }
 
@@ -204,11 +205,11 @@ TEST_CASE("close sends what was enqueued, and later records fail") {
   fake_cluster cluster;
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
   sender.enqueue({.topic = "new", .value = "v", .partition = 0}, [](const delivery_result&) {});
-  REQUIRE_FALSE(sender.close(10s));
+  REQUIRE_FALSE(sender.close(30s));
   REQUIRE(cluster.records("new", 0).size() == 1);
   error late;
   sender.enqueue({.topic = "new", .value = "v"}, [&](const delivery_result& result) { late = result.error(); });
-  REQUIRE_FALSE(sender.close(10s));
+  REQUIRE_FALSE(sender.close(30s));
   REQUIRE(late == client_errc::closed);
 }
 
@@ -225,7 +226,7 @@ TEST_CASE("a record that cannot be sent is also reported by the non-throwing ove
   REQUIRE_FALSE(failure);
   REQUIRE_FALSE(sender.try_send({.topic = "", .value = "v"}, {}, failure));
   REQUIRE(failure == client_errc::invalid_argument);
-  REQUIRE_FALSE(sender.flush(10s));
+  REQUIRE_FALSE(sender.flush(30s));
   REQUIRE(cluster.records("t", 0).size() == 2);
 }
 

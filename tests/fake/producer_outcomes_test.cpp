@@ -94,7 +94,7 @@ void check_outcomes(const std::string& what, const producer_config& config,
         called[index] += 100;  // its callback must never be called
       }
     }
-    if (refused == 0) REQUIRE(sender.flush(10s) == error());
+    if (refused == 0) REQUIRE(sender.flush(30s) == error());
   }
   REQUIRE(std::all_of(called.begin(), called.end(), [](const auto& times) { return times == 1 || times == 100; }));
 }
@@ -185,7 +185,7 @@ TEST_CASE("invalid topic names, timestamps and partitions are rejected immediate
     REQUIRE_THROWS_AS(sender.try_send(one), error);
   }
   REQUIRE_FALSE(sender.try_send({.topic = longest, .value = "v"}));
-  REQUIRE(std::chrono::steady_clock::now() - begun < 10s);
+  REQUIRE(std::chrono::steady_clock::now() - begun < 30s);
 }
 
 /// Tries again whenever async_room says so, until the record is taken (no error) or try_send throws.

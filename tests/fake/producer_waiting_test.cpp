@@ -264,7 +264,7 @@ TEST_CASE("cancelling a flush does not affect a transaction call") {
   asio::cancellation_signal signal;
   sender.async_flush(asio::bind_cancellation_slot(signal.slot(), [](error_code) {}));
   signal.emit(asio::cancellation_type::terminal);
-  while (!initialized && context.run_one_for(20s) > 0) {
+  while (!initialized && context.run_one_for(30s) > 0) {
   }
   REQUIRE(initialized == error_code());
 }
@@ -307,7 +307,7 @@ TEST_CASE("a commit includes all records of a blocked send, with or without on_s
 TEST_CASE("a flush waits for a thread that is blocked in send, and purge and abort release that thread") {
   const bool aborts = GENERATE(false, true);
   fake_cluster cluster({.auto_create_topics = false});
-  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 20s, .transactional_id = "id"});
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 1min, .transactional_id = "id"});
   sender.init_transactions();
   sender.begin();
   std::future<error> sent = block_sender(cluster, sender);
@@ -345,14 +345,14 @@ TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits
 TEST_CASE("enqueued records that wait for buffer space fail after max_block even if the producer is otherwise idle") {
   fake_cluster cluster;
   cluster.create_topic("t");
-  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 65'536, .max_block = 10ms});
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 65'536, .max_block = 3ms});
   const std::string value(40'000, 'x');
   const message record{.topic = "t", .value = value};
   cluster.control(api_key::produce, [](fake_request& request) { return request.swallow(); });
   while (!sender.try_send(record)) std::this_thread::yield();
-  // The client's regular checks, one a second, would take 20 s for all.
-  const auto until = std::chrono::steady_clock::now() + 10s;
-  for (int count = 0; count < 20; ++count) {
+  // The client's regular checks, one a second, would take a minute for all.
+  const auto until = std::chrono::steady_clock::now() + 30s;
+  for (int count = 0; count < 60; ++count) {
     const auto failed = std::make_shared<std::promise<error>>();
     std::future<error> result = failed->get_future();
     sender.enqueue(record, [failed](const delivery_result& outcome) { failed->set_value(outcome.error()); });
@@ -371,7 +371,7 @@ TEST_CASE("an enqueued record fails through its callback when the partitioner th
   for (int round = 0; round < 2; ++round) {  // the topic is unknown, then known
     error why;
     sender.enqueue({.topic = "t"}, [&](const delivery_result& result) { why = result.error(); });
-    REQUIRE_FALSE(sender.flush(20s));
+    REQUIRE_FALSE(sender.flush(30s));
     REQUIRE(why == client_errc::handler_failed);
   }
 }
@@ -389,7 +389,7 @@ TEST_CASE("admin::close waits for running calls, and ends them with closed after
     return failure;
   });
   asked.wait();
-  const error closed = client.close(responds ? 20s : 50ms);
+  const error closed = client.close(responds ? 30s : 50ms);
   const error call = created.get();
   REQUIRE((responds ? !closed : closed == client_errc::timed_out));
   REQUIRE((responds ? !call : call == client_errc::closed));

@@ -120,7 +120,7 @@ TEST_CASE("a member that stopped during a long job acquires no further record") 
   });
   has_stopped.wait();
   jobs.cluster.append("t", 0, {{.value = "urgent"}});
-  const acquired_records found = jobs.member().poll(20s);
+  const acquired_records found = jobs.member().poll(30s);
   may_end.count_down();
   REQUIRE(found.size() == 1);
   REQUIRE((*found.begin()).attempt() == 1);
@@ -151,7 +151,7 @@ TEST_CASE("records that a loop acquired ahead go to another member when a job is
   worker.run([&](const acquired_record& job) {
     if (job.offset() < 20) return;
     share_consumer other = jobs.member();
-    for (const auto end = std::chrono::steady_clock::now() + 20s;
+    for (const auto end = std::chrono::steady_clock::now() + 30s;
          by_other < 79 && std::chrono::steady_clock::now() < end;) {
       const acquired_records found = other.poll(1s);
       found.accept_all();

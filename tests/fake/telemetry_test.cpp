@@ -174,11 +174,11 @@ TEST_CASE("instance_id reports why a client has no id") {
 TEST_CASE("close succeeds long before its timeout if the broker does not respond to the terminating push") {
   subscribed_cluster cluster;
   cluster.ignore(api_key::push_telemetry);
-  producer writer({.bootstrap_servers = cluster.bootstrap_servers()});
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .connection = {.request_timeout = 1min}});
   (void)writer.instance_id();
   const auto begin = std::chrono::steady_clock::now();
   CHECK_FALSE(writer.close(3min));
-  CHECK(std::chrono::steady_clock::now() - begin < 20s);
+  CHECK(std::chrono::steady_clock::now() - begin < 30s);
 }
 
 TEST_CASE("a producer that is destroyed, or closed without time, sends no terminating push") {

@@ -79,7 +79,7 @@ struct processing_fixture {
       }
       return true;
     };
-    const auto give_up = std::chrono::steady_clock::now() + 20s;
+    const auto give_up = std::chrono::steady_clock::now() + 30s;
     while (!at_end() && std::chrono::steady_clock::now() < give_up) {
       for (const record_view& one : reader.poll(20ms)) {
         out[static_cast<std::size_t>(one.partition())].push_back(one.value().str());

@@ -166,7 +166,7 @@ TEST_CASE("members of the mock cluster send heartbeats at the set interval, and 
   rd_kafka_mock_start_request_tracking(in.brokers.get());
   const auto begin = std::chrono::steady_clock::now();
   read_as("second");
-  CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(25));
+  CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(30));  // the default is 45 s
   CHECK(receivers(in, api_key::consumer_group_heartbeat).size() > 4);
 }
 

@@ -131,10 +131,10 @@ class loopback : public net::connection_observer {
     inside_call = outer;
   }
 
-  /// Runs until `done`, which must come within ten seconds.
+  /// Runs until `done`, which must come within 30 seconds.
   template <class Predicate>
   void run_until(Predicate done) {
-    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
+    const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
     while (!done()) {
       io.restart();
       io.run_one_until(end);

@@ -26,7 +26,7 @@ template <class Predicate>
 void run_until(asio::io_context& io, Predicate done) {
   io.restart();
   const auto guard = asio::make_work_guard(io);
-  while (!done()) REQUIRE(io.run_one_for(10s) == 1);
+  while (!done()) REQUIRE(io.run_one_for(30s) == 1);
 }
 
 }  // namespace
