@@ -18,6 +18,8 @@ from token_endpoint import TokenEndpoint
 LOGIN_SECONDS = 10  # how long a login lasts
 # How long a client may take to say what is wrong. One that retries until its timeout takes twice as long.
 FAILURE_SECONDS = 30
+# kafka-cli allows two seconds, and a broker's first TLS handshake on a busy machine can take longer.
+SLOW_CONNECT = ("-X", "socket.connection.setup.timeout.ms=60000", "-X", "socket.connection.setup.timeout.max.ms=60000")
 
 
 def settings_in(path):
@@ -47,10 +49,10 @@ class Security(ClusterTest):
         cls.scratch.mkdir(exist_ok=True)
 
     def run_with(self, file, *arguments, stdin=b""):
-        """Runs kafka-cli with nothing but a file; returns exit code, output and complaints."""
+        """Runs kafka-cli with the connection settings of a file; returns exit code, output and complaints."""
         environment = {name: value for name, value in os.environ.items() if name != "KAFKA_BROKERS"}
-        done = subprocess.run([self.cli, "-F", str(file), *arguments], input=stdin, capture_output=True, timeout=PATIENCE,
-                              env=environment, check=False)
+        done = subprocess.run([self.cli, "-F", str(file), *SLOW_CONNECT, *arguments], input=stdin, capture_output=True,
+                              timeout=PATIENCE, env=environment, check=False)
         return done.returncode, done.stdout, done.stderr
 
     def changed(self, name, **changes):
@@ -122,9 +124,7 @@ class Security(ClusterTest):
     def assert_refused(self, file, pattern):
         """One line says what is wrong and what to do, at once."""
         begun = time.monotonic()
-        code, out, complaints = self.run_with(file, "topics", "list", "-X", "default.api.timeout.ms=60000",
-                                              "-X", "socket.connection.setup.timeout.ms=60000",
-                                              "-X", "socket.connection.setup.timeout.max.ms=60000")
+        code, out, complaints = self.run_with(file, "topics", "list", "-X", "default.api.timeout.ms=60000")
         took = time.monotonic() - begun
         text = complaints.decode()
         self.assertEqual((code, out, text.count("\n")), (1, b"", 1), text)
