@@ -8,7 +8,7 @@ cmake_policy(VERSION 3.25)  # ctest knows nothing of the project's
 function(disturb name program folder version)
   add_test("${name}" "${integration_python}" -B "${integration_tests}/${program}_test.py" "${integration_cli}"
     "${integration_broker}" "${integration_folder}/${folder}" ${version} ${ARGN})
-  set_tests_properties("${name}" PROPERTIES LABELS integration TIMEOUT 600
+  set_tests_properties("${name}" PROPERTIES LABELS integration SKIP_RETURN_CODE 77 TIMEOUT 600
     ENVIRONMENT "KAFKA_CHAOS_PROGRAMS=${integration_chaos_programs}")
 endfunction()
 
