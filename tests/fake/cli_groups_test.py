@@ -153,6 +153,21 @@ class Groups(GroupsTest):
         self.assertIsNone(shown["lag"])
         self.assertEqual(shown["partitions"][2], {"topic": topic, "partition": 2, "committed": None, "end": 2, "lag": None, "unread": 2})
 
+    def test_the_total_of_a_group_that_reads_one_partition_is_its_known_lag(self):
+        topic = self.filled()
+        self.reset("north", "-t", f"{topic}:0", "--to-offset", "4", "--yes")
+        lag = ("groups", "lag", "north")
+        out, notices = self.run_cli(*lag, "-s")
+        self.assertEqual(out, b"north\t6\n")
+        self.assertIn("group north: 10 unread", notices)
+        self.assertEqual(self.rows(*lag, "--by-topic"), [["north", topic, "6"]])
+        for form in ((), ("-s",), ("--by-topic",)):
+            (total,) = self.objects(*lag, *form, "--json", "--time")
+            self.assertEqual((total["lag"], total["unread"]), (6, 10))
+            self.assertGreater(total["lag_seconds"], 0)
+        for condition, count in (("=6", 1), (">15", 1), (">16", 0), ("<6", 0)):
+            self.assertEqual(self.rows(*lag, "-s", "--lag", condition), [["north", "6"]] * count)
+
     def test_lag_shows_a_subscribed_topic_that_no_member_has_found_yet(self):
         topic = self.topic()
         member = self.member(topic, "waiting", "-t", "arrives-later")

@@ -731,6 +731,13 @@ class Terminal(CliTest):
         os.close(leader)
         return process.wait(PATIENCE), shown.decode()
 
+    def test_a_total_lag_has_a_column_for_unread_records(self):
+        name = self.topic(2)
+        for partition in "01":
+            self.run_cli("produce", name, "-p", partition, stdin=b"a\nb\nc\n")
+        self.run_cli("consume", name, "-g", "north", "-p", "0", "-n", "1")
+        self.assertEqual(self.on_terminal("groups", "lag", "north", "-s")[1].split(), ["group", "lag", "unread", "north", "2", "3"])
+
     def test_describe_has_a_header(self):
         name = self.topic()
         code, shown = self.on_terminal("topics", "describe", name)

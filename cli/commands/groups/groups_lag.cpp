@@ -62,23 +62,45 @@ struct partition_lag {
   [[nodiscard]] std::optional<std::int64_t> lag_max() const { return lag() ? lag() : unread; }
 };
 
-/// Not known if either is not, because a part of a sum would look like the whole.
-std::optional<std::int64_t> sum_of(std::optional<std::int64_t> one, std::optional<std::int64_t> other) {
-  if (!one || !other) return std::nullopt;
-  return *one + *other;
-}
-
-struct lag_sum {
-  std::optional<std::int64_t> lag = 0;
-  std::optional<std::int64_t> lag_max = 0;
-  /// The largest of the partitions.
-  std::optional<std::int64_t> seconds = 0;
-
+/// The total of some partitions.
+class lag_sum {
+ public:
   void add(const partition_lag& one) {
-    lag = sum_of(lag, one.lag());
-    lag_max = sum_of(lag_max, one.lag_max());
-    seconds = seconds && one.seconds ? std::max(seconds, one.seconds) : std::nullopt;
+    is_empty_ = false;
+    if (const auto lag = one.lag()) {
+      known_ += *lag;
+      seconds_ = seconds_ && one.seconds ? std::max(seconds_, one.seconds) : std::nullopt;
+    } else if (one.unread) {
+      unread_ += *one.unread;
+    } else {
+      (one.committed && !one.end ? has_failed_ : may_have_unread_) = true;
+    }
   }
+  void add_undescribed_topic() { may_have_unread_ = true; }
+
+  /// The sum of the known lags. Unknown if it would be 0 while records wait, or if a partition that the group reads
+  /// could not be queried.
+  [[nodiscard]] std::optional<std::int64_t> lag() const {
+    if (is_empty_ || has_failed_ || (known_ == 0 && (unread_ > 0 || may_have_unread_))) return std::nullopt;
+    return known_;
+  }
+  [[nodiscard]] std::int64_t unread() const { return unread_; }
+  /// The largest of the partitions in lag().
+  [[nodiscard]] std::optional<std::int64_t> seconds() const { return lag() ? seconds_ : std::nullopt; }
+
+  /// Members may read or skip the unread records, so the filter may hold with or without them.
+  [[nodiscard]] bool passes(const lag_filter& filter) const {
+    if (lag() && filter.passes(lag())) return true;
+    return filter.passes(is_empty_ || has_failed_ || may_have_unread_ ? std::nullopt : std::optional(known_ + unread_));
+  }
+
+ private:
+  std::int64_t known_ = 0;
+  std::int64_t unread_ = 0;
+  std::optional<std::int64_t> seconds_ = 0;
+  bool is_empty_ = true;
+  bool has_failed_ = false;
+  bool may_have_unread_ = false;
 };
 
 struct group_lag {
@@ -92,13 +114,11 @@ struct group_lag {
   /// The sum for the partitions that pass the filter; not known if there are none.
   [[nodiscard]] lag_sum total(const lag_filter& filter) const {
     lag_sum sum;
-    bool has_any = false;
     for (const auto& [where, each] : partitions) {
-      if (!filter.passes(each.lag_max())) continue;
-      sum.add(each);
-      has_any = true;
+      if (filter.passes(each.lag_max())) sum.add(each);
     }
-    return has_any && undescribed.empty() ? sum : lag_sum{std::nullopt, std::nullopt, std::nullopt};
+    if (!undescribed.empty()) sum.add_undescribed_topic();
+    return sum;
   }
 };
 
@@ -270,15 +290,55 @@ void append_lines(std::string& out, const group_lag& group, const groups_lag_opt
   }
 }
 
-/// A line for each topic of the group.
-void append_topics(std::string& out, const group_lag& group, const groups_lag_options& options) {
-  std::map<std::string, lag_sum> topics;
-  for (const auto& [where, each] : group.partitions) topics[where.topic].add(each);
-  for (const std::string& topic : group.undescribed) topics[topic] = {std::nullopt, std::nullopt, std::nullopt};
-  for (const auto& [topic, sum] : topics) {
-    if (!options.filter.passes(sum.lag_max)) continue;
-    append_line(out, options.json,
-                {{"group", group.group}, {"topic", topic}, {"lag", sum.lag}, seconds_cell(sum.seconds, options)});
+struct lag_total {
+  std::string group;
+  /// Empty without --by-topic.
+  std::string topic;
+  lag_sum sum;
+};
+
+std::vector<lag_total> totals_of(const std::vector<group_lag>& groups, const groups_lag_options& options) {
+  std::vector<lag_total> out;
+  for (const group_lag& group : groups) {
+    std::map<std::string, lag_sum> sums;
+    if (options.by_topic) {
+      for (const auto& [where, each] : group.partitions) sums[where.topic].add(each);
+      for (const std::string& topic : group.undescribed) sums[topic].add_undescribed_topic();
+    } else {
+      sums[""] = group.total({});
+    }
+    for (const auto& [topic, sum] : sums) {
+      if (sum.passes(options.filter)) out.push_back({group.group, topic, sum});
+    }
+  }
+  return out;
+}
+
+/// Scripts rely on the number of columns, so for them the unread count is a notice. `noticed` keeps --watch from
+/// repeating it.
+void show_totals(const std::vector<lag_total>& totals, const groups_lag_options& options, output& to,
+                 std::set<std::string>& noticed) {
+  const auto has_unread = [](const lag_total& each) { return each.sum.unread() > 0; };
+  const auto only_if = [](bool is_shown) { return is_shown ? cell::form::both : cell::form::none; };
+  const bool has_column = !options.json && to.is_terminal() && std::ranges::any_of(totals, has_unread);
+  const auto heading = [&](auto... names) {
+    has_column ? append_lag_heading(to.text, options, names..., "unread")
+               : append_lag_heading(to.text, options, names...);
+  };
+  if (!options.json) options.by_topic ? heading("group", "topic", "lag") : heading("group", "lag");
+  for (const lag_total& each : totals) {
+    append_line(to.text, options.json,
+                {{"group", each.group},
+                 {"topic", each.topic, only_if(options.by_topic)},
+                 {"lag", each.sum.lag()},
+                 {"unread", each.sum.unread(), only_if(options.json ? has_unread(each) : has_column)},
+                 seconds_cell(each.sum.seconds(), options)});
+    to.step();
+    if (options.json || has_column || !has_unread(each)) continue;
+    const std::string name = "group " + each.group + (options.by_topic ? ", topic " + each.topic : "");
+    if (noticed.insert(name).second)
+      notice(name + ": " + std::to_string(each.sum.unread()) +
+             " unread in partitions without a valid committed offset");
   }
 }
 
@@ -286,8 +346,8 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
   out += '{';
   append_json_text(out, "group", group.group);
   const lag_sum total = group.total(options.filter);
-  append_json_number(out, "lag", total.lag);
-  if (options.with_time) append_json_number(out, "lag_seconds", total.seconds);
+  append_json_number(out, "lag", total.lag());
+  if (options.with_time) append_json_number(out, "lag_seconds", total.seconds());
   append_json_name(out, "partitions");
   out += '[';
   bool first = true;
@@ -309,10 +369,13 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
     }
     out += '}';
   }
-  out += "]}\n";
+  out += ']';
+  if (total.unread() > 0) append_json_number(out, "unread", total.unread());
+  out += "}\n";
 }
 
-void show_lag_once(admin_session& admin, const groups_lag_options& options, context& work, failures& wrong) {
+void show_lag_once(admin_session& admin, const groups_lag_options& options, context& work, failures& wrong,
+                   std::set<std::string>& noticed) {
   const std::vector<std::string> names = names_or_all(admin, options.groups, wrong);
   const std::vector<group_description> described = admin->describe_groups(names);
   std::vector<group_lag> groups = gather(admin, described, wrong);
@@ -320,22 +383,15 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   add_unread_partitions(admin, groups, wrong);
   look_up_ends(admin, groups, wrong);
   if (options.with_time) look_up_times(options.cluster, groups, work.interrupted, wrong);
+  if (options.by_topic || options.totals_only)
+    return show_totals(totals_of(groups, options), options, work.out, noticed);
   std::string& out = work.out.text;
-  if (!options.json && options.by_topic) append_lag_heading(out, options, "group", "topic", "lag");
-  if (!options.json && options.totals_only) append_lag_heading(out, options, "group", "lag");
-  if (!options.json && !options.by_topic && !options.totals_only) {
+  if (!options.json) {
     append_lag_heading(out, options, "group", "topic", "partition", "committed", "end", "lag", "member_id", "host",
                        "client_id");
   }
   for (const group_lag& each : groups) {
-    if (options.by_topic) {
-      append_topics(out, each, options);
-    } else if (options.totals_only) {
-      const lag_sum total = each.total({});
-      if (options.filter.passes(total.lag_max))
-        append_line(out, options.json,
-                    {{"group", each.group}, {"lag", total.lag}, seconds_cell(total.seconds, options)});
-    } else if (options.json) {
+    if (options.json) {
       append_json_object(out, each, options);
     } else {
       append_lines(out, each, options);
@@ -347,8 +403,9 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
 void show_lag(const groups_lag_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   failures wrong;
+  std::set<std::string> noticed;
   watch(options.watch, work.out, work.interrupted, [&] {
-    show_lag_once(admin, options, work, wrong);
+    show_lag_once(admin, options, work, wrong, noticed);
     return true;
   });
   wrong.end(work.out);
@@ -371,8 +428,11 @@ void declare_groups_lag(command_set& program) {
       "(null in JSON).\n"
       "The lag of a non-empty partition is unknown if its committed offset is missing or greater than the end "
       "offset. In that case, --lag treats all records in the partition as lag, and the JSON field \"unread\" "
-      "holds their number. A total is unknown if the lag of any partition is unknown or a topic cannot be "
-      "described.\n"
+      "holds their number.\n"
+      "A total is the sum of the known lags. Unread records are counted beside it: in a column on a terminal, in the "
+      "JSON field \"unread\", and otherwise in a notice. --lag shows a total that meets the condition with or without "
+      "them. A total is unknown if it would be 0 while there are unread records, or if a partition with a committed "
+      "offset cannot be queried.\n"
       "For a share group, the offset is that of the oldest unfinished record, the lag is the number of "
       "unfinished records, and only one member is shown per partition. For a streams group, no members are "
       "shown.\n"
