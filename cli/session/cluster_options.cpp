@@ -45,8 +45,18 @@ log_handler handler_of(std::string_view wanted) {
   return [](log_level, std::string_view) {};  // commands report outages themselves
 }
 
+/// The caller holds the lock of the texts.
+void warn_once(const cluster_options& options, const std::string& text) {
+  if (options.texts->warnings.insert(text).second) notice("kafka-cli: warning: " + text);
+}
+
 template <class Config>
 void override_with(const cluster_options& options, Config& config) {
+  // A command makes several configurations from the same properties.
+  config.log = [&options](log_level, std::string_view line) {
+    const std::lock_guard lock(options.texts->mutex);
+    warn_once(options, "-X: " + std::string(line));
+  };
   for (const std::string& each : options.properties) {
     const auto [key, value] = split_property(each);
     if (!has_property(config, key)) continue;
@@ -74,19 +84,14 @@ void apply_routes(const cluster_options& options, connection_config& config) {
     config.address_map += (config.address_map.empty() ? "" : ",") + each;
 }
 
-/// The caller holds the lock of the texts.
-void warn_once(const cluster_options& options, const std::string& text) {
-  if (options.texts->warnings.insert(text).second) notice("kafka-cli: warning: " + text);
-}
-
 template <class Config>
 Config make(const cluster_options& options, Config config) {
   limit_waits(options, config.connection);
   if (const std::string file = properties_file_of(options); !file.empty()) {
     const std::lock_guard lock(options.texts->mutex);
     std::vector<std::string> skipped;
-    const load_options from{
-        .texts = &options.texts->by_path, .winning = overriding_properties(options), .skipped = &skipped};
+    load_options from{.texts = &options.texts->by_path, .winning = overriding_properties(options), .skipped = &skipped};
+    if (!options.brokers.empty()) from.winning.push_back({"bootstrap.servers", options.brokers});
     if (const error failure = load_properties(file, config, from)) throw usage_error(failure.cause());
     std::string lines;
     for (const std::string& each : skipped) {

@@ -183,10 +183,63 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
   auto config = logging<consumer_config>();
   CHECK(load("SPRING_KAFKA_BOOTSTRAP_SERVERS" + unset + login_after("spring.kafka.properties."), config) ==
         client_errc::invalid_config);
-  CHECK_THAT(load(quarkus + "mp.messaging.incoming.b.bootstrap.servers=b:1\n" + login_after("mp.messaging.incoming.c."),
-                  config)
-                 .message(),
-             Contains("belongs to a different channel"));
+}
+
+TEST_CASE_METHOD(old_file,
+                 "a file with servers in one channel and a login in another loads with TLS and without the login") {
+  const std::string text = "mp.messaging.incoming.b.bootstrap.servers=b:1\n" + login_after("mp.messaging.incoming.c.");
+  const auto config = loaded<consumer_config>(GENERATE("", "kafka.bootstrap.servers=a:1\n") + text);
+  CHECK(config.bootstrap_servers == "b:1");
+  CHECK(config.connection.security.protocol == security_protocol::ssl);
+  CHECK(config.connection.security.password.empty());
+  REQUIRE(warnings.size() == 1);
+  CHECK_THAT(warnings[0], Contains("c.sasl.password: belongs to a different channel"));
+}
+
+TEST_CASE_METHOD(old_file, "the login of a channel applies if another channel only repeats the shared servers") {
+  const auto config = loaded<consumer_config>(
+      "kafka.bootstrap.servers=a:1\nmp.messaging.incoming.b.bootstrap.servers=${kafka.bootstrap.servers}\n" +
+      login_after("mp.messaging.incoming.c."));
+  CHECK(config.connection.security.username == "a");
+  CHECK(warnings.empty());
+}
+
+TEST_CASE_METHOD(old_file,
+                 "channels with different logins or servers yield to the shared connection unless that is plaintext") {
+  const std::string text =
+      std::string(
+          "kafka.bootstrap.servers=a:1\nmp.messaging.incoming.b.bootstrap.servers=b:1\n"
+          "mp.messaging.incoming.b.security.protocol=SASL_SSL\nmp.messaging.incoming.b.sasl.username=b\n") +
+      GENERATE("mp.messaging.incoming.c.sasl.username=c\n", "mp.messaging.incoming.c.bootstrap.servers=c:1\n");
+  auto config = logging<consumer_config>();
+  CHECK_THAT(load(text, config).message(), Contains("plaintext"));
+  config = loaded<consumer_config>(text + login_after("kafka."));
+  CHECK(config.bootstrap_servers == "a:1");
+  CHECK(config.connection.security.username == "a");
+  CHECK(warnings.size() == 1);
+}
+
+TEST_CASE_METHOD(old_file, "the switch for pushing metrics accepts the words of librdkafka") {
+  for (const std::string word : {"1", "t", "0", "F"})
+    CHECK(loaded<admin_config>("enable.metrics.push=" + word).connection.push_metrics == (word == "1" || word == "t"));
+  CHECK(warnings.empty());
+}
+
+TEST_CASE_METHOD(old_file, "an invalid value of a property that had no effect in a release causes only a warning") {
+  const std::string key =
+      GENERATE("enable.metrics.push", "client.dns.lookup", "broker.address.family", "share.acquire.mode");
+  const std::string value = GENERATE("other", "${env:KAFKA_NO_SUCH_VARIABLE}");
+  const std::string prefix = GENERATE("", "kafka.", "spring.kafka.properties.", "mp.messaging.incoming.a.");
+  auto config = loaded<consumer_config>(prefix + key + "=" + value);
+  CHECK_FALSE(set_property(config, key, value));
+  REQUIRE(warnings.size() == 2);
+  for (const std::string& each : warnings) CHECK_THAT(each, Contains(key));
+}
+
+TEST_CASE_METHOD(old_file, "a value with a hundred placeholders is expanded") {
+  std::string text = "app.part=x\nspring.kafka.client-id=";
+  for (int count = 0; count < 100; ++count) text += "${app.part}";
+  CHECK(loaded<admin_config>(text).client_id == std::string(100, 'x'));
 }
 
 TEST_CASE_METHOD(old_file,

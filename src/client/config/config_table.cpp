@@ -54,6 +54,7 @@ constexpr std::array<config_word, 2> lookup_words{
 
 // Words of other clients, and numbers to which they give another meaning.
 constexpr std::array<config_word, 2> lookup_words_of_java{{{"default", 0}, {"", 0}}};
+constexpr std::array<config_word, 4> truth_of_librdkafka{{{"1", 1}, {"t", 1}, {"0", 0}, {"f", 0}}};
 constexpr std::array<config_word, 5> reset_words_of_librdkafka{
     {{"smallest", static_cast<int>(consumer_config::reset::earliest)},
      {"beginning", static_cast<int>(consumer_config::reset::earliest)},
@@ -203,10 +204,16 @@ constexpr std::array connection_rows{
                    "Sends brokers the cluster id and node id that the client expects. A different broker that reuses "
                    "an address then rejects the connection (KIP-1242).",
                    0, 0, truth},
-    connection_row{"enable.metrics.push", "push_metrics", &connection_config::push_metrics,
+    connection_row{"enable.metrics.push",
+                   "push_metrics",
+                   &connection_config::push_metrics,
                    "Pushes the client metrics that the cluster subscribes to, over a separate connection (KIP-714). "
                    "Has no effect unless the brokers have a client telemetry plugin.",
-                   0, 0, truth},
+                   0,
+                   0,
+                   truth,
+                   {},
+                   truth_of_librdkafka},
 };
 
 using producer_row = config_row<producer_config>;

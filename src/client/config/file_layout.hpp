@@ -46,6 +46,13 @@ struct file_content {
                                 const std::vector<property>& winning, const std::set<std::size_t>& skipped,
                                 file_content& content);
 
+/// Whether an invalid value only causes a warning. That must hold for every property that a release accepted without
+/// effect, unless it concerns security.
+[[nodiscard]] constexpr bool tolerates_any_value(std::string_view key) noexcept {
+  return key == "broker.address.family" || key == "client.dns.lookup" || key == "enable.metrics.push" ||
+         key == "share.acquire.mode";
+}
+
 /// Whether the text has names whose values are indented below them, or the mark at the beginning of YAML. Flat YAML
 /// reads as properties.
 [[nodiscard]] bool looks_like_yaml(std::string_view text) noexcept;

@@ -18,14 +18,6 @@ std::string row_key_of(const std::string& name) {
   return alias ? std::string(alias->key) : name;
 }
 
-bool concerns_security(std::string_view name) {
-  constexpr std::array<std::string_view, 10> beginnings{
-      "ssl", "tls", "sasl", "security", "https", "jaas", "enablessl", "enablesasl", "oauthbearer", "configproviders"};
-  const std::string letters = letters_of(name);
-  return std::any_of(beginnings.begin(), beginnings.end(),
-                     [&](std::string_view each) { return letters.starts_with(each); });
-}
-
 /// The keys that a name may stand for: its own, or else the nearest one and those that follow a mistyped prefix.
 std::vector<std::string> keys_meant_by(std::string_view name) {
   if (const std::string known = known_name(name); !known.empty()) return {row_key_of(known)};
@@ -70,8 +62,7 @@ bool layout_sorter::has_login_for_servers(int rank) const {
 }
 
 void layout_sorter::take(property one, int rank) {
-  // Ignored by every client before version 0.3.0, whatever their values were.
-  if (one.key == "share.acquire.mode" || one.key == "broker.address.family") optional_.insert(one.line);
+  if (tolerates_any_value(one.key)) optional_.insert(one.line);
   if (!skipped_.contains(one.line)) taken_.push_back({std::move(one), rank});
 }
 
@@ -89,6 +80,20 @@ void layout_sorter::refuse_name(const property& one, std::string_view shown, std
 
 void layout_sorter::refuse(const property& one, std::string cause) {
   if (!skipped_.contains(one.line)) mistakes_.push_back({one.line, std::move(cause)});
+}
+
+void layout_sorter::skip(const property& one, std::string cause) {
+  optional_.insert(one.line);
+  servers_ranks_.erase(one.line);
+  refuse(one, std::move(cause));
+}
+
+std::string layout_sorter::value_of(std::string_view key) const {
+  const ranked* best = nullptr;
+  for (const ranked& each : taken_) {
+    if (row_key_of(each.what.key) == key && (!best || each.rank >= best->rank)) best = &each;
+  }
+  return best ? best->what.value : std::string();
 }
 
 bool layout_sorter::has(std::string_view key) const {
@@ -126,6 +131,18 @@ bool take_off(std::string_view& text, std::string_view beginning) noexcept {
   if (!text.starts_with(beginning)) return false;
   text.remove_prefix(beginning.size());
   return true;
+}
+
+bool concerns_security(std::string_view name) {
+  constexpr std::array<std::string_view, 10> beginnings{
+      "ssl", "tls", "sasl", "security", "https", "jaas", "enablessl", "enablesasl", "oauthbearer", "configproviders"};
+  const std::string letters = letters_of(name);
+  return std::any_of(beginnings.begin(), beginnings.end(),
+                     [&](std::string_view each) { return letters.starts_with(each); });
+}
+
+bool is_of_connection(const std::string& key) {
+  return row_key_of(key) == servers_key || concerns_security(key);
 }
 
 bool is_of_login(const property& one) {

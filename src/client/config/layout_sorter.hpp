@@ -36,9 +36,13 @@ class layout_sorter {
   /// A name that nobody knows. `shown` is the name in the error; `searched`, its part that may be misspelled.
   void refuse_name(const property& one, std::string_view shown, std::string_view searched);
   void refuse(const property& one, std::string cause);
+  /// Like refuse(), but the file still loads, with a warning.
+  void skip(const property& one, std::string cause);
 
   /// Whether something for the client sets this key.
   [[nodiscard]] bool has(std::string_view key) const;
+  /// Its value so far, or an empty text.
+  [[nodiscard]] std::string value_of(std::string_view key) const;
   [[nodiscard]] file_content finish();
 
  private:
@@ -65,6 +69,11 @@ class layout_sorter {
 
 /// Removes `beginning` from the front of `text`; false if it is not there.
 [[nodiscard]] bool take_off(std::string_view& text, std::string_view beginning) noexcept;
+
+/// Whether the name, in any spelling, is that of a setting of TLS or SASL.
+[[nodiscard]] bool concerns_security(std::string_view name);
+/// Whether the key is such a name, or selects the servers.
+[[nodiscard]] bool is_of_connection(const std::string& key);
 
 /// Whether the property has credentials, or makes the client use them.
 [[nodiscard]] bool is_of_login(const property& one);

@@ -9,7 +9,8 @@ namespace kafka::client {
 namespace {
 
 /// A value that needs more replacements has a circle, or references that multiply.
-constexpr int replacements_max = 64;
+constexpr int replacements_max = 1024;
+constexpr int reference_depth_max = 64;
 
 /// Where `one` stands in `text` outside of inner references; npos: nowhere.
 std::size_t find_outside(std::string_view text, char one) noexcept {
@@ -33,31 +34,31 @@ std::string variable_of(const std::string& name) {
   return std::getenv(upper.c_str()) ? upper : std::string();
 }
 
-std::string replace_all_in(std::string_view value, const application_values& properties, int& left);
+std::string replace_all_in(std::string_view value, const application_values& properties, int depth, int& left);
 
 /// What stands for `${inside}`.
-std::string replacement_of(std::string_view inside, const application_values& properties, int& left) {
+std::string replacement_of(std::string_view inside, const application_values& properties, int depth, int& left) {
   const std::size_t colon = std::min(find_outside(inside, ':'), inside.size());
   const std::string name(inside.substr(0, colon));
   const bool has_default = colon < inside.size();
   if (has_default && (name == "env" || name == "file" || name == "directory")) return "${" + std::string(inside) + "}";
   if (const std::string variable = variable_of(name); !variable.empty()) return "${env:" + variable + "}";
-  if (left > 0) {
+  if (left > 0 && depth < reference_depth_max) {
     --left;
     if (const auto found = properties.find(name); found != properties.end())
-      return replace_all_in(found->second, properties, left);
-    if (has_default) return replace_all_in(inside.substr(colon + 1), properties, left);
+      return replace_all_in(found->second, properties, depth + 1, left);
+    if (has_default) return replace_all_in(inside.substr(colon + 1), properties, depth + 1, left);
   }
   return "${env:" + name + "}";
 }
 
-std::string replace_all_in(std::string_view value, const application_values& properties, int& left) {
+std::string replace_all_in(std::string_view value, const application_values& properties, int depth, int& left) {
   std::string out;
   for (std::size_t begin = value.find("${"); begin != value.npos; begin = value.find("${")) {
     const std::size_t length = find_outside(value.substr(begin + 2), '}');
     if (length == value.npos) break;
     out += value.substr(0, begin);
-    out += replacement_of(value.substr(begin + 2, length), properties, left);
+    out += replacement_of(value.substr(begin + 2, length), properties, depth, left);
     value.remove_prefix(begin + 2 + length + 1);
   }
   return out.append(value);
@@ -67,7 +68,7 @@ std::string replace_all_in(std::string_view value, const application_values& pro
 
 std::string replace_placeholders(std::string_view value, const application_values& properties) {
   int left = replacements_max;
-  return replace_all_in(value, properties, left);
+  return replace_all_in(value, properties, 0, left);
 }
 
 }  // namespace kafka::client

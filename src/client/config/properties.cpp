@@ -122,8 +122,6 @@ const security_config& security_of(const Config& config) noexcept {
 /// How settings begin that have no effect beside other mechanisms than GSSAPI.
 constexpr std::string_view kerberos = "sasl.kerberos.";
 constexpr std::string_view transactional_key = "transactional.id";
-/// Earlier releases accepted any value for this property, so an invalid one causes only a warning.
-constexpr std::string_view dns_lookup_key = "client.dns.lookup";
 
 template <class Config>
 error tolerate(const Config& config, const error& failure) {
@@ -173,7 +171,7 @@ error set(Config& config, std::string_view name, std::string_view value) {
 template <class Config>
 error set_directly(Config& config, std::string_view name, std::string_view value) {
   const error failure = set(config, name, value);
-  return name == dns_lookup_key ? tolerate(config, failure) : failure;
+  return client::tolerates_any_value(name) ? tolerate(config, failure) : failure;
 }
 
 bool any_client_has(std::string_view name) {
@@ -281,7 +279,6 @@ class file_settings {
     if (has(config_, each.key)) {
       if (loses(each.key)) return {};
       error failure = take_known(each);
-      if (each.key == dns_lookup_key) return tolerate(config_, failure);
       if (each.key.starts_with(kerberos) && !may_use_kerberos_) return tolerate_kerberos(failure);
       return failure || !logs_in_ ? failure
                                   : client::check_login_setting(config_.connection.security, key_of(each.key));

@@ -165,15 +165,12 @@ class channel_settings {
   }
 
   void give(const std::vector<property>& winning, layout_sorter& sorter) {
-    const auto is_servers = [](const property& each) { return each.key == servers_key; };
-    if (std::none_of(winning.begin(), winning.end(), is_servers)) refuse_logins_for_other_servers(sorter);
+    if (have_different_connections(winning) && sorter.has(servers_key)) skip_connections(sorter);
+    if (!is_decided(servers_key, winning)) skip_logins_for_other_servers(sorter);
     for (auto& [key, channels] : settings_) {
       setting& first = channels.begin()->second;
-      const auto other = std::find_if(channels.begin(), channels.end(),
-                                      [&](const auto& each) { return each.second.what.value != first.what.value; });
-      const bool is_decided =
-          std::any_of(winning.begin(), winning.end(), [&key = key](const property& each) { return each.key == key; });
-      if (other == channels.end() || is_decided) {
+      const auto other = find_different(channels);
+      if (other == channels.end() || is_decided(key, winning)) {
         sorter.take(std::move(first.what), 2 * place_rank);
       } else if (!names_one_client(key)) {
         sorter.refuse(other->second.what, other->second.shown + ": differs from " + first.shown + " on line " +
@@ -190,20 +187,63 @@ class channel_settings {
     std::string shown = {};
   };
 
-  /// The login of one channel must not go to the servers of another.
-  void refuse_logins_for_other_servers(layout_sorter& sorter) const {
-    const auto servers = settings_.find(std::string(servers_key));
-    if (servers == settings_.end()) return;
-    const setting& first = servers->second.begin()->second;
-    for (const auto& [key, channels] : settings_) {
-      const auto has_servers = [&](const auto& each) { return servers->second.contains(each.first); };
-      const setting& login = channels.begin()->second;
-      if (is_of_login(login.what) && std::none_of(channels.begin(), channels.end(), has_servers))
-        return sorter.refuse(first.what, first.shown + ": belongs to a different channel than " + login.shown);
-    }
+  using by_channel = std::map<std::string, setting>;
+
+  static by_channel::const_iterator find_different(const by_channel& channels) {
+    const std::string& first = channels.begin()->second.what.value;
+    return std::ranges::find_if(channels, [&](const auto& each) { return each.second.what.value != first; });
   }
 
-  std::map<std::string, std::map<std::string, setting>> settings_;
+  static bool is_decided(std::string_view key, const std::vector<property>& winning) {
+    return std::ranges::any_of(winning, [key](const property& each) { return each.key == key; });
+  }
+
+  /// Whether the channels differ in TLS or SASL, or in the servers that their login is for.
+  [[nodiscard]] bool have_different_connections(const std::vector<property>& winning) const {
+    const bool has_login =
+        std::ranges::any_of(settings_, [](const auto& each) { return is_of_login(each.second.begin()->second.what); });
+    return std::ranges::any_of(settings_, [&](const auto& each) {
+      return is_of_connection(each.first) && (has_login || concerns_security(each.first)) &&
+             !is_decided(each.first, winning) && find_different(each.second) != each.second.end();
+    });
+  }
+
+  /// Leaves the client with the shared servers and the TLS and SASL settings that were written for them.
+  void skip_connections(layout_sorter& sorter) {
+    for (const auto& [key, channels] : settings_) {
+      if (!is_of_connection(key)) continue;
+      for (const auto& [channel, each] : channels) {
+        sorter.skip(each.what, each.shown + ": the channels connect in different ways, so the shared settings apply");
+        // This rejects the file if the client would use plaintext where the channel does not.
+        sorter.leave({each.shown, each.what.value, each.what.line}, {});
+      }
+    }
+    std::erase_if(settings_, [](const auto& each) { return is_of_connection(each.first); });
+  }
+
+  /// The login of one channel must not go to the servers of another.
+  void skip_logins_for_other_servers(layout_sorter& sorter) {
+    const auto found = settings_.find(std::string(servers_key));
+    if (found == settings_.end() || find_different(found->second) != found->second.end()) return;
+    const by_channel& servers = found->second;
+    const setting& first = servers.begin()->second;
+    if (first.what.value == sorter.value_of(servers_key)) return;
+    const auto is_misdirected = [&](const auto& one) {
+      return is_of_login(one.second.begin()->second.what) && find_different(one.second) == one.second.end() &&
+             std::ranges::none_of(one.second, [&](const auto& each) { return servers.contains(each.first); });
+    };
+    for (const auto& each : settings_) {
+      if (!is_misdirected(each)) continue;
+      const setting& login = each.second.begin()->second;
+      sorter.skip(login.what, login.shown + ": belongs to a different channel than " + first.shown);
+      // TLS stays on without the login, unless a shared setting selects the protocol.
+      if (each.first == "security.protocol" && letters_of(login.what.value) != "saslplaintext")
+        sorter.take({each.first, "SSL"}, -1);
+    }
+    std::erase_if(settings_, is_misdirected);
+  }
+
+  std::map<std::string, by_channel> settings_;
 };
 
 }  // namespace
