@@ -14,6 +14,7 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/record_input.cpp
   commands/record_search.cpp
   commands/record_writer.cpp
+  commands/schemas/original_bytes.cpp
   commands/schemas/part_encoder.cpp
   commands/schemas/record_decoder.cpp
   commands/schemas/record_encoder.cpp

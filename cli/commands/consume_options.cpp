@@ -25,7 +25,10 @@ constexpr const char* consume_examples =
     "  kafka-cli consume orders --from @2026-11-24T08:00Z -n 5 -f '%p %o %k: %s\\n'\n"
     "  kafka-cli consume orders --registry http://localhost:8081  decode Avro, Protobuf and JSON Schema\n"
     "Records are printed in order within each partition. Starting at an offset that is out of range is an "
-    "error, unless you set a reset policy with -X auto.offset.reset.\n";
+    "error, unless you set a reset policy with -X auto.offset.reset.\n"
+    "If the properties have schema.registry.url, records with a schema ID are decoded. In files and pipes, --json and "
+    "--csv then also carry the original bytes, which produce sends unless you edit the data. To get the bytes in other "
+    "formats, use --no-registry.\n";
 
 /// Options whose text is converted after the command line was parsed.
 struct consume_words {

@@ -85,6 +85,11 @@ const message& line_records::take(const json_record& read) {
   record_.headers = headers_;
   record_.timestamp = read.timestamp;
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
+  if (options_.csv) {
+    // A key from -k was not decoded, and the program of --encode-with gets the text.
+    schemas_.describe_cells(read.key ? read.key_schema : std::string_view(),
+                            options_.encoder ? std::string_view() : read.value_schema);
+  }
   return encoded();
 }
 

@@ -10,10 +10,20 @@
 namespace kafka::cli {
 namespace {
 
-/// Without --registry, --raw and %R mean that the output is for a program that expects the record's own bytes.
-record_decoder::parts parts_for_registry(const consume_options& options, const record_format& format) {
-  const bool keeps_bytes = !options.schemas.registry.url && (options.raw || format.has('R'));
-  return {.key = !keeps_bytes && !options.key_decoder, .value = !keeps_bytes && !options.decoder};
+/// Without --registry, the output may be for a program that expects the record's own bytes. With --raw and %R, it is.
+record_decoder::parts parts_for_registry(const consume_options& options, const record_format& format,
+                                         bool is_terminal) {
+  using use = record_decoder::registry_use;
+  const auto use_for = [&](bool has_program, bool is_in_format) {
+    if (has_program) return use::none;
+    if (options.schemas.registry.url) return use::decode;
+    if (options.raw || format.has('R')) return use::none;
+    if (is_terminal) return use::decode;
+    if (options.json || options.csv) return use::decode_with_original;
+    return is_in_format ? use::decode_with_notice : use::decode;
+  };
+  return {.key = use_for(options.key_decoder.has_value(), format.has('k') || format.has('K')),
+          .value = use_for(options.decoder.has_value(), format.has('s') || format.has('S'))};
 }
 
 }  // namespace
@@ -25,7 +35,8 @@ record_writer::record_writer(const consume_options& options, context& work)
       filter_(options.filter),
       format_(options.format ? record_format(*options.format) : record_format()),
       out_(work.out),
-      schemas_(options.cluster, options.schemas, parts_for_registry(options, format_), work.interrupted) {
+      schemas_(options.cluster, options.schemas, parts_for_registry(options, format_, work.out.is_terminal()),
+               work.interrupted) {
   const auto start = [&](const std::optional<std::string>& command, const char* option) {
     return command ? std::make_unique<value_program>(*command, option, options.cluster.timeout, work.interrupted.stop())
                    : nullptr;

@@ -309,6 +309,8 @@ class Protobuf(SchemaTest):
             self.assertIn("lacks fields", self.produce(*self.url, "--json", lines=[line], code=1))
         self.produce(*self.url, "--json", lines=lines[2:])
         self.assertEqual(self.values()[4:], self.values()[2:4])
+        self.produce("--json", lines=self.consume("-X", f"schema.registry.url={self.registry.url}", "--json", "-n", "2")[0])
+        self.assertEqual(self.values()[6:], self.values()[:2])
 
     def test_a_line_that_the_converter_would_change_is_rejected_with_its_field(self):
         self.registry.add(f"{self.name}-value", """syntax = "proto2"; import "google/protobuf/timestamp.proto"; enum E { A = 0; }

@@ -24,15 +24,19 @@ registry::schema_id id_in(const json_value* description) {
   return *id;
 }
 
+void check_schema_hash(const json_value& description, const compiled_schema& used) {
+  const std::string_view hash = description.text_of("hash");
+  if (hash.empty() || hash == used.hash) return;
+  const std::string prefix = description.name == "key_schema" ? "--key-" : "--";
+  throw schema_error("it was decoded with another schema than the one for its ID here; choose a schema with " + prefix +
+                     "subject or " + prefix + "schema-id, or copy records unchanged with consume --no-registry");
+}
+
 /// `takes_id`: whether the record will get the id in the description.
 void check_description(const json_value& description, bool takes_id, const compiled_schema& used) {
   if (description.find("partial"))
     throw schema_error("it lacks fields of the original record; copy it with consume --no-registry");
-  const std::string_view hash = description.text_of("hash");
-  if (!takes_id || hash.empty() || hash == used.hash) return;
-  const std::string prefix = description.name == "key_schema" ? "--key-" : "--";
-  throw schema_error("it was decoded with another schema than the one for its ID here; choose a schema with " + prefix +
-                     "subject or " + prefix + "schema-id");
+  if (takes_id) check_schema_hash(description, used);
 }
 
 }  // namespace
@@ -69,6 +73,35 @@ part_encoder::target& part_encoder::from_id(const registry::schema_id& id) {
     known = {compile_schema(found), id.guid.is_zero() ? registry::schema_id{id.number, found->guid} : id};
   }
   return known;
+}
+
+const compiled_schema* part_encoder::try_id(const registry::schema_id& id) {
+  // A failed lookup leaves an entry without a schema.
+  if (const auto known = by_id_.find(id); known != by_id_.end()) return known->second.schema.get();
+  std::string cause;
+  try {
+    return !is_registry_unavailable_ && registry_.exists() ? from_id(id).schema.get() : nullptr;
+  } catch (const error& failure) {
+    if (failure == client_errc::closed) throw;
+    is_registry_unavailable_ = failure == client_errc::timed_out || failure == client_errc::authentication_failed;
+    cause = failure.cause();
+  } catch (const std::runtime_error& wrong) {
+    cause = wrong.what();
+  }
+  if (!std::exchange(has_reported_lookup_, true))
+    notice("kafka-cli: produce: cannot check schema " + id.str() + " in the target's registry: " + cause);
+  return nullptr;
+}
+
+void part_encoder::check_copy(const json_value& description) {
+  const registry::schema_id id = id_in(&description);
+  if (const compiled_schema* const here = options_.registry.url ? from_id(id).schema.get() : try_id(id))
+    check_schema_hash(description, *here);
+}
+
+bool part_encoder::has_schema(const json_value& description) {
+  const compiled_schema* const here = try_id(id_in(&description));
+  return here && here->hash == description.text_of("hash");
 }
 
 part_encoder::target part_encoder::from_files() {
@@ -110,6 +143,7 @@ part_encoder::encoded part_encoder::encode(const json_value& value, const json_v
   const bool is_described = !choice_.is_given() && is_set(described);
   if (is_described && !registry_.exists()) {
     throw schema_error("it was decoded with schema " + described.str() +
+                       (description && description->find("check") ? " and must be encoded again" : "") +
                        "; use --registry URL, or copy records unchanged with consume --no-registry");
   }
   if (!is_described && !chosen_.schema) chosen_ = from_subject();

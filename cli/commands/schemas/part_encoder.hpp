@@ -35,6 +35,12 @@ class part_encoder {
   /// precedence over it. The result is valid until the next call. Throws a std::exception.
   encoded encode(const json_value& value, const json_value* description, bool is_for_header);
 
+  /// For bytes that are copied with their id. Throws a std::exception if the id stands for another schema in the
+  /// registry. Only with --registry must the registry have it.
+  void check_copy(const json_value& description);
+  /// Whether there is a registry that has the described schema under the same id.
+  [[nodiscard]] bool has_schema(const json_value& description);
+
  private:
   struct target {
     std::unique_ptr<compiled_schema> schema = {};
@@ -45,6 +51,8 @@ class part_encoder {
   [[nodiscard]] target from_subject();
   [[nodiscard]] target from_files();
   [[nodiscard]] target& from_id(const registry::schema_id& id);
+  /// Null without a registry, and, with one notice, if the lookup fails.
+  [[nodiscard]] const compiled_schema* try_id(const registry::schema_id& id);
   [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
   [[nodiscard]] std::string subject() const { return choice_.subject.value_or(default_subject_); }
 
@@ -56,6 +64,8 @@ class part_encoder {
   target chosen_;
   std::map<registry::schema_id, target> by_id_;
   std::string bytes_;
+  bool has_reported_lookup_ = false;
+  bool is_registry_unavailable_ = false;
 };
 
 }  // namespace kafka::cli

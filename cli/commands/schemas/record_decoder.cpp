@@ -3,6 +3,7 @@
 
 #include <utility>
 
+#include "cli/commands/schemas/original_bytes.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/schemas/schema_files.hpp"
 #include "cli/text/notice.hpp"
@@ -24,8 +25,10 @@ constexpr std::size_t known_ids_max = 100'000;
 record_decoder::record_decoder(const cluster_options& cluster, const schema_options& options, parts from_registry,
                                interrupts& interrupted)
     : registry_(cluster, options.registry, interrupted) {
-  key_.is_wanted = from_registry.key && !options.registry.is_off;
-  value_.is_wanted = from_registry.value && !options.registry.is_off;
+  key_.use = from_registry.key;
+  value_.use = from_registry.value;
+  key_.is_wanted = key_.use != registry_use::none && !options.registry.is_off;
+  value_.is_wanted = value_.use != registry_use::none && !options.registry.is_off;
   value_.is_required = value_.is_wanted && options.registry.url;
   for (const auto& [of, choice] : {std::pair(&key_, &options.key), std::pair(&value_, &options.value)}) {
     if (choice->files.empty()) {
@@ -35,18 +38,31 @@ record_decoder::record_decoder(const cluster_options& cluster, const schema_opti
     const auto source = std::make_shared<registry::registered_schema>(
         read_schema_files({choice->files, options.import_paths, choice->message}));
     of->is_required = true;
+    of->use = registry_use::none;
     of->file = compile_schema(source);
     of->file_type = source->schema.type;
     if (!choice->message.empty()) of->message = &of->file->named(choice->message);
   }
 }
 
-bool record_decoder::decode(part& of, const shown_record& record, bytes_view& data, std::string_view& description) {
-  const auto frame = registry::read_frame(data, record.headers.empty() ? std::nullopt : record.headers.find(of.header));
+bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, std::string_view& description) {
+  const auto id_header = record.headers.empty() ? std::nullopt : record.headers.find(of.header);
+  const auto frame = registry::read_frame(data, id_header);
   try {
     if (of.file ? decode_with_file(of, data.view(), frame) : frame && decode_with_registry(of, *frame)) {
-      data = bytes_view(of.json);
       description = of.description;
+      if (of.use == registry_use::decode_with_original) {
+        of.description_with_original.clear();
+        append_with_original(of.description_with_original,
+                             {of.json, of.parsed_description, id_header.value_or(bytes_view())}, data.view());
+        description = of.description_with_original;
+        (&of == &key_ ? record.has_original_key : record.has_original_value) = true;
+      } else if (of.use == registry_use::decode_with_notice) {
+        of.use = registry_use::decode;
+        report("decoded",
+               "records are decoded to JSON because schema.registry.url is set; use --no-registry to get their bytes");
+      }
+      data = bytes_view(of.json);
       return true;
     }
   } catch (const schema_error& wrong) {
@@ -124,6 +140,7 @@ void record_decoder::decode_payload(part& of, const compiled_schema& schema, pay
   if (!codec.message.empty()) append_json_text(of.description, "message", codec.message);
   append_json_text(of.description, "hash", schema.hash);
   of.description += is_complete ? "}" : R"(,"partial":true})";
+  if (of.use == registry_use::decode_with_original) of.parsed_description = parse_json(of.description);
   if (!is_complete)
     report("partial " + codec.message, "unknown fields and extensions of " + codec.message + " are not shown");
 }

@@ -21,10 +21,18 @@ namespace kafka::cli {
 /// each cause. Not thread-safe.
 class record_decoder {
  public:
-  /// Which parts may be decoded without a schema file.
+  /// What the registry is used for in keys, or in values, that have no schema file.
+  enum class registry_use : std::uint8_t {
+    none,
+    decode,
+    /// For a format from which produce can restore the bytes.
+    decode_with_original,
+    /// For a format whose reader may expect the bytes.
+    decode_with_notice,
+  };
   struct parts {
-    bool key = true;
-    bool value = true;
+    registry_use key = registry_use::decode;
+    registry_use value = registry_use::decode;
   };
 
   /// The options must outlive this. Reads the schema files. Throws usage_error, and what read_schema_files throws.
@@ -49,6 +57,7 @@ class record_decoder {
 
     const char* name;
     std::string_view header;
+    registry_use use = registry_use::none;
     bool is_wanted = false;
     /// Whether the command line says that it has a schema.
     bool is_required = false;
@@ -63,6 +72,8 @@ class record_decoder {
     std::string json = {};
     /// For shown_record, and what it was made for.
     std::string description = {};
+    json_value parsed_description = {};
+    std::string description_with_original = {};
     const payload_codec* described_codec = nullptr;
     registry::schema_id described_id = {};
     bool is_described_complete = true;
@@ -73,7 +84,7 @@ class record_decoder {
     bool is_protobuf = false;
   };
 
-  bool decode(part& of, const shown_record& record, bytes_view& data, std::string_view& description);
+  bool decode(part& of, shown_record& record, bytes_view& data, std::string_view& description);
   /// These return whether `of.json` has the result, and throw schema_error.
   bool decode_with_file(part& of, std::string_view data, const std::optional<registry::frame>& frame);
   bool decode_with_registry(part& of, const registry::frame& frame);

@@ -2,8 +2,11 @@
 #include "cli/commands/schemas/record_encoder.hpp"
 
 #include <algorithm>
+#include <utility>
 
+#include "cli/commands/schemas/original_bytes.hpp"
 #include "cli/schemas/schema_error.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -80,6 +83,46 @@ std::string_view record_encoder::take_nested(std::string_view line) {
   return rest_of_line_.append(line);
 }
 
+void record_encoder::describe_cells(std::string_view key_schema, std::string_view value_schema) {
+  for (const auto& [of, text] : {std::pair(&key_, key_schema), std::pair(&value_, value_schema)}) {
+    of->description = nullptr;
+    if (text.empty() || of->is_default) continue;
+    of->cell_description = parse_json(text);
+    of->cell_description.name = of->description_name;
+    // If the other part is encoded for another registry, the id of this one means nothing there.
+    const bool is_conversion = key_.is_default || value_.is_default;
+    if (!is_conversion || of->encoder.has_schema(of->cell_description)) of->description = &of->cell_description;
+  }
+}
+
+bool record_encoder::is_json_cell(std::string_view text) {
+  try {
+    compact_cell_.clear();
+    append_compact_json(compact_cell_, text);
+    return true;
+  } catch (const schema_error&) {
+    if (text.find_first_of("\"[{") == 0) throw;
+    return false;
+  }
+}
+
+bool record_encoder::copy_part(part& of, bytes_view& data) {
+  if (!of.nested && !is_json_cell(data.view())) {
+    if (!std::exchange(has_reported_text_, true))
+      notice("kafka-cli: produce: edited cells that are not JSON are sent as they are, without their schema");
+    return true;
+  }
+  if (of.encoder.is_chosen() || id_in_header_) return false;
+  bytes_view id_header;
+  for (const header& each : headers_) {
+    if (each.key == of.header) id_header = each.value;
+  }
+  if (!read_original({of.nested ? of.nested->raw : data.view(), *of.description, id_header}, of.original)) return false;
+  of.encoder.check_copy(*of.description);
+  data = bytes_view(of.original);
+  return true;
+}
+
 void record_encoder::encode_parts(message& record) {
   headers_.assign(record.headers.begin(), record.headers.end());
   encode_part(key_, record.key);
@@ -88,11 +131,12 @@ void record_encoder::encode_parts(message& record) {
 }
 
 void record_encoder::encode_part(part& of, bytes_view& data) {
-  if (!of.nested && (of.is_in_line || !of.is_default || data.is_null())) return;
-  // The header of a copied record would take precedence over a new frame.
-  const bool had_header = std::erase_if(headers_, [&](const header& one) { return one.key == of.header; }) > 0;
-  const bool is_for_header = id_in_header_ || had_header;
+  if (!of.nested && (of.is_in_line || !(of.is_default || of.description) || data.is_null())) return;
   try {
+    if (of.description && copy_part(of, data)) return;
+    // The header of a copied record would take precedence over a new frame.
+    const bool had_header = std::erase_if(headers_, [&](const header& one) { return one.key == of.header; }) > 0;
+    const bool is_for_header = id_in_header_ || had_header;
     const json_value parsed = of.nested ? json_value() : parse_cell(data.view());
     const part_encoder::encoded made =
         of.encoder.encode(of.nested ? *of.nested : parsed, of.description, is_for_header);

@@ -27,10 +27,14 @@ class record_encoder {
   /// they are null. `line` must stay valid until encode() has returned. Throws schema_error.
   [[nodiscard]] std::string_view take_nested(std::string_view line);
 
+  /// For a row of `produce --csv`: the JSON objects that name the schemas of its key and value, or empty texts. They
+  /// must stay valid until encode() has returned. The command line takes precedence. Throws schema_error.
+  void describe_cells(std::string_view key_schema, std::string_view value_schema);
+
   /// Replaces key and value, and adds or removes schema id headers. The record then refers to this object until the
   /// next call. Throws a std::exception that says whether the key or the value does not fit, and where.
   void encode(message& record) {
-    if (key_.is_default || value_.is_default || key_.nested || value_.nested) encode_parts(record);
+    if (key_.is_default || value_.is_default || key_.description || value_.description) encode_parts(record);
   }
 
  private:
@@ -45,11 +49,17 @@ class record_encoder {
     const json_value* nested = nullptr;
     const json_value* description = nullptr;
     bool is_in_line = false;
+    json_value cell_description = {};
+    std::string original = {};
   };
 
   static void find_nested(part& of, const json_value& line);
   void encode_parts(message& record);
   void encode_part(part& of, bytes_view& data);
+  /// For a part with a description. Returns false if it has to be encoded; otherwise `data` is what to send.
+  bool copy_part(part& of, bytes_view& data);
+  /// Throws schema_error if the cell only begins like JSON.
+  bool is_json_cell(std::string_view text);
 
   const bool id_in_header_;
   registry_session registry_;
@@ -57,6 +67,8 @@ class record_encoder {
   part value_;
   json_value line_;
   std::string rest_of_line_;
+  std::string compact_cell_;
+  bool has_reported_text_ = false;
   std::vector<header> headers_;
 };
 

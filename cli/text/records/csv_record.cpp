@@ -50,9 +50,15 @@ void append_bytes(std::string& out, bytes_view bytes) {
   }
 }
 
-void append_headers_cell(std::string& out, const header_range& headers) {
+void append_headers_cell(std::string& out, const shown_record& record) {
   std::string json;
-  append_json(json, headers);
+  append_json(json, record.headers);
+  const auto add = [&json](std::string_view name, std::string_view description) {
+    json.pop_back();
+    json.append(json.size() > 1 ? ",[\"" : "[\"").append(name).append("\",").append(description).append("]]");
+  };
+  if (record.has_original_key) add("key_schema", record.key_schema);
+  if (record.has_original_value) add("value_schema", record.value_schema);
   if (json == "[]") return;
   escape_controls(json, 0);
   append_cell(out, json);
@@ -77,7 +83,7 @@ void append_csv_row(std::string& out, const shown_record& record) {
   out += ',';
   append_bytes(out, record.value);
   out += ',';
-  append_headers_cell(out, record.headers);
+  append_headers_cell(out, record);
   out += '\n';
 }
 

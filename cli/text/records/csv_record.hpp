@@ -18,7 +18,8 @@ inline constexpr std::string_view csv_base64 = "base64:";
 /// topic,partition,offset,timestamp,key,value,headers
 void append_csv_heading(std::string& out);
 /// The timestamp is in UTC, because spreadsheets shorten numbers of that length. Headers are JSON, as in
-/// append_json_line.
+/// append_json_line. A schema with original bytes follows them as ["value_schema",{...}], which no header can look
+/// like. It has no column, because the heading is written before it is known whether any record has a schema.
 void append_csv_row(std::string& out, const shown_record& record);
 
 }  // namespace kafka::cli

@@ -36,9 +36,11 @@ const json_record* csv_record_reader::next() {
   if (!has_heading_ || !read_row()) return nullptr;
   check_row();
   record_.headers.clear();
+  record_.key_schema.clear();
+  record_.value_schema.clear();
   if (const std::string_view text = cell(headers); !text.empty()) {
     try {
-      record_.headers = json_.read_headers(text);
+      record_ = json_.read_headers(text);
     } catch (const std::runtime_error& wrong) {
       refuse_csv(std::string("invalid headers: ") + wrong.what());
     }

@@ -40,6 +40,8 @@ struct json_record_reader::state {
     record.key.reset();
     record.value = {};
     record.headers.clear();
+    record.key_schema.clear();
+    record.value_schema.clear();
     decoded.clear();
     std::destroy_at(&object);
     memory.release();
@@ -79,7 +81,15 @@ struct json_record_reader::state {
     return *moment;
   }
 
-  void read_headers(const json::value& of) {
+  /// Returns false for an ordinary header.
+  bool read_schema(std::string_view name, const json::value& of) {
+    if (!of.is_object() || !of.get_object().contains("check") || (name != "key_schema" && name != "value_schema"))
+      return false;
+    (name == "key_schema" ? record.key_schema : record.value_schema) = json::serialize(of);
+    return true;
+  }
+
+  void read_headers(const json::value& of, bool has_schemas = false) {
     const json::array* list = of.if_array();
     if (list == nullptr) refuse("headers", "is not an array of pairs");
     for (const json::value& each : *list) {
@@ -87,6 +97,7 @@ struct json_record_reader::state {
       if (pair == nullptr || pair->size() != 2) refuse("headers", "is not an array of pairs");
       const bytes_view name = bytes_of((*pair)[0], "headers");
       if (name.is_null()) refuse("headers", "contains a null name");
+      if (has_schemas && read_schema(name.view(), (*pair)[1])) continue;
       record.headers.push_back({name.view(), bytes_of((*pair)[1], "headers")});
     }
   }
@@ -118,11 +129,11 @@ const json_record& json_record_reader::read(std::string_view line) {
   return my.record;
 }
 
-const std::vector<header>& json_record_reader::read_headers(std::string_view text) {
+const json_record& json_record_reader::read_headers(std::string_view text) {
   state& my = *state_;
   my.parse(text);
-  my.read_headers(my.object);
-  return my.record.headers;
+  my.read_headers(my.object, true);
+  return my.record;
 }
 
 }  // namespace kafka::cli

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -19,6 +20,9 @@ struct json_record {
   std::optional<bytes_view> key;
   bytes_view value;
   std::vector<header> headers;
+  /// Only from CSV: the JSON objects that name the schemas of a decoded key and value. Otherwise empty.
+  std::string key_schema;
+  std::string value_schema;
 };
 
 /// Reads one JSON object per line: {"partition", "timestamp", "key", "value", "headers": [[name, value], ...]}. Only
@@ -33,8 +37,8 @@ class json_record_reader {
 
   /// The result is valid until the next call. Throws a std::runtime_error that says what is wrong.
   const json_record& read(std::string_view line);
-  /// The same for an array of headers alone.
-  const std::vector<header>& read_headers(std::string_view text);
+  /// The same for the headers cell of CSV, which has only headers and schemas.
+  const json_record& read_headers(std::string_view text);
 
  private:
   struct state;

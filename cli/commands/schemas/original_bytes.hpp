@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+// The bytes of a decoded key or value, which travel from consume to produce in the JSON object that names its schema.
+// Users keep such output, so every later release must compute the same checksums.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include <kafka/types.hpp>
+
+#include "cli/schemas/json_value.hpp"
+
+namespace kafka::cli {
+
+/// What a user can edit to get other bytes.
+struct decoded_part {
+  /// Valid JSON. White space, the order of members and the notation of numbers and strings do not matter.
+  std::string_view json;
+  /// The object that names the schema.
+  const json_value& description;
+  /// The record's schema id header.
+  bytes_view header;
+};
+
+/// Appends the description with two more members: "base64" has the bytes, and "check" ties them to `shown`.
+void append_with_original(std::string& out, const decoded_part& shown, std::string_view bytes);
+
+/// Replaces `bytes` with those in the description. Returns false if it has none, or if anything was edited.
+[[nodiscard]] bool read_original(const decoded_part& given, std::string& bytes);
+
+}  // namespace kafka::cli
