@@ -11,8 +11,8 @@ namespace {
 
 /// A member hears of its partitions with a heartbeat, every five seconds.
 constexpr millis waiting_time_max = 9s;
-/// How long a member may need to notice that it can write a letter again.
-constexpr millis letter_retry_max = 20s;
+/// How long a fetch may still wait at a broker, and acquire jobs, after it has failed for the client.
+constexpr millis fetch_wait_max = 1s;
 
 }  // namespace
 
@@ -31,7 +31,7 @@ void job_board::add(std::int32_t partition, const std::vector<job_plan>& plans) 
 
 void job_board::create_letter_topic() {
   const std::lock_guard lock(mutex_);
-  if (letters_since_ == never && !create_partitions(cluster_, letter_topic, 1).empty()) letters_since_ = now();
+  if (!has_letter_topic_) has_letter_topic_ = !create_partitions(cluster_, letter_topic, 1).empty();
 }
 
 void job_board::starts(int member, int threads) {
@@ -43,12 +43,6 @@ void job_board::stops(int member) {
   const std::lock_guard lock(mutex_);
   note({"member ", member, " is stopped"});
   workers_[member].stopped = std::min(now(), workers_[member].stopped);
-}
-
-void job_board::has_ended(int member) {
-  const std::lock_guard lock(mutex_);
-  note({"member ", member, " has ended"});
-  workers_[member].ended = now();
 }
 
 void job_board::shown(const acquired_record& record) {
@@ -103,6 +97,26 @@ void job_board::decided(const decided_range& range) {
   }
 }
 
+void job_board::logged(std::string_view text) {
+  if (text.find("closing the consumer releases offset") == std::string_view::npos) return;
+  const auto number_after = [&text](std::string_view words) {
+    text.remove_prefix(text.find(words) + words.size());
+    return number_in(text);
+  };
+  const bool is_range = text.find("releases offsets ") != std::string_view::npos;
+  const int first = number_after(is_range ? "releases offsets " : "releases offset ");
+  const int last = is_range ? number_after(" to ") : first;
+  const int partition = number_after(joined({" of ", topic, "-"}));
+  const std::lock_guard lock(mutex_);
+  for (job& one : jobs_) one.is_reported |= one.partition == partition && one.offset >= first && one.offset <= last;
+}
+
+void job_board::fetch_failed() {
+  const std::lock_guard lock(mutex_);
+  note({"a ShareFetch gets no response"});
+  last_failed_fetch_ = now();
+}
+
 void job_board::judge_waiting() {
   const std::lock_guard lock(mutex_);
   const millis long_ago = now() - waiting_time_max;
@@ -153,22 +167,15 @@ void job_board::judge_end() {
   }
 }
 
-void job_board::judge_lost(int number, const job& lost) {
-  if (!is_calm_) return;
-  // A member that ends releases the jobs that it has not begun, and each of them loses an attempt.
-  const auto unseen = std::ranges::count_if(workers_, [&](const auto& one) {
-    const bool ends = one.second.stopped != never || one.second.ended != never;  // closing may still be in progress
-    return ends && one.second.ended >= std::max(lost.added, lost.seen);
-  });
-  if (!lost.is_given_up) {
-    if (lost.attempt + unseen < rules_.attempts_max)
-      broken("lost-job", {"job ", number, " is finished after attempt ", lost.attempt, " of ", rules_.attempts_max});
-    return;
-  }
-  if (!rules_.has_dead_letters) return;
-  const bool had_no_chance = lost.ended < letters_since_ + letter_retry_max && letters_since_ > slack &&
-                             workers_[lost.member].stopped < letters_since_ + letter_retry_max;
-  if (had_no_chance) return;
+void job_board::judge_lost(int number, const job& lost) const {
+  if (lost.is_reported) return;
+  // The application has rejected the job itself, or has received its last delivery.
+  if (!rules_.has_dead_letters && (lost.is_given_up || lost.attempt >= rules_.attempts_max)) return;
+  // The last delivery may have been in a response that never arrived. No client can name the jobs of that.
+  if (!is_calm_ && last_failed_fetch_ >= std::max(lost.added, lost.seen) - fetch_wait_max) return;
+  if (!lost.is_given_up)
+    return broken("lost-job", {"job ", number, " is finished after attempt ", lost.attempt, " of ", rules_.attempts_max,
+                               ", and no member has reported it"});
   broken(lost.plan.is_rejected ? "rejected-without-letter" : "lost-letter",
          {"job ", number, " was given up at ", lost.ended, ", and there is no letter"});
 }

@@ -41,7 +41,7 @@ class job_board {
   job_board(fake_cluster& cluster, std::size_t partitions, board_rules rules)
       : cluster_(cluster), partitions_(partitions), rules_(rules) {}
 
-  /// Faults end locks and use up attempts that no handler sees, so less is promised with them.
+  /// Faults end locks, so a job may run twice or wait with them.
   void set_calm(bool is_calm) { is_calm_ = is_calm; }
   void add(std::int32_t partition, const std::vector<job_plan>& plans);
   void create_letter_topic();
@@ -49,17 +49,21 @@ class job_board {
   /// `threads`: 0 for a member that polls.
   void starts(int member, int threads);
   void stops(int member);
-  void has_ended(int member);
   /// A poll has returned the record.
   void shown(const acquired_record& record);
   /// Takes the time of the job.
   [[nodiscard]] job_result work(int member, const acquired_record& record);
 
   void decided(const decided_range& range);
+  /// Takes a line of a member's log, which may name jobs that closing has given up.
+  void logged(std::string_view text);
+  /// on_request has reported a ShareFetch without a response.
+  void fetch_failed();
 
   /// From time to time: no job waits while a loop has a free thread.
   void judge_waiting();
   [[nodiscard]] bool is_finished();
+  /// When all members have ended, so that all their reports are there.
   void judge_end();
 
  private:
@@ -75,6 +79,8 @@ class job_board {
     bool is_in_work = false;
     bool is_done = false;
     bool is_given_up = false;
+    /// A member has logged that it released the job on its last delivery.
+    bool is_reported = false;
     /// The end of the last call, and who made it.
     millis ended{};
     int member = 0;
@@ -84,10 +90,9 @@ class job_board {
     int busy = 0;
     millis free_since{};
     millis stopped = never;
-    millis ended = never;
   };
 
-  void judge_lost(int number, const job& lost);
+  void judge_lost(int number, const job& lost) const;
 
   fake_cluster& cluster_;
   std::size_t partitions_;
@@ -96,7 +101,8 @@ class job_board {
   std::mutex mutex_;
   std::deque<job> jobs_;
   std::map<int, worker> workers_;
-  millis letters_since_ = never;
+  bool has_letter_topic_ = false;
+  std::optional<millis> last_failed_fetch_;
 };
 
 }  // namespace kafka::test

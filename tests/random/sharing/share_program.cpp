@@ -44,7 +44,10 @@ class share_member {
     config_.fetch_wait_max = 1s;
     config_.poll_records_max = one_of<std::size_t>({1, 4, 500});
     config_.exact_records = chance(40);
-    config_.log = log_as(config_.client_id);
+    config_.log = [&board, log = log_as(config_.client_id)](log_level level, std::string_view text) {
+      log(level, text);
+      if (level == log_level::error) board.logged(text);
+    };
     set_retry_delay(config_, rules.retry_delay);
     // With dead letters, their attempts name the limit.
     if (!rules.has_dead_letters) set_delivery_limit(config_, rules.attempts_max);
@@ -65,6 +68,7 @@ class share_member {
   void live(const std::stop_token& stop) {
     {
       client_watch watch(cluster_, config_.connection);
+      if (!is_calm_) watch_fetches();
       share_consumer client(config_, [this](const decided_range& range) { board_.decided(range); });
       client.subscribe({job_board::topic});
       if (chance(10)) watch.ask_for_id(client);
@@ -83,8 +87,15 @@ class share_member {
         }
       }
     }
-    board_.has_ended(number_);
+    note({"member ", number_, " has ended"});
     has_ended_ = true;
+  }
+
+  void watch_fetches() {
+    config_.connection.on_request = [this, next = config_.connection.on_request](const request_observation& request) {
+      if (request.api == api_key::share_fetch && request.failure) board_.fetch_failed();
+      if (next) next(request);
+    };
   }
 
   void report(const error& problem) const {
@@ -244,10 +255,10 @@ class share_program {
       return board_.is_finished();
     };
     if (!pass_until(is_finished, 5min, 1s)) return broken("no-progress", {"jobs stay open on a healthy cluster"});
-    board_.judge_end();
     for (share_member& one : members_) one.stop();
     if (!pass_until([this] { return std::ranges::all_of(members_, &share_member::has_ended); }, 3min, 500ms))
       broken("no-progress", {"a member does not stop"});
+    board_.judge_end();
   }
 
   board_rules rules_{one_of({2, 3, 5}), chance(50), one_of({0ms, 200ms, 1000ms})};
