@@ -10,6 +10,7 @@ add_executable(random_programs
   consuming/reader_program.cpp
   frame/client_watch.cpp
   frame/faults.cpp
+  frame/injection.cpp
   frame/program.cpp
   frame/program_cluster.cpp
   frame/seed.cpp
@@ -17,6 +18,7 @@ add_executable(random_programs
   operations/async_clients.cpp
   operations/operation_book.cpp
   operations/operations_program.cpp
+  operations/polled_records.cpp
   producing/async_sender.cpp
   producing/blocking_sender.cpp
   producing/producer_programs.cpp
@@ -35,3 +37,21 @@ kafka_trust_strings(random_programs)
 
 add_test(NAME random/programs COMMAND random_programs --jobs 2)
 set_tests_properties(random/programs PROPERTIES LABELS random PROCESSORS 2 TIMEOUT 900)
+
+# The arguments are what the family's checker must report for each injected bug.
+function(kafka_test_random_checker family lost repeated premature)
+  foreach(bug IN ITEMS lost repeated premature)
+    string(REPLACE premature prematurely_committed adjective ${bug})
+    set(name random/${family}_checker_reports_a_${adjective}_record)
+    add_test(NAME ${name} COMMAND random_programs --inject ${bug} ${${bug}} ${family})
+    set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900
+      ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=$<IF:$<BOOL:${KAFKA_SANITIZE}>,1,4>")
+  endforeach()
+endfunction()
+kafka_test_random_checker(producer false-outcome duplicate flush-too-early)
+kafka_test_random_checker(transaction torn-transaction duplicate aborted-visible)
+kafka_test_random_checker(reader skipped-record repeated-record wrong-position)
+kafka_test_random_checker(group commit-beyond,skipped-record repeated-record commit-beyond)
+kafka_test_random_checker(processor skipped-record repeated-record commit-beyond,skipped-record)
+kafka_test_random_checker(share lost-job repeated-job false-decision)
+kafka_test_random_checker(operations skipped-record repeated-record commit-beyond)

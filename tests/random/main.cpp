@@ -17,20 +17,27 @@
 #include <thread>
 #include <vector>
 
+#include "random/failed_seeds.hpp"
+#include "random/frame/injection.hpp"
 #include "random/frame/seed.hpp"
 
 namespace kafka::test {
 namespace {
 
-constexpr const char* usage = R"(usage: random_programs [--jobs N] [--calls | --summary] [FAMILY...]
+constexpr const char* usage =
+    R"(usage: random_programs [--jobs N] [--calls | --summary] [--inject BUG KINDS] [FAMILY...]
 Runs KAFKA_SIM_SEEDS seeds from KAFKA_SIM_FIRST on, or without KAFKA_SIM_SEEDS as many as fit in KAFKA_RANDOM_SECONDS.
-The families take turns.
+The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds that once failed run too.
 --jobs N   how many seeds run at a time; by default one for each processor
 --calls    prints the calls of every seed, not only those of the first seed that breaks each promise
 --summary  prints no calls
+--inject   tests the checkers: each program gets a bug (lost, repeated or premature), and must break exactly the promises
+           in KINDS, which are sorted and separated by commas; only seeds with an opportunity for the bug count
 families:)";
 
 constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 1400;
+/// How many seeds --inject may try for each one that counts.
+constexpr std::uint64_t attempts_per_injection = 200;
 
 std::uint64_t setting(const char* name, std::uint64_t otherwise) {
   const char* text = std::getenv(name);
@@ -42,6 +49,8 @@ struct options {
   std::size_t jobs = std::max(1U, std::thread::hardware_concurrency());
   bool prints_all = false;
   bool prints_none = false;
+  /// The KINDS of --inject.
+  std::string expected;
 };
 
 struct attempt {
@@ -95,6 +104,15 @@ std::map<std::string, std::string> verdicts_in(const std::string& output, int st
   return out;
 }
 
+/// Empty if the checker has reported exactly the expected kinds.
+std::map<std::string, std::string> verdicts_on_checker(const std::map<std::string, std::string>& verdicts,
+                                                       const std::string& expected) {
+  std::string kinds;
+  for (const auto& [kind, words] : verdicts) kinds.append(kinds.empty() ? "" : ",").append(kind);
+  if (kinds == expected) return {};
+  return {{"checker", "the checker reports '" + kinds + "', not '" + expected + "'"}};
+}
+
 class runner {
  public:
   runner(std::string program, options given) : program_(std::move(program)), options_(std::move(given)) {}
@@ -104,10 +122,11 @@ class runner {
     const std::uint64_t first = setting("KAFKA_SIM_FIRST", 1);
     const std::chrono::seconds time(std::getenv("KAFKA_SIM_SEEDS") ? 0 : setting("KAFKA_RANDOM_SECONDS", 0));
     const std::uint64_t count = time.count() > 0 ? UINT64_MAX : setting("KAFKA_SIM_SEEDS", usual_seeds);
+    if (planned_bug() != bug::none) return run_with_bug(first, setting("KAFKA_SIM_SEEDS", 1));
+    if (!std::getenv("KAFKA_SIM_FIRST") && !std::getenv("KAFKA_SIM_SEEDS")) start_failed_seeds();
     const auto end = std::chrono::steady_clock::now() + time;
     for (std::uint64_t done = 0; done < count && (time.count() == 0 || std::chrono::steady_clock::now() < end);
          ++done) {
-      if (running_.size() == options_.jobs) collect();
       start(first + done);
     }
     while (!running_.empty()) collect();
@@ -122,9 +141,28 @@ class runner {
     std::map<std::string, std::vector<std::uint64_t>> failures;
   };
 
-  void start(std::uint64_t seed) {
-    attempt next{options_.chosen[seed % options_.chosen.size()], seed,
-                 checked(::memfd_create("calls", 0), "memfd_create")};
+  bool run_with_bug(std::uint64_t first, std::uint64_t count) {
+    for (std::uint64_t done = 0; injected_ < count && done < count * attempts_per_injection; ++done) {
+      start(first + done);
+      collect();
+    }
+    summarize();
+    std::printf("%zu seeds had the bug\n", injected_);
+    return injected_ == count && failed_ == 0;
+  }
+
+  void start_failed_seeds() {
+    for (const failed_seed& one : failed_seeds) {
+      const auto found = std::ranges::find(options_.chosen, one.family, &family::name);
+      if (found != options_.chosen.end()) start(**found, one.seed);
+    }
+  }
+
+  void start(std::uint64_t seed) { start(*options_.chosen[seed % options_.chosen.size()], seed); }
+
+  void start(const family& of, std::uint64_t seed) {
+    if (running_.size() == options_.jobs) collect();
+    attempt next{&of, seed, checked(::memfd_create("calls", 0), "memfd_create")};
     while (std::ranges::any_of(running_, [&](const auto& other) { return other.second.slot == next.slot; }))
       ++next.slot;
     std::fflush(stdout);
@@ -151,7 +189,11 @@ class runner {
     for (const timeval& time : {used.ru_utime, used.ru_stime})
       total.processor_ms += static_cast<double>(time.tv_sec) * 1e3 + static_cast<double>(time.tv_usec) / 1e3;
 
-    const auto verdicts = verdicts_in(output, status);
+    auto verdicts = verdicts_in(output, status);
+    if (output.find(injection_mark) != std::string::npos) {
+      ++injected_;
+      verdicts = verdicts_on_checker(verdicts, options_.expected);
+    }
     bool is_new = false;
     for (const auto& [kind, words] : verdicts) {
       is_new |= total.failures[kind].empty();
@@ -164,7 +206,7 @@ class runner {
     ++failed_;
     for (const auto& [kind, words] : verdicts)
       std::printf("%s, seed %s: %s\n", name.c_str(), seed.c_str(), words.c_str());
-    if (options_.prints_none) return;
+    if (options_.prints_none || planned_bug() != bug::none) return;
     std::printf("again: KAFKA_SIM_FIRST=%s KAFKA_SIM_SEEDS=1 %s %s\n", seed.c_str(), program_.c_str(), name.c_str());
   }
 
@@ -187,6 +229,7 @@ class runner {
   std::map<pid_t, attempt> running_;
   std::map<std::string, family_total> totals_;
   std::size_t failed_ = 0;
+  std::size_t injected_ = 0;
 };
 
 bool parse(const std::vector<std::string_view>& arguments, options& into) {
@@ -195,6 +238,12 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
       into.chosen.push_back(named);
     } else if (arguments[at] == "--jobs" && at + 1 < arguments.size()) {
       into.jobs = std::strtoul(arguments[++at].data(), nullptr, 10);
+    } else if (arguments[at] == "--inject" && at + 2 < arguments.size()) {
+      const std::map<std::string_view, bug> bugs{
+          {"lost", bug::lost}, {"repeated", bug::repeated}, {"premature", bug::premature}};
+      if (!bugs.contains(arguments[++at])) return false;
+      plan_bug(bugs.at(arguments[at]));
+      into.expected = arguments[++at];
     } else if (arguments[at] == "--calls") {
       into.prints_all = true;
     } else if (arguments[at] == "--summary") {

@@ -11,6 +11,7 @@
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 
 namespace kafka::test {
 namespace {
@@ -30,6 +31,8 @@ struct group_plan {
   millis other_time = is_large ? 0ms : one_of({0ms, 0ms, 0ms, 20ms});
   /// How many of the members fail, or end after a few polls.
   int failing_percent = is_large ? 80 : one_of({20, 50, 90});
+  /// The number of a record that an injected bug hides from all handlers.
+  std::optional<int> lost_record;
 };
 
 /// Runs on a thread of its own from its construction on.
@@ -110,6 +113,7 @@ class member {
   }
 
   void handle(const record_view& record) {
+    if (number_in(record.value()) == plan_.lost_record) return;
     judge_.handle(number_, record, [&] {
       const bool fails = (!fails_at_busy_key_ || record.key() == "busy") && calls_until_failure_-- == 0;
       // While one record stalls, the other threads of run_parallel get far ahead.
@@ -119,6 +123,7 @@ class member {
       has_failed_ = true;
       throw handler_failure();
     });
+    if (!cluster_.expects_faults() && injects(bug::repeated)) judge_.handle(number_, record, [] {});
   }
 
   void report(const error& problem) const {
@@ -183,6 +188,7 @@ class group_program {
     for (const topic_partition& one : history_.partitions())
       history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
+    inject_at_first_record();
     faults trouble(cluster_, {requests(), history_.partitions(), {handled_records::group}}, 45);
     if (trouble.is_calm() && limits_metadata()) watch_one_member();
     const std::ptrdiff_t members_max = one_of({1, 1, 2, 3});
@@ -223,6 +229,16 @@ class group_program {
   }
 
   [[nodiscard]] bool limits_metadata() const { return options_.broker_configs.contains("offset.metadata.max.bytes"); }
+
+  void inject_at_first_record() {
+    const std::vector<fake_record> log = history_.visible(0);
+    if (log.empty()) return;
+    if (injects(bug::lost)) plan_.lost_record = number_in(*log.front().value);
+    if (!injects(bug::premature)) return;
+    // The second commit keeps the record from being lost, too.
+    for (const std::int64_t offset : {log.front().offset + 1, log.front().offset})
+      commit_for(cluster_, handled_records::group, {history_.partitions().front(), offset});
+  }
 
   /// Commits that fall behind show only while one member works undisturbed for some seconds.
   void watch_one_member() {

@@ -70,6 +70,9 @@ void handled_records::handle(int member, const record_view& record, const std::f
   lock.lock();
   state.busy.erase({under.serial, key});
   processed_.insert(number);
+  // Only a new assignment or a truncation takes a member back.
+  if (!state.handled.emplace(under.serial, number).second && under.serial != 0 && !history_.truncates())
+    broken("repeated-record", {"member ", member, " handles record ", number, " twice in one assignment"});
   note({"member ", member, " has handled record ", number, ", key ", key, ", at ", record.partition(), "/",
         record.offset()});
   // A member whose session has expired finishes what it has in hand, beside the new owner.

@@ -56,6 +56,8 @@ class handled_records {
     std::map<std::string, last_value> table;
     /// Keys whose handlers run now, with the serial of their ownership.
     std::set<std::pair<int, std::string>> busy;
+    /// The serial of an ownership, and the number of a record that was processed under it.
+    std::set<std::pair<int, int>> handled;
     /// Record numbers by offset. Includes records that were compacted since, which a member may already have fetched.
     std::map<std::int64_t, int> numbers;
     /// When all records below which offset were processed.

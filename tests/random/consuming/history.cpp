@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include <kafka/consumer.hpp>
+
 #include "random/frame/faults.hpp"
 
 namespace kafka::test {
@@ -11,7 +13,7 @@ history::history(program_cluster& cluster, int nodes, bool may_truncate)
     : cluster_(cluster),
       nodes_(nodes),
       partitions_(create_partitions(cluster, topic, one_of({1, 1, 2, 3}))),
-      truncates_(may_truncate && chance(30)),
+      truncates_(may_truncate && chance(30) && planned_bug() == bug::none),
       has_transactions_(!truncates_ && chance(25)) {}
 
 std::string history::any_key() const {
@@ -75,6 +77,12 @@ std::vector<fake_record> history::visible(std::int32_t partition) const {
   if (has_transactions_)
     std::erase_if(out, [this](const fake_record& one) { return is_aborted(number_in(*one.value)); });
   return out;
+}
+
+void commit_for(const program_cluster& cluster, const std::string& group, const group_offset& offset) {
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .connection = cluster.connection()};
+  config.group_id = group;
+  consumer(config).commit(std::span(&offset, 1));
 }
 
 consumer_config any_consumer(const program_cluster& cluster, const std::string& name) {

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include <kafka/fake_cluster.hpp>
+#include <kafka/group.hpp>
 #include <kafka/producer.hpp>
 
+#include "random/frame/injection.hpp"
 #include "random/frame/program_cluster.hpp"
 
 namespace kafka::test {
@@ -47,13 +49,17 @@ class history {
   std::vector<topic_partition> partitions_;
   bool truncates_;
   bool has_transactions_;
-  bool compacts_ = chance(25);
+  // Compaction and truncation could remove the record of an injected bug.
+  bool compacts_ = chance(25) && planned_bug() == bug::none;
   int keys_ = one_of({3, 20, 300});
   int busy_percent_ = one_of({0, 5, 20, 20});
   int written_ = 0;
   mutable std::mutex mutex_;
   std::set<int> aborted_;
 };
+
+/// Commits an offset for a group that has no members. The cluster must be healthy.
+void commit_for(const program_cluster& cluster, const std::string& group, const group_offset& offset);
 
 /// Random settings for fetching.
 [[nodiscard]] consumer_config any_consumer(const program_cluster& cluster, const std::string& name);

@@ -2,6 +2,7 @@
 // Transactional processors that copy a topic, fail, and are restarted. Each record must be copied once, in order.
 #include <algorithm>
 #include <map>
+#include <set>
 #include <stop_token>
 #include <thread>
 
@@ -10,6 +11,7 @@
 #include "random/consuming/history.hpp"
 #include "random/families.hpp"
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 
 namespace kafka::test {
 namespace {
@@ -23,6 +25,8 @@ class processor_program {
   void run() {
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, between(0, 25));
     if (history_.has_transactions()) history_.write_transactions();
+    if (const std::vector<fake_record> log = history_.visible(0); !log.empty() && injects(bug::premature))
+      commit_for(cluster_, group, {history_.partitions().front(), log.front().offset + 1});
     faults trouble(
         cluster_,
         {{api_key::produce, api_key::end_txn, api_key::txn_offset_commit, api_key::init_producer_id, api_key::fetch,
@@ -35,6 +39,7 @@ class processor_program {
       const int slot = one_of({0, 0, 1});
       if (!slots[slot].joinable() || chance(25)) restart(slots[slot], slot, true);
       pass(up_to(2s));
+      judge_commits();
       if (chance(50)) history_.append(any_in(history_.partitions()).partition, between(1, 10));
     }
     trouble.heal();
@@ -99,15 +104,31 @@ class processor_program {
     if (!may_fail || chance(70)) timed({name, " closes"}, 5s, [&] { raise(processor.close(5s)); });
   }
 
+  /// The copies are written before the transaction that has their offsets commits.
+  void judge_commits() const {
+    for (const topic_partition& one : history_.partitions()) {
+      const std::int64_t committed = cluster_.committed_offset(group, one.topic, one.partition).value_or(0);
+      std::set<int> written;
+      for (const fake_record& copy : cluster_.records("copies", one.partition)) written.insert(number_in(*copy.value));
+      for (const fake_record& original : history_.visible(one.partition)) {
+        if (original.offset < committed && !written.contains(number_in(*original.value)))
+          broken("commit-beyond", {"record ", *original.value, " is committed, but has no copy"});
+      }
+    }
+  }
+
   void judge() const {
     std::map<std::int32_t, std::string> copied;
-    for (const record& one : committed_records(cluster_, copies_)) copied[one.partition] += *one.value + ' ';
+    for (const record& one : with_injection(committed_records(cluster_, copies_), [](const record&) { return true; }))
+      copied[one.partition] += *one.value + ' ';
     for (const topic_partition& one : history_.partitions()) {
       std::string expected;
       for (const fake_record& original : history_.visible(one.partition)) expected += *original.value + ' ';
-      if (copied[one.partition] != expected)
-        broken("not-exactly-once",
-               {"partition ", one.partition, " has ", expected, "and its copy ", copied[one.partition]});
+      const std::string& copy = copied[one.partition];
+      if (copy == expected) continue;
+      const char* kind = "not-exactly-once";
+      if (copy.size() != expected.size()) kind = copy.size() < expected.size() ? "skipped-record" : "repeated-record";
+      broken(kind, {"partition ", one.partition, " has ", expected, "and its copy ", copy});
     }
   }
 

@@ -12,6 +12,7 @@
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 
 namespace kafka::test {
 namespace {
@@ -127,7 +128,11 @@ class reader_program {
     timed({"poll for ", timeout}, std::min(timeout, limit), [&] { found = consumer_->poll(timeout, problem); });
     report(problem);
     if (found.size() > config_.poll_records_max) broken("memory", {"a poll returns ", found.size(), " records"});
-    for (const record_view& record : found) receive(record);
+    bool loses = found.size() > 1 && assigned_.size() == 1 && injects(bug::lost);
+    for (const record_view& record : found) {
+      if (!std::exchange(loses, false)) receive(record);
+      if (injects(bug::repeated)) receive(record);
+    }
     for (const auto& [partition, state] : assigned_) {
       if (const auto at = consumer_->position_of(named(partition)))
         judge_position("position_of", partition, *at, state.next);
@@ -178,7 +183,8 @@ class reader_program {
     const auto expected = positions();
     if (timed({"commit in ", timeout}, timeout, [&] { consumer_->commit(timeout); })) return;
     for (const auto& [partition, next] : expected) {
-      const auto offset = cluster_.committed_offset(group, history::topic, partition);
+      auto offset = cluster_.committed_offset(group, history::topic, partition);
+      if (const auto unread = first_from(partition, next); unread && injects(bug::premature)) offset = *unread + 1;
       judge_position("the committed offset", partition, offset.value_or(-1), next);
     }
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "random/operations/async_clients.hpp"
 
-#include <algorithm>
-
 #include <kafka/async.hpp>
+
+#include "random/operations/polled_records.hpp"
 
 namespace kafka::test {
 namespace {
@@ -91,12 +91,11 @@ class consumer_client final : public async_client {
 
   void start_any() override {
     if (has_open(role::exclusive)) return;
+    if (!has_open(role::poll)) polled_->judge_commit();
     if (!has_open(role::poll) && chance(60)) {
       const millis timeout = chance(40) ? never : any_timeout();
       start("async_poll", role::poll, timeout, [&](handler done) {
-        done.on_records = [&cluster = site_.cluster, next = next_offset_](const records& found) {
-          judge_order(cluster, found, *next);
-        };
+        done.on_records = [polled = polled_](const records& found) { polled->judge_poll(found); };
         client_.async_poll(timeout, std::move(done));
       });
       return;
@@ -126,21 +125,7 @@ class consumer_client final : public async_client {
   }
 
  private:
-  /// A poll that is cancelled loses no records. After a rebalance, some may come again.
-  static void judge_order(const fake_cluster& cluster, const records& found, std::int64_t& next) {
-    for (const record_view& record : found) {
-      // Markers of transactions leave gaps.
-      const auto is_skipped = [&](const fake_record& one) {
-        return one.offset >= next && one.offset < record.offset();
-      };
-      if (record.offset() > next && std::ranges::any_of(cluster.records("t", 0), is_skipped))
-        broken("skipped-record", {"offset ", record.offset(), " comes at position ", next});
-      next = std::max(next, record.offset() + 1);
-    }
-  }
-
   async::consumer make() {
-    next_offset_ = std::make_shared<std::int64_t>(0);
     consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = watched_connection()};
     config.group_id = joined({"client ", number()});
     config.group_protocol = one_of({group_protocol::classic, group_protocol::consumer});
@@ -150,12 +135,14 @@ class consumer_client final : public async_client {
     config.log = log_as("consumer");
     note({"client ", number(), " is a consumer"});
     async::consumer out(site_.executor, config);
-    chance(50) ? out.subscribe({"t"}) : out.assign_topics({"t"});
+    const bool subscribes = chance(50);
+    polled_ = std::make_shared<polled_records>(site_.cluster, config.group_id, subscribes);
+    subscribes ? out.subscribe({"t"}) : out.assign_topics({"t"});
     return out;
   }
   void replace() override { client_ = make(); }
 
-  std::shared_ptr<std::int64_t> next_offset_;
+  std::shared_ptr<polled_records> polled_;
   async::consumer client_;
 };
 

@@ -6,6 +6,7 @@
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 #include "random/producing/sender.hpp"
 
 namespace kafka::test {
@@ -49,6 +50,7 @@ class producer_program {
   }
 
   void run_plain() {
+    if (!is_async_ && config_.max_block > slack && injects(bug::premature)) flush_without_waiting();
     const auto on_rejection = [this] { judge_.note_rejection(); };
     faults trouble(cluster_, {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true, on_rejection},
                    15);
@@ -92,7 +94,10 @@ class producer_program {
         .init_transactions();
     pass(1s);
     judge_.judge_log(cluster_, partitions_);
-    judge_.judge_transactions(ends_, committed_records(cluster_, partitions_));
+    const std::vector<record> visible = committed_records(cluster_, partitions_);
+    // As if the producer had committed before the program decided to abort.
+    if (!visible.empty() && injects(bug::premature)) std::ranges::fill(ends_, transaction_end::aborted);
+    judge_.judge_transactions(ends_, visible);
     judge_offsets();
   }
 
@@ -100,6 +105,12 @@ class producer_program {
   void open() {
     watch_.emplace(cluster_, config_.connection);
     sender_ = (is_async_ ? make_async_sender : make_blocking_sender)(config_, judge_);
+  }
+
+  /// A flush that succeeds while a record still waits for its topic.
+  void flush_without_waiting() {
+    sender_->send({&judge_.add({.how = way::enqueue, .topic = "late"})});
+    judge_.judge_flush([] { return error(); });
   }
 
   void end_producer() {

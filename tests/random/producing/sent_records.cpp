@@ -7,6 +7,7 @@
 #include <stdexcept>
 
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 
 namespace kafka::test {
 
@@ -231,11 +232,15 @@ void sent_records::judge_outcomes() {
 void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topic_partition>& partitions) {
   const std::lock_guard lock(mutex_);
   const bool is_idempotent = config_.idempotence != idempotence::off;
+  const auto takes_bug = [&](const fake_record& found) {
+    const sent_record& record = records_.at(static_cast<std::size_t>(number_in(*found.value)));
+    return is_idempotent && record.transaction < 0 && record.outcome && *record.outcome;
+  };
   std::multimap<int, delivery> places;
   for (const topic_partition& one : partitions) {
     // By thread, the last acknowledged record, and the last one that was queued.
     std::map<int, int> last, last_queued;
-    for (const fake_record& found : cluster.records(one.topic, one.partition)) {
+    for (const fake_record& found : with_injection(cluster.records(one.topic, one.partition), takes_bug)) {
       const sent_record& record = records_.at(static_cast<std::size_t>(number_in(*found.value)));
       places.emplace(record.number, delivery{one.partition, found.offset});
       if (found.value != record.value || found.key != record.key || one.topic != record.topic ||
@@ -274,9 +279,14 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
 void sent_records::judge_transactions(const std::vector<transaction_end>& ends, const std::vector<record>& visible) {
   const std::lock_guard lock(mutex_);
   std::set<int> seen, seen_transactions;
-  for (const record& found : visible) {
+  const auto takes_bug = [&](const record& found) {
     const sent_record& sent = records_.at(static_cast<std::size_t>(number_in(*found.value)));
-    seen.insert(sent.number);
+    return sent.has_returned && !sent.is_cancelled &&
+           ends.at(static_cast<std::size_t>(sent.transaction)) == transaction_end::committed;
+  };
+  for (const record& found : with_injection(visible, takes_bug)) {
+    const sent_record& sent = records_.at(static_cast<std::size_t>(number_in(*found.value)));
+    if (!seen.insert(sent.number).second) broken("duplicate", {sent.name(), " is visible twice"});
     seen_transactions.insert(sent.transaction);
   }
   for (const sent_record& record : records_) {

@@ -61,7 +61,7 @@ job_result job_board::work(int member, const acquired_record& record) {
   note({"member ", member, " begins attempt ", record.attempt(), " of job ", number});
   if (is_calm_ && (one.is_done || one.is_in_work))
     broken("repeated-job", {"job ", number, one.is_done ? " is done already" : " is in work already"});
-  if (const worker& before = workers_[one.member]; is_calm_ && one.calls > 0 && before.threads > 0 &&
+  if (const worker& before = workers_[one.member]; is_calm_ && one.calls > 0 && !one.is_done && before.threads > 0 &&
                                                    before.stopped == never &&
                                                    now() - one.ended < rules_.retry_delay / 2)
     broken("hasty-retry", {"job ", number, " is retried after ", now() - one.ended});
@@ -168,11 +168,12 @@ void job_board::judge_end() {
 }
 
 void job_board::judge_lost(int number, const job& lost) const {
-  if (lost.is_reported) return;
+  if (lost.is_reported) return note({"job ", number, " is lost, as a member has reported"});
   // The application has rejected the job itself, or has received its last delivery.
   if (!rules_.has_dead_letters && (lost.is_given_up || lost.attempt >= rules_.attempts_max)) return;
   // The last delivery may have been in a response that never arrived. No client can name the jobs of that.
-  if (!is_calm_ && last_failed_fetch_ >= std::max(lost.added, lost.seen) - fetch_wait_max) return;
+  if (!is_calm_ && last_failed_fetch_ >= std::max(lost.added, lost.seen) - fetch_wait_max)
+    return note({"job ", number, " is lost after a failed ShareFetch"});
   if (!lost.is_given_up)
     return broken("lost-job", {"job ", number, " is finished after attempt ", lost.attempt, " of ", rules_.attempts_max,
                                ", and no member has reported it"});

@@ -13,6 +13,7 @@
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
+#include "random/frame/injection.hpp"
 #include "random/sharing/job_board.hpp"
 
 namespace kafka::test {
@@ -103,9 +104,19 @@ class share_member {
     if (problem == client_errc::authentication_failed) broken("false-verdict", {problem});
   }
 
+  /// Passes a loop's job to the board, with the injected bug if there is one.
+  job_result work(const acquired_record& record) {
+    if (!is_calm_) return board_.work(number_, record);
+    if (!rules_.has_dead_letters && record.attempt() == rules_.attempts_max && injects(bug::lost))
+      return job_result::failed;
+    if (injects(bug::premature) && record.accept()) pass(fetch_time_max);
+    const job_result result = board_.work(number_, record);
+    return result == job_result::done && injects(bug::repeated) ? board_.work(number_, record) : result;
+  }
+
   void run_until(const std::stop_token& stop, share_consumer& client) {
     share_consumer::record_handler handler = [this](const acquired_record& record) {
-      const job_result result = board_.work(number_, record);
+      const job_result result = work(record);
       if (result == job_result::failed) throw std::runtime_error("the job fails");
       if (result == job_result::rejected) record.reject();
     };
@@ -267,7 +278,8 @@ class share_program {
   std::vector<topic_partition> partitions_ = create_partitions(cluster_, job_board::topic, one_of({1, 1, 2, 3}));
   job_board board_{cluster_, partitions_.size(), rules_};
   int slow_percent_ = one_of({0, 20, 50});
-  int failing_percent_ = one_of({0, 10, 30});
+  // A failing job that is accepted prematurely would be lost, too.
+  int failing_percent_ = planned_bug() == bug::premature ? 0 : one_of({0, 10, 30});
   bool is_calm_ = true;
   std::list<share_member> members_;
 };
