@@ -2,6 +2,7 @@
 // Members of a share group come, die and stand still while leaders move, locks expire and connections break.
 #include <list>
 #include <map>
+#include <stdexcept>
 
 #include "client/share/dead_letter.hpp"
 #include "sim/seeds.hpp"
@@ -9,6 +10,8 @@
 
 namespace kafka::test {
 namespace {
+
+enum class share_bug : std::uint8_t { none, lost, repeated, premature };
 
 /// Judges by what users were given and told, and by the cluster's states.
 class share_run : share_world {
@@ -29,6 +32,29 @@ class share_run : share_world {
       if (below(6) == 0) disturb();
       pass(std::chrono::milliseconds(1 + below(below(4) == 0 ? 700 : 40)));
     }
+    finish();
+  }
+
+  /// Works through a few records without faults, but with a bug that affects the first one.
+  void run_with(share_bug bug) {
+    fill(1);
+    if (bug == share_bug::lost) {
+      share_user stranger(*this);
+      REQUIRE(stranger.drain().size() == 1);
+      REQUIRE_FALSE(stranger.close());
+    } else if (bug == share_bug::premature) {
+      join();
+      workers_.back().held.emplace_back(workers_.back().poll()).accept_all();
+    } else if (bug == share_bug::repeated) {
+      finish();
+      cluster.state().shares().find("g")->set_start({topic().id, 0}, 0);
+    }
+    fill(3);
+    finish();
+  }
+
+ private:
+  void finish() {
     is_calm_ = true;
     cluster.remove_all_controls();
     for (const int id : {1, 2, 3}) cluster.start_node(id);
@@ -42,7 +68,6 @@ class share_run : share_world {
     }
   }
 
- private:
   static constexpr int partitions = 3;
   static constexpr std::chrono::milliseconds retry_delay{200};
   using place = std::pair<std::int32_t, std::int64_t>;
@@ -70,7 +95,9 @@ class share_run : share_world {
 
   int below(int bound) { return static_cast<int>(random_.below(static_cast<std::uint64_t>(bound))); }
   static void demand(bool holds, const char* otherwise, place at) {
-    if (!holds) FAIL("offset " << at.second << " of partition " << at.first << ": " << otherwise);
+    if (holds) return;
+    throw std::logic_error("offset " + std::to_string(at.second) + " of partition " + std::to_string(at.first) + ": " +
+                           otherwise);
   }
   void join() {
     workers_.emplace_back(static_cast<share_world&>(*this),
@@ -275,6 +302,14 @@ TEST_CASE(
     INFO(again(seed, "sim_share"));
     share_run(seed).run();
   }
+}
+
+TEST_CASE("the checker of the share simulation reports a lost, a repeated and a prematurely accepted record") {
+  const std::string first = "offset 0 of partition 0: ";
+  CHECK_NOTHROW(share_run(1).run_with(share_bug::none));
+  CHECK_THROWS_WITH(share_run(1).run_with(share_bug::lost), first + "finished without a decision");
+  CHECK_THROWS_WITH(share_run(1).run_with(share_bug::repeated), first + "is confirmed twice");
+  CHECK_THROWS_WITH(share_run(1).run_with(share_bug::premature), first + "is reported, but was not decided so");
 }
 
 }  // namespace
