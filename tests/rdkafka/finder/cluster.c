@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cluster_orders.h"
+#include "injection.h"
 #include "journal.h"
 #include "telemetry.h"
 
@@ -97,11 +98,13 @@ void append(int partition, int count, int size) {
 
 int read_log(int partition, logged* into, int capacity) {
   // The last element stands for the end, so that no packet is empty.
-  return (int)(ask((order){ORDER_READ_LOG, {partition}}, into, (size_t)capacity * sizeof *into) / sizeof *into) - 1;
+  const int count =
+      (int)(ask((order){ORDER_READ_LOG, {partition}}, into, (size_t)capacity * sizeof *into) / sizeof *into) - 1;
+  return inject_into_log(partition, into, count);
 }
 
 int64_t committed_offset(int partition) {
-  return ask_number(ORDER_COMMITTED, partition, 0, 0);
+  return inject_into_commit(partition, ask_number(ORDER_COMMITTED, partition, 0, 0));
 }
 
 void request_metrics(int interval_ms) {

@@ -53,9 +53,27 @@ static void await_balance(void) {
 }
 
 static void await_messages(void) {
-  expect("the group skips no message");
+  expect("the group reads to the end");
   EACH_PARTITION(partition, all_partitions()) {
-    while (!is_read_up_to(partition, ends[partition])) idle_ms(20);
+    while (count_unread(partition, ends[partition] - 1, ends[partition]) > 0) idle_ms(20);
+  }
+}
+
+/// When all members have left, so that none has a message in hand.
+static void judge_messages(void) {
+  EACH_PARTITION(partition, all_partitions()) {
+    const int64_t unread = count_unread(partition, 0, ends[partition]);
+    REQUIRE(unread == 0, "the group skips no message", "%ld of partition %d", (long)unread, partition);
+  }
+}
+
+/// A poll stores the offset before it returns, so each member may have one committed message in hand.
+static void judge_commits(void) {
+  expect("the committed offsets can be read");
+  EACH_PARTITION(partition, all_partitions()) {
+    const int64_t found = committed_offset(partition);
+    REQUIRE(count_unread(partition, 0, found) <= member_count, "only received messages are committed",
+            "partition %d is committed at %ld", partition, (long)found);
   }
 }
 
@@ -110,6 +128,8 @@ static void run_slow_member(dice* random) {
   join(random, plan);
   await_messages();
   leave(random, false);
+  judge_messages();
+  judge_commits();
 }
 
 /// The last member reads new messages of all partitions, and closes.
@@ -124,6 +144,8 @@ static void finish(dice* random, bool has_faults) {
   const bool is_undisturbed =
       members[0]->plan.style == NO_CALLBACK ? !has_faults : members[0]->rebalances == rebalances;
   leave(random, is_undisturbed);
+  judge_messages();
+  judge_commits();
   EACH_PARTITION(partition, all_partitions()) {
     const int64_t found = committed_offset(partition);
     REQUIRE(found == ends[partition] || !is_undisturbed,
@@ -160,6 +182,8 @@ void run_group(dice* random) {
     } else {
       cause_fault(random);
     }
+    // The look-up would use up errors that are meant for the members.
+    if (!has_faults) judge_commits();
   }
   finish(random, has_faults);
 }

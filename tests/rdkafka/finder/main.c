@@ -12,6 +12,7 @@
 #include "cluster.h"
 #include "cluster_orders.h"
 #include "families.h"
+#include "injection.h"
 #include "journal.h"
 #include "telemetry.h"
 
@@ -28,8 +29,10 @@ static const family turns[] = {
     {"admin", run_admin},       {"reader", run_reader}, {"fork", run_fork},   {"reader", run_reader}};
 
 static int usage(void) {
-  fputs("usage: rdkafka_finder [--family NAME] [--reference] [--brokers LIBRARY_FOLDER] [--patience SECONDS] SEED\n",
-        stderr);
+  fputs(
+      "usage: rdkafka_finder [--family NAME] [--reference] [--brokers LIBRARY_FOLDER] [--patience SECONDS]\n"
+      "                      [--inject lost|repeated|premature] SEED\n",
+      stderr);
   return 2;
 }
 
@@ -42,10 +45,13 @@ static const family* family_of(uint64_t seed, const char* name) {
 }
 
 int main(int count, char** words) {
-  static const struct option options[] = {
-      {"family", required_argument, NULL, 'f'},  {"reference", no_argument, NULL, 'r'},
-      {"brokers", required_argument, NULL, 'b'}, {"patience", required_argument, NULL, 'p'},
-      {"serve", no_argument, NULL, 's'},         {0}};
+  static const struct option options[] = {{"family", required_argument, NULL, 'f'},
+                                          {"reference", no_argument, NULL, 'r'},
+                                          {"brokers", required_argument, NULL, 'b'},
+                                          {"patience", required_argument, NULL, 'p'},
+                                          {"serve", no_argument, NULL, 's'},
+                                          {"inject", required_argument, NULL, 'i'},
+                                          {0}};
   const char *name = NULL, *brokers_library = NULL;
   int patience_seconds = 60;
   for (int option; (option = getopt_long(count, words, "", options, NULL)) != -1;) {
@@ -61,6 +67,9 @@ int main(int count, char** words) {
         break;
       case 'p':
         patience_seconds = atoi(optarg);
+        break;
+      case 'i':
+        if (!inject(optarg)) return usage();
         break;
       case 's':
         prctl(PR_SET_PDEATHSIG, SIGKILL);

@@ -4,14 +4,18 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "injection.h"
+
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 /// Guarded by the mutex, as is each member's history.
 static const member* owners[GROUP_PARTITIONS];
 static atomic_bool is_read[GROUP_PARTITIONS][GROUP_MESSAGES_MAX];
 
-bool is_read_up_to(int partition, int end) {
-  while (end > 0 && is_read[partition][end - 1]) --end;
-  return end == 0;
+int64_t count_unread(int partition, int64_t first, int64_t end) {
+  int64_t count = 0;
+  for (int64_t offset = first; offset < end; ++offset)
+    count += offset >= GROUP_MESSAGES_MAX || !is_read[partition][offset];
+  return count;
 }
 
 static void claim(const member* self, partition_set partitions) {
@@ -94,6 +98,7 @@ static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what, partition
   if (assigns) {
     self->owned |= partitions;
     self->readable |= partitions;
+    EACH_PARTITION(partition, partitions) self->next[partition] = 0;
   }
   add_to_history(self, assigns ? '+' : '-', list->cnt);
   ++self->rebalances;
@@ -131,7 +136,14 @@ static void receive(member* self, const rd_kafka_message_t* message, partition_s
   REQUIRE(self->plan.style == NO_CALLBACK || (readable_before | self->readable) >> message->partition & 1U,
           "only assigned partitions deliver", "member %d gets partition %d", self->number, message->partition);
   REQUIRE(id_of(message) == message->offset, "a message has its payload", "offset %ld", (long)message->offset);
-  is_read[message->partition][message->offset] = true;
+  for (int copies = injected_copies(message); copies > 0; --copies) {
+    // Without a callback, the member does not know when an assignment begins.
+    REQUIRE(self->plan.style == NO_CALLBACK || message->offset >= self->next[message->partition],
+            "a message comes once per assignment", "member %d gets offset %ld of partition %d again", self->number,
+            (long)message->offset, message->partition);
+    self->next[message->partition] = message->offset + 1;
+    is_read[message->partition][message->offset] = true;
+  }
 }
 
 static void poll_event(member* self) {

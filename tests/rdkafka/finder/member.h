@@ -42,6 +42,7 @@ typedef struct {
   partition_list* asked_for;
   int answer_delay_ms;
   int64_t last_poll_ms, longest_gap_ms;
+  int64_t next[GROUP_PARTITIONS];  ///< after the last message since the partition was assigned
   char history[64];
 } member;
 
@@ -51,5 +52,5 @@ void stop_member(member* self, bool is_group_stable);
 /// Records the rebalances since the last call. Successive ones of a kind count as one, since brokers may divide them.
 void record_rebalances(member* self);
 
-/// Whether members have received all messages below `end`.
-bool is_read_up_to(int partition, int end);
+/// How many of the offsets from `first` to `end` - 1 no member has received.
+int64_t count_unread(int partition, int64_t first, int64_t end);

@@ -4,6 +4,7 @@
 
 #include "clients.h"
 #include "families.h"
+#include "injection.h"
 #include "statistics.h"
 
 enum { KIB = 1024, MIB = KIB * KIB };
@@ -109,7 +110,9 @@ static void neglect_consumer(dice* random) {
   for (int next = 0; next < each;) {
     rd_kafka_message_t* const message = rd_kafka_consumer_poll(consumer, 100);
     if (!message) continue;
-    REQUIRE(message->err || message->offset == next++, "exactly the next message comes", "%ld", (long)message->offset);
+    for (int copies = injected_copies(message); copies > 0; --copies)
+      REQUIRE(message->err || message->offset == next++, "exactly the next message comes", "%ld",
+              (long)message->offset);
     rd_kafka_message_destroy(message);
   }
   expect("destroy returns");

@@ -9,13 +9,16 @@
 
 #include "clients.h"
 #include "families.h"
+#include "injection.h"
 
 enum { POLLERS_MAX = 4, CONSUMERS_MAX = 2, MESSAGES_MAX = 6000 };
 
 /// Consumer n reads partition n.
 static rd_kafka_t* consumers[CONSUMERS_MAX];
 static rd_kafka_queue_t* queue;
-static atomic_bool is_read[CONSUMERS_MAX][MESSAGES_MAX], must_stop;
+/// For each message: how often it has come, and how many seeks have gone back to it or before it.
+static atomic_int reads[CONSUMERS_MAX][MESSAGES_MAX], seeks[CONSUMERS_MAX][MESSAGES_MAX];
+static atomic_bool must_stop;
 static atomic_int received;
 static _Thread_local volatile sig_atomic_t is_timer_set;
 /// The application's own lock. Its callback for new messages takes it, as one that signals a condition does.
@@ -52,7 +55,9 @@ static void* poll_messages(void* unused) {
     if (!message) continue;
     if (!message->err) {
       REQUIRE(id_of(message) == message->offset, "a message has its payload", "offset %ld", (long)message->offset);
-      is_read[message->partition][message->offset] = true;
+      const int times = reads[message->partition][message->offset] += injected_copies(message);
+      REQUIRE(is_reference || times <= 1 + seeks[message->partition][message->offset], "only a seek repeats a message",
+              "offset %ld of partition %d", (long)message->offset, message->partition);
       const int count = ++received;
       if (!is_timer_set) {
         is_timer_set = true;
@@ -67,7 +72,7 @@ static void* poll_messages(void* unused) {
 
 static int first_unread(int partition) {
   int offset = 0;
-  while (offset < MESSAGES_MAX && is_read[partition][offset]) ++offset;
+  while (offset < MESSAGES_MAX && reads[partition][offset] > 0) ++offset;
   return offset;
 }
 
@@ -81,6 +86,7 @@ static void interfere(dice* random, int partition) {
     set_paused(consumer, 1U << partition, false);
   } else if (step < 80 && reached > 0) {
     note("seek partition %d back to %ld", partition, (long)list->elems->offset);
+    for (int64_t offset = list->elems->offset; offset < MESSAGES_MAX; ++offset) ++seeks[partition][offset];
     require_success("seek", code_of(rd_kafka_seek_partitions(consumer, list, FOREVER_MS)));
   } else {
     note("store an offset of partition %d under the application's lock", partition);
@@ -132,15 +138,14 @@ void run_pollers(dice* random) {
   }
   expect("partitions that share a queue are read to their ends");
   EACH_PARTITION(partition, all_partitions()) {
-    while (!is_read[partition][end - 1]) idle_ms(10);
-  }
-  expect("polling threads skip no message");
-  EACH_PARTITION(partition, all_partitions()) {
-    note("partition %d is read up to %d of %d", partition, first_unread(partition), end);
-    while (first_unread(partition) < end) idle_ms(10);
+    while (reads[partition][end - 1] == 0) idle_ms(10);
   }
   must_stop = true;
   for (int at = 0; at < poller_count; ++at) pthread_join(pollers[at], NULL);
+  EACH_PARTITION(partition, all_partitions()) {
+    REQUIRE(first_unread(partition) == end, "polling threads skip no message", "offset %d of partition %d",
+            first_unread(partition), partition);
+  }
 
   expect("destroy returns");
   rd_kafka_queue_cb_event_enable(queue, NULL, NULL);

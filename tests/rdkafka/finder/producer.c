@@ -6,6 +6,7 @@
 
 #include "families.h"
 #include "faults.h"
+#include "injection.h"
 #include "ledger.h"
 #include "statistics.h"
 #include "telemetry.h"
@@ -120,7 +121,7 @@ typedef struct {
 } sender;
 
 static void flush_until(const sender* self, int32_t next_id, int timeout_ms) {
-  const rd_kafka_resp_err_t code = rd_kafka_flush(producer, timeout_ms);
+  const rd_kafka_resp_err_t code = injected_bug == PREMATURE ? ERR(NO_ERROR) : rd_kafka_flush(producer, timeout_ms);
   note("flush before message %d: %s", next_id, rd_kafka_err2name(code));
   for (int32_t id = self->first_id; !code && id < next_id; ++id)
     REQUIRE(ledger[id].has_outcome, "a flush that succeeds has served all reports", "message %d has none", id);
@@ -136,6 +137,7 @@ static void* send_messages(void* argument) {
       const int count = between(random, 1, 10);
       note("send messages %d to %d", id, id + count - 1);
       for (const int32_t end = id + count; id < end; ++id) send_one(random, id);
+      if (injected_bug == PREMATURE) flush_until(self, id, 0);
     } else if (step < 90) {
       serve_for(below(random, plan.has_faults ? 150 : 20));
     } else if (step < 97) {

@@ -5,6 +5,7 @@
 
 #include "families.h"
 #include "faults.h"
+#include "injection.h"
 #include "reader_model.h"
 #include "statistics.h"
 #include "telemetry.h"
@@ -85,7 +86,7 @@ static int receive(int limit) {
   }
   int count = 0;
   for (ssize_t at = 0; at < size; ++at) {
-    model_receive(consumer.client, batch[at]);
+    for (int copies = injected_copies(batch[at]); copies > 0; --copies) model_receive(consumer.client, batch[at]);
     count += !batch[at]->err;
     rd_kafka_message_destroy(batch[at]);
   }
