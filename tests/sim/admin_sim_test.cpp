@@ -8,10 +8,10 @@ namespace kafka::test {
 namespace {
 
 TEST_CASE("each item of an admin call has a correct result or a cause, regardless of the other items") {
-  const auto [first, count] = seeds(100);
+  const seeds tried(100, /*once_failed=*/{94006819});
   std::size_t succeeded = 0;
   std::size_t failed = 0;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     admin_world world(seed);
     INFO("again: KAFKA_SIM_FIRST=" << seed << " KAFKA_SIM_SEEDS=1");
     REQUIRE_THAT(world.run(12), Catch::Matchers::Equals(""));

@@ -67,7 +67,7 @@ error run_gssapi(const system::gss::library& library, const std::vector<std::str
 TEST_CASE("a GSSAPI login succeeds only with valid tokens, and otherwise fails with a typed error and leaks nothing") {
   const std::vector<std::string> requests{"request kafka@host", "", "wrapped \1\0\0\0"s};
   const seeds all(2000);
-  for (std::uint64_t seed = all.first; seed < all.first + all.count; ++seed) {
+  for (const std::uint64_t seed : all) {
     INFO(again(seed, "sim_exchanges"));
     random_source random(seed);
     const bool is_temporary = random.below(2) == 0;

@@ -14,7 +14,7 @@ TEST_CASE("threads handle every record of a group, each key in order, while memb
   const seeds tried(15);
   std::size_t all = 0;
   std::size_t repeated = 0;
-  for (std::uint64_t seed = tried.first; seed < tried.first + tried.count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     INFO("protocol " << static_cast<int>(protocol) << ", trouble " << static_cast<int>(level)
                      << ", again: KAFKA_SIM_FIRST=" << seed << " KAFKA_SIM_SEEDS=1");
     parallel_world world(seed, protocol, level);

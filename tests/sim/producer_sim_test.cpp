@@ -44,10 +44,10 @@ std::string judge(producer_world& world) {
 }
 
 TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happens to an idempotent producer") {
-  const auto [first, count] = seeds(1000);
+  const seeds tried(1000);
   std::size_t delivered = 0;
   std::size_t failed = 0;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     producer_world world(seed);
     world.run(120);
     const bool over = world.heal();
@@ -56,16 +56,16 @@ TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happen
     REQUIRE(judge(world) == "");
     for (const auto& [value, known] : world.fates) ++(known.failure ? failed : delivered);
   }
-  if (count < 20) return;  // a few seeds may do without
+  if (tried.count < 20) return;  // a few seeds may do without
   // The faults bite, and mostly the client gets over them.
-  REQUIRE(delivered > 10 * count);
+  REQUIRE(delivered > 10 * tried.count);
   REQUIRE(failed > 0);
   REQUIRE(delivered > failed);
 }
 
 TEST_CASE("the same holds for records with notes, a topic with its own settings, and librdkafka's retries") {
-  const auto [first, count] = seeds(200);
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  const seeds tried(200);
+  for (const std::uint64_t seed : tried) {
     producer_plan plan(seed);
     plan.config.retries = 1 + static_cast<std::int32_t>(plan.random.below(6));
     plan.rules = {.has_notes = true,

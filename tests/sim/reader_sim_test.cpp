@@ -330,10 +330,10 @@ class reader_world : public consumer_fixture {
 };
 
 TEST_CASE("a reader gets each visible record once and in order, whatever happens to brokers, transactions and topics") {
-  const auto [first, count] = seeds(1000);
+  const seeds tried(1000, /*once_failed=*/{1166, 93002065});
   std::size_t received = 0;
   std::size_t recreated = 0;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     INFO(again(seed));
     reader_world world(seed);
     world.run(60);
@@ -345,8 +345,8 @@ TEST_CASE("a reader gets each visible record once and in order, whatever happens
     received += world.received;
     recreated += world.recreated;
   }
-  if (count < 20) return;  // a few seeds may do without
-  REQUIRE(received > 30 * count);
+  if (tried.count < 20) return;  // a few seeds may do without
+  REQUIRE(received > 30 * tried.count);
   REQUIRE(recreated > 0);
 }
 

@@ -1,23 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <cstdlib>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "support/catch.hpp"
 
 namespace kafka::test {
 
-/// Which seeds a simulation tries: KAFKA_SIM_SEEDS of them, from KAFKA_SIM_FIRST on.
+/// Which seeds a simulation tries: KAFKA_SIM_SEEDS of them, from KAFKA_SIM_FIRST on. Unless KAFKA_SIM_SEEDS is set, it
+/// also tries the seeds that once failed, which are listed as in `seeds(1000, {1473, 4416})`.
 struct seeds {
   std::uint64_t first;
   std::uint64_t count;
 
   /// `usual` as many unless the environment says otherwise; far fewer where a sanitizer or an emulator makes each take
   /// a hundred times as long.
-  explicit seeds(std::uint64_t usual)
-      : first(setting("KAFKA_SIM_FIRST", 1)), count(setting("KAFKA_SIM_SEEDS", less(usual))) {}
+  explicit seeds(std::uint64_t usual, std::vector<std::uint64_t> once_failed = {})
+      : first(setting("KAFKA_SIM_FIRST", 1)),
+        count(setting("KAFKA_SIM_SEEDS", less(usual))),
+        once_failed_(std::move(once_failed)) {
+    for (std::uint64_t seed = first; seed < first + count; ++seed) all_.push_back(seed);
+    if (std::getenv("KAFKA_SIM_SEEDS")) return;
+    for (const std::uint64_t seed : once_failed_) {
+      if (seed < first || seed >= first + count) all_.push_back(seed);
+    }
+  }
+
+  [[nodiscard]] auto begin() const noexcept { return all_.begin(); }
+  [[nodiscard]] auto end() const noexcept { return all_.end(); }
 
  private:
   static std::uint64_t setting(const char* name, std::uint64_t otherwise) {
@@ -31,6 +46,9 @@ struct seeds {
     return all;
 #endif
   }
+
+  std::vector<std::uint64_t> once_failed_;
+  std::vector<std::uint64_t> all_;
 };
 
 /// The command that repeats the present test with this seed alone, for INFO.

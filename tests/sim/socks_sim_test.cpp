@@ -82,7 +82,7 @@ socks_result run_socks(const socks_script& script, std::string_view replies, boo
 
 TEST_CASE("a SOCKS5 exchange succeeds or fails with a typed error, however its replies are split, cut or damaged") {
   const seeds all(2000);
-  for (std::uint64_t seed = all.first; seed < all.first + all.count; ++seed) {
+  for (const std::uint64_t seed : all) {
     INFO(again(seed, "sim_exchanges"));
     random_source random(seed);
     const socks_script script(random);

@@ -417,7 +417,7 @@ bool disturb(pushing_producer& producer, random_source& random, bool loses_respo
 
 TEST_CASE("under random faults no delta is pushed twice, none is lost without a lost response, and pushes resume") {
   const seeds all(50);
-  for (std::uint64_t seed = all.first; seed < all.first + all.count; ++seed) {
+  for (const std::uint64_t seed : all) {
     INFO(again(seed, "sim_telemetry"));
     random_source random(seed);
     pushing_producer producer(every(2s), 3, true, seed);

@@ -198,11 +198,11 @@ class transaction_world : public producer_fixture {
 };
 
 TEST_CASE("transactions are seen whole or not at all, whatever happens to their producer") {
-  const auto [first, count] = seeds(1000);
+  const seeds tried(1000, /*once_failed=*/{1473, 4416, 6086, 40078622});
   int committed = 0;
   int aborted = 0;
   std::uint64_t fenced = 0;
-  for (std::uint64_t seed = first; seed < first + count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     INFO(again(seed));
     transaction_world world{random_source(seed)};
     world.run(15);
@@ -218,11 +218,11 @@ TEST_CASE("transactions are seen whole or not at all, whatever happens to their 
     aborted += world.aborted;
     fenced += world.fenced ? 1 : 0;
   }
-  if (count < 20) return;  // a few seeds may do without
+  if (tried.count < 20) return;  // a few seeds may do without
   REQUIRE(committed > aborted);
   REQUIRE(aborted > 0);
   // Of 4,000 seeds 2.4 in a hundred; five standard deviations for what chance adds to fewer.
-  const double expected = 0.024 * static_cast<double>(count);
+  const double expected = 0.024 * static_cast<double>(tried.count);
   REQUIRE(static_cast<double>(fenced) <= expected + 5 * std::sqrt(expected));
 }
 
