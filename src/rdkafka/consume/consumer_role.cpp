@@ -9,6 +9,7 @@
 
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/cluster/settings.hpp"
 
 namespace kafka::rdkafka {
@@ -17,9 +18,7 @@ namespace {
 
 /// Where librdkafka's consumer differs from kafka::consumer.
 client::consumer_rules consumer_rules_of(const property_texts& texts) {
-  client::consumer_rules out;
-  out.revokes_deleted_topics = out.patterns_match_internal_topics = out.times_own_session = true;
-  out.commit_retries = {.unknown_topic_attempts = 3, .across_rebalances = false};
+  client::consumer_rules out = fixed_consumer_rules;
   out.checks_crcs = !texts.is_set("check.crcs") || texts.flag("check.crcs");
   if (texts.is_set("fetch.error.backoff.ms"))
     out.fetch_error_backoff = std::chrono::milliseconds(texts.number("fetch.error.backoff.ms"));

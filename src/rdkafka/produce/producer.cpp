@@ -11,6 +11,7 @@
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/produce/partitioners.hpp"
 #include "rdkafka/system/system_log.hpp"
@@ -96,13 +97,11 @@ producer::producer(rd_kafka_t& client)
 
 void producer::start() {
   producer_config config = producer_settings(client_);
-  const client::produce_rules rules{
-      .has_notes = true,
-      .keeps_uncompressed = has_callback_ || client_.wants(RD_KAFKA_EVENT_DR) || is_intercepted_,
-      .batch_records_max = static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages")),
-      .missing_topic_max = propagation_,
-      .librdkafka_retries = true,
-      .stops_at_gap = is_gapless_};
+  client::produce_rules rules = fixed_produce_rules;
+  rules.keeps_uncompressed = has_callback_ || client_.wants(RD_KAFKA_EVENT_DR) || is_intercepted_;
+  rules.batch_records_max = static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages"));
+  rules.missing_topic_max = propagation_;
+  rules.stops_at_gap = is_gapless_;
   auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config),
       [this](const client::actions& step, const client::core& machine) { on_step(step, machine); });
