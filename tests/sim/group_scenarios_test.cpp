@@ -7,6 +7,7 @@
 
 #include "fake/control.hpp"
 #include "support/client_fixtures.hpp"
+#include "support/rule_sets.hpp"
 #include "support/simulated_member.hpp"
 
 namespace kafka::test {
@@ -33,7 +34,8 @@ class group_story : public cluster_fixture {
 
   simulated_member& add_member() {
     const std::string name = "m" + std::to_string(members.size());
-    members.push_back(std::make_unique<simulated_member>(network, config, 70 + members.size(), name));
+    members.push_back(
+        std::make_unique<simulated_member>(network, config, 70 + members.size(), name, consumer_rules_of(rules)));
     members.back()->subscribe({"t"});
     return *members.back();
   }
@@ -81,6 +83,7 @@ class group_story : public cluster_fixture {
   }
 
   bool modern = false;
+  rule_set rules = rule_set::native;
   consumer_config config;
   simulated_network network;
   std::vector<std::unique_ptr<simulated_member>> members;
@@ -499,6 +502,30 @@ TEST_CASE_METHOD(group_story, "a partition whose offset is not decided yet holds
   pending = false;
   REQUIRE(pass_until([&] { return all_processed().size() == 12; }));
   REQUIRE(one.reading().size() == 4);
+}
+
+TEST_CASE_METHOD(group_story, "without brokers, only a classic member with librdkafka's rules ends its own session") {
+  rules = GENERATE(rule_set::native, rule_set::librdkafka);
+  INFO(rules_name(rules));
+  const simulated_member& member = add_member();
+  REQUIRE(pass_until([&] { return shared_out(4); }));
+  for (std::int32_t node = 1; node <= 3; ++node) cluster.stop_node(node);
+  pass(config.session_timeout - 5s);
+  REQUIRE(member.losses().empty());
+  pass(10s);
+  CHECK(member.reading().empty() == (rules == rule_set::librdkafka && !modern));
+}
+
+TEST_CASE_METHOD(group_story, "a member with librdkafka's rules gives up a deleted topic and reads its successor") {
+  rules = rule_set::librdkafka;
+  add_member();
+  REQUIRE(pass_until([&] { return shared_out(4); }));
+  cluster.state().delete_topic("t");
+  REQUIRE(pass_until([&] { return shared_out(0); }));
+  create_topic("t", 2, 3);
+  write("t", 1, 3);
+  REQUIRE(pass_until([&] { return stored(1) == 3; }));
+  CHECK(all_processed().size() == 3);
 }
 
 }  // namespace

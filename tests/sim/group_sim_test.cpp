@@ -3,7 +3,7 @@
 // partition has two owners; offsets are stored by owners only, never ahead of what was processed, never backwards;
 // everything is read; and the group comes to rest.
 #include "sim/group_world.hpp"
-#include "sim/seeds.hpp"
+#include "sim/seeded_rules.hpp"
 
 namespace kafka::test {
 namespace {
@@ -12,9 +12,9 @@ TEST_CASE("members come, go, stand still and die, and every record is processed 
   const group_kind kind = GENERATE(group_kind::eager, group_kind::cooperative, group_kind::consumer);
   const seeds tried(100,
                     /*once_failed=*/{89, 173, 251, 822, 1498, 90002355, 95004094, 771006870, 881404696, 881405279});
-  for (const std::uint64_t seed : tried) {
-    INFO("kind " << static_cast<int>(kind) << ", " << again(seed));
-    group_world world(seed, kind);
+  for (const auto& [seed, rules] : with_rules(tried)) {
+    INFO("kind " << static_cast<int>(kind) << ", " << rules_name(rules) << ", " << again(seed));
+    group_world world(seed, kind, consumer_rules_of(rules, seed));
     world.run(60);
     REQUIRE(world.judge.verdict() == "");
     const bool stable = world.heal();

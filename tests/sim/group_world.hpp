@@ -131,9 +131,10 @@ class group_world : public cluster_fixture {
   /// How late a commit arrives at most.
   static constexpr std::chrono::seconds late_max{8};
 
-  group_world(std::uint64_t seed, group_kind what) : group_world(group_plan(seed), what) {}
-  group_world(group_plan drawn, group_kind what)
-      : cluster_fixture(options(drawn.brokers)), network(cluster), plan(std::move(drawn)), kind(what) {
+  group_world(std::uint64_t seed, group_kind what, const client::consumer_rules& rules = {})
+      : group_world(group_plan(seed), what, rules) {}
+  group_world(group_plan drawn, group_kind what, const client::consumer_rules& rules)
+      : cluster_fixture(options(drawn.brokers)), network(cluster), plan(std::move(drawn)), kind(what), rules_(rules) {
     create_topic("t", partitions, node_count);
     for (const api_key key : {api_key::find_coordinator, api_key::join_group, api_key::sync_group, api_key::heartbeat,
                               api_key::leave_group, api_key::consumer_group_heartbeat, api_key::offset_fetch}) {
@@ -259,7 +260,7 @@ class group_world : public cluster_fixture {
     }
     const std::string name = "m" + std::to_string(++made_);
     names_[name] = config.group_instance_id;
-    members.push_back(std::make_unique<simulated_member>(network, std::move(config), 1000 + made_, name));
+    members.push_back(std::make_unique<simulated_member>(network, std::move(config), 1000 + made_, name, rules_));
     members.back()->process().on_storm([this](const std::string& what) { judge.storms(what); });
     members.back()->subscribe({"t"});
   }
@@ -446,6 +447,7 @@ class group_world : public cluster_fixture {
     network.pump();
   }
 
+  client::consumer_rules rules_;
   std::map<std::string, steady_time> stopped_until;
   std::map<std::string, steady_time> stalled_until;
   std::map<std::string, std::string> names_;  // instance ids

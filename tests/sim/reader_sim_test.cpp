@@ -9,7 +9,7 @@
 
 #include "fake/control.hpp"
 #include "protocol/records/record_batch_writer.hpp"
-#include "sim/seeds.hpp"
+#include "sim/seeded_rules.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
@@ -114,9 +114,10 @@ class reader_world : public consumer_fixture {
   static constexpr std::int32_t node_count = 3;
   static constexpr std::int64_t producers = 4;
 
-  explicit reader_world(std::uint64_t seed) : reader_world(reader_plan(seed)) {}
-  explicit reader_world(reader_plan drawn)
-      : consumer_fixture(drawn.config, node_count),
+  explicit reader_world(std::uint64_t seed, const client::consumer_rules& rules = {})
+      : reader_world(reader_plan(seed), rules) {}
+  reader_world(reader_plan drawn, const client::consumer_rules& rules)
+      : consumer_fixture(drawn.config, nodes(node_count), rules),
         plan(std::move(drawn)),
         judges(partitions, partition_judge(plan.config.read_committed)),
         versions(partitions) {
@@ -333,9 +334,9 @@ TEST_CASE("a reader gets each visible record once and in order, whatever happens
   const seeds tried(1000, /*once_failed=*/{1166, 93002065});
   std::size_t received = 0;
   std::size_t recreated = 0;
-  for (const std::uint64_t seed : tried) {
-    INFO(again(seed));
-    reader_world world(seed);
+  for (const auto& [seed, rules] : with_rules(tried)) {
+    INFO(rules_name(rules) << ", " << again(seed));
+    reader_world world(seed, consumer_rules_of(rules, seed));
     world.run(60);
     const bool over = world.heal();
     INFO("the last error: " << (world.failures.empty() ? "none" : world.failures.back().message()));

@@ -33,6 +33,7 @@ struct seeds {
 
   [[nodiscard]] auto begin() const noexcept { return all_.begin(); }
   [[nodiscard]] auto end() const noexcept { return all_.end(); }
+  [[nodiscard]] bool once_failed(std::uint64_t seed) const { return std::ranges::count(once_failed_, seed) > 0; }
 
  private:
   static std::uint64_t setting(const char* name, std::uint64_t otherwise) {

@@ -4,10 +4,11 @@
 // they were given up and sent again long since.
 
 #include <cmath>
+#include <optional>
 
 #include "fake/control.hpp"
 #include "protocol/messages/sasl.hpp"
-#include "sim/seeds.hpp"
+#include "sim/seeded_rules.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
@@ -34,9 +35,11 @@ class transaction_world : public producer_fixture {
   static constexpr std::int32_t partitions = 3;
   static constexpr std::int32_t node_count = 3;
 
-  explicit transaction_world(random_source drawn)
-      : producer_fixture(settings(drawn), node_count, broker_versions[drawn.below(std::size(broker_versions))]),
-        random(drawn) {
+  transaction_world(random_source drawn, const client::produce_rules& rules)
+      : transaction_world(drawn, broker_versions[drawn.below(std::size(broker_versions))], rules) {}
+  /// Separate, so that every compiler draws the version before the settings.
+  transaction_world(random_source& drawn, const char* version, const client::produce_rules& rules)
+      : producer_fixture(settings(drawn), node_count, version, rules), random(drawn) {
     create_topic("t", partitions, node_count);
     create_topic("in", 1, node_count);
     refusals = below(2) == 0 ? 0 : below(30);
@@ -144,10 +147,27 @@ class transaction_world : public producer_fixture {
  private:
   std::uint64_t below(std::uint64_t bound) { return random.below(bound); }
 
+  /// Errors that librdkafka's rules treat differently, and that must not end the producer.
+  std::optional<fake_verdict> fault_for_librdkafka(api_key key) {
+    using kind = fake_verdict::kind;
+    if (key == api_key::find_coordinator || key == api_key::init_producer_id) {
+      return fake_verdict{kind::fail, broker_errc::unknown_server_error, {}};
+    }
+    if (key != api_key::produce) return std::nullopt;
+    if (below(4) == 0) return fake_verdict{kind::apply_then_fail, broker_errc::unknown_server_error, {}};
+    static constexpr broker_errc codes[] = {broker_errc::unknown_server_error, broker_errc::broker_not_available,
+                                            broker_errc::cluster_authorization_failed,
+                                            broker_errc::transactional_id_authorization_failed};
+    return fake_verdict{kind::fail, codes[below(std::size(codes))], {}};
+  }
+
   fake::verdict misfortune(api_key key) {
     using kind = fake_verdict::kind;
     if (healed) return {};
     if (below(100) < refusals) {
+      if (records.rules().librdkafka_retries && below(3) == 0) {
+        if (const auto fault = fault_for_librdkafka(key)) return *fault;
+      }
       static constexpr broker_errc of_coordinators[] = {broker_errc::not_coordinator,
                                                         broker_errc::coordinator_not_available,
                                                         broker_errc::coordinator_load_in_progress};
@@ -202,9 +222,9 @@ TEST_CASE("transactions are seen whole or not at all, whatever happens to their 
   int committed = 0;
   int aborted = 0;
   std::uint64_t fenced = 0;
-  for (const std::uint64_t seed : tried) {
-    INFO(again(seed));
-    transaction_world world{random_source(seed)};
+  for (const auto& [seed, rules] : with_rules(tried)) {
+    INFO(rules_name(rules) << ", " << again(seed));
+    transaction_world world(random_source(seed), produce_rules_of(rules, seed));
     world.run(15);
     world.client.run_for(std::chrono::seconds(30));  // the last markers
     for (std::int32_t index = 0; index < transaction_world::partitions; ++index) {

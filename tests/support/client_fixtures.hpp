@@ -186,13 +186,14 @@ class consumer_fixture : public cluster_fixture {
  public:
   explicit consumer_fixture(consumer_config settings = {}, std::int32_t count = 1)
       : consumer_fixture(std::move(settings), nodes(count)) {}
-  consumer_fixture(consumer_config settings, const fake_cluster_options& options)
+  consumer_fixture(consumer_config settings, const fake_cluster_options& options,
+                   const client::consumer_rules& rules = {})
       : cluster_fixture(options),
         config(std::move(settings)),
         budget(std::make_shared<client::fetch_budget>(config.prefetch_bytes_max)),
         core(timed(core_settings(false))),
         client(cluster, core) {
-    core.add_consumer(config, budget);
+    core.add_consumer(config, budget, {}, rules);
     client.silence().respect(budget);
   }
 

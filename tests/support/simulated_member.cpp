@@ -29,10 +29,18 @@ std::vector<std::shared_ptr<assignor>> assignors_of(const consumer_config& confi
 }  // namespace
 
 simulated_member::simulated_member(simulated_network& network, consumer_config config, std::uint64_t seed,
-                                   std::string name)
-    : config_(std::move(config)), name_(std::move(name)), core_(core_settings(config_, seed)), client_(network, core_) {
+                                   std::string name, const client::consumer_rules& rules)
+    : config_(std::move(config)),
+      name_(std::move(name)),
+      takes_offers_(!rules.looks_up_assigned_offsets),
+      core_(core_settings(config_, seed)),
+      client_(network, core_) {
+  if (takes_offers_) {
+    config_.auto_commit = config_.commit_first_position = config_.new_partitions_from_start = false;
+    config_.offset_reset = offset_reset::earliest;
+  }
   const auto budget = std::make_shared<client::fetch_budget>(config_.prefetch_bytes_max);
-  core_.add_consumer(config_, budget, assignors_of(config_));
+  core_.add_consumer(config_, budget, assignors_of(config_), rules);
   client_.silence().respect(budget);
 }
 
@@ -145,8 +153,12 @@ void simulated_member::on_assigned(client::assignment_change& news) {
   for (const topic_partition& where : news.partitions) {
     slot& made = slots_[where] = {};
     made.version = next_version_++;
-    made.stored = news.stored[where].offset;
     heard_[where] = news.since[where];
+    if (takes_offers_) {
+      added.partitions.push_back({where, position::stored(), made.version});
+      continue;
+    }
+    made.stored = news.stored[where].offset;
     if (made.stored >= 0) made.position = made.stored;
     added.partitions.push_back(
         {where, made.stored >= 0 ? position::at(made.stored, news.stored[where].leader_epoch) : position::oldest(),
@@ -172,13 +184,22 @@ void simulated_member::on_going(const client::assignment_change& news) {
       }
     }
   }
+  if (asked_for && takes_offers_) return confirm_revocation(std::move(gone));
   client_.post(std::move(gone));
+}
+
+void simulated_member::confirm_revocation(client::event::partitions_given_up gone) {
+  client_.post(client::event::partitions_given_up{gone.partitions});
+  gone.last.deadline = client_.now().steady + config_.session_timeout;
+  if (!gone.last.what.empty()) client_.post(std::move(gone.last));
+  client_.post(client::event::revocation_confirmed{std::move(gone.partitions), gone.until});
 }
 
 void simulated_member::hand_out() {
   for (client::fetched& one : std::exchange(sets_, {})) {
     const auto found = slots_.find(one.partition);
     if (found == slots_.end() || found->second.version != one.version) continue;
+    if (one.is_stored) found->second.stored = one.from_offset;
     for (const protocol::record_batch& batch : one.batches) {
       for (std::int64_t offset = std::max(batch.base_offset(), one.from_offset); offset <= batch.last_offset();
            ++offset) {

@@ -20,8 +20,10 @@ namespace kafka::test {
 /// auto-commit interval, commits the positions.
 class simulated_member {
  public:
-  /// Creates the assignors that `config` names.
-  simulated_member(simulated_network& network, consumer_config config, std::uint64_t seed, std::string name);
+  /// Creates the assignors that `config` names. If the rules leave the lookup of offsets to the application, the model
+  /// is that of offering_engine and librdkafka's API.
+  simulated_member(simulated_network& network, consumer_config config, std::uint64_t seed, std::string name,
+                   const client::consumer_rules& rules = {});
 
   /// The member joins the group at its first poll.
   void subscribe(std::set<std::string> topics);
@@ -84,12 +86,14 @@ class simulated_member {
   void obey(client::assignment_change& news);
   void on_assigned(client::assignment_change& news);
   void on_going(const client::assignment_change& news);
+  void confirm_revocation(client::event::partitions_given_up gone);
   void hand_out();
   [[nodiscard]] group::offsets::positions finished(const std::vector<topic_partition>& partitions) const;
   client::event::commit_requested commit_of(group::offsets::positions what, steady_time deadline);
 
   consumer_config config_;
   std::string name_;
+  bool takes_offers_;
   client::core core_;
   simulated_client client_;
 
