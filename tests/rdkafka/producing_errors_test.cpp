@@ -155,6 +155,18 @@ TEST_CASE("a transaction whose message or commit is rejected can be aborted, and
   REQUIRE(code_of(rd_kafka_commit_transaction(producer.get(), 30'000)) == 0);
 }
 
+TEST_CASE("an abort that the coordinator rejects once succeeds, and the next transaction commits") {
+  const cluster brokers;
+  transactional_producer producer(brokers);
+  producer.begin();
+  REQUIRE(producer.deliver().code == 0);
+  push_error(brokers, end_transaction_api, RD_KAFKA_RESP_ERR_TRANSACTION_COORDINATOR_FENCED);
+  REQUIRE(code_of(rd_kafka_abort_transaction(producer.get(), 60'000)) == 0);
+  REQUIRE(code_of(rd_kafka_begin_transaction(producer.get())) == 0);
+  REQUIRE(producer.deliver().code == 0);
+  REQUIRE(code_of(rd_kafka_commit_transaction(producer.get(), 60'000)) == 0);
+}
+
 TEST_CASE("offsets that are sent to a transaction are committed with it") {
   const cluster brokers;
   const auto consumer = brokers.consumer();

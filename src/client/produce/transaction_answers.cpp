@@ -94,9 +94,16 @@ bool transaction::retried(asked what, broker_errc code, const error& why, steady
 }
 
 void transaction::refused(asked what, broker_errc code, error why, steady_time now) {
+  const bool overdue = now - opened_at_ >= config_.transaction_timeout;
   if (what == asked::end && state_ == state::aborting) {
     if (code == broker_errc::invalid_txn_state && !second_version_ && added_.empty() && groups_added_.empty()) {
       return finish_end();  // the coordinator never learned of the transaction
+    }
+    if (librdkafka_retries_ && !ends_producer(code) && !means_not_committed(code)) {
+      // This abort may follow a commit with an unknown outcome. InitProducerId would hide that it was applied.
+      if (overdue) return fail_fatally(why, write_outcome::unknown);
+      last_error_ = std::move(why);
+      return retry(config_.connection.retry_backoff, now);
     }
     if (!ends_producer(code)) {
       // InitProducerId aborts the open transaction. It is sent with the present id, so that it does not fence a later
@@ -113,7 +120,6 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
     return fail_fatally(why, write_outcome::unknown);
   }
   const bool fenced = is_fenced(code);
-  const bool overdue = now - opened_at_ >= config_.transaction_timeout;
   if (overdue && (fenced || code == broker_errc::invalid_txn_state)) {
     why =
         why.with_context("the coordinator aborted the transaction because it took longer than transaction.timeout.ms");
