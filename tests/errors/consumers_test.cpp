@@ -14,6 +14,13 @@ consumer_config reader_settings() {
   return out;
 }
 
+/// Without a group, librdkafka's rules handle errors differently only if fetch.error.backoff.ms is set.
+client::consumer_rules reader_rules(rule_set rules) {
+  client::consumer_rules out = consumer_rules_of(rules);
+  if (rules == rule_set::librdkafka) out.fetch_error_backoff = 500ms;
+  return out;
+}
+
 fake::verdict whole_fetch(broker_errc code) {
   protocol::fetch_response out;
   out.error_code = static_cast<std::int16_t>(code);
@@ -21,8 +28,8 @@ fake::verdict whole_fetch(broker_errc code) {
 }
 
 /// `later`: the fault comes when the first records were read and another node leads.
-std::string read_under(const fault& what, bool later = false) {
-  consumer_fixture self(reader_settings(), later ? 2 : 1);
+std::string read_under(const fault& what, rule_set rules = rule_set::native, bool later = false) {
+  consumer_fixture self(reader_settings(), nodes(later ? 2 : 1), reader_rules(rules));
   std::string storm;
   self.client.on_storm([&](const std::string& text) { storm = text.substr(0, text.find('\n')); });
   self.create_topic("t", 1, later ? 2 : 1);
@@ -58,15 +65,21 @@ std::string read_under(const fault& what, bool later = false) {
 }
 
 TEST_CASE("consumers handle every error code in Fetch responses") {
-  try_every_code(api_key::fetch, {4, 18}, [](const fault& what) { return read_under(what); });
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_every_code(api_key::fetch, {4, 18}, [&](const fault& what) { return read_under(what, rules); });
 }
 
 TEST_CASE("consumers handle every top-level error code in Fetch responses") {
-  try_every_code(api_key::fetch, {7, 18}, [](const fault& what) { return read_under(what); }, {}, whole_fetch);
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_every_code(api_key::fetch, {7, 18}, [&](const fault& what) { return read_under(what, rules); }, {}, whole_fetch);
 }
 
 TEST_CASE("consumers handle every error code in ListOffsets responses") {
-  try_every_code(api_key::list_offsets, {1, 11}, [](const fault& what) { return read_under(what); });
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_every_code(api_key::list_offsets, {1, 11}, [&](const fault& what) { return read_under(what, rules); });
 }
 
 TEST_CASE("consumers handle Fetch responses that arrive immediately and are empty") {
@@ -119,7 +132,10 @@ TEST_CASE("consumers handle every error code in Metadata responses") {
 }
 
 TEST_CASE("consumers handle every error code in OffsetForLeaderEpoch responses") {
-  try_every_code(api_key::offset_for_leader_epoch, {2, 4}, [](const fault& what) { return read_under(what, true); });
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_every_code(api_key::offset_for_leader_epoch, {2, 4},
+                 [&](const fault& what) { return read_under(what, rules, true); });
 }
 
 }  // namespace

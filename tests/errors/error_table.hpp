@@ -22,6 +22,7 @@
 #include "golden/golden.hpp"
 #include "protocol/api.hpp"
 #include "support/catch.hpp"
+#include "support/rule_sets.hpp"
 #include "support/simulated_client.hpp"
 
 namespace kafka::test {
@@ -105,6 +106,11 @@ inline const std::vector<broker_errc>& all_codes() {
     return out;
   }();
   return all;
+}
+
+/// Makes the test case run once with each set of rules.
+inline rule_set each_rule_set() {
+  return GENERATE(rule_set::native, rule_set::librdkafka);
 }
 
 /// Tries each code once, three times and for ever, with the API's versions in turn. `run` gives what is wrong, or

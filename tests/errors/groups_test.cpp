@@ -18,10 +18,11 @@ fake_cluster_options with_quick_groups() {
   return out;
 }
 
-consumer_config member_settings(group_protocol protocol) {
+consumer_config member_settings(group_protocol protocol, offset_reset reset) {
   consumer_config out;
   out.group_id = "g";
   out.group_protocol = protocol;
+  out.offset_reset = reset;
   out.auto_commit_interval = 300ms;
   out.connection.request_timeout = 3s;
   if (protocol == group_protocol::classic) {
@@ -35,10 +36,11 @@ class group_under_fault : public cluster_fixture {
  public:
   static constexpr std::int32_t partitions = 2;
 
-  explicit group_under_fault(group_protocol protocol)
+  explicit group_under_fault(group_protocol protocol, rule_set rules = rule_set::native,
+                             offset_reset reset = offset_reset::latest)
       : cluster_fixture(with_quick_groups()),
         network_(cluster),
-        member_(network_, member_settings(protocol), 17, "member") {
+        member_(network_, member_settings(protocol, reset), 17, "member", consumer_rules_of(rules)) {
     create_topic("t", partitions);
     member_.process().on_storm([this](const std::string& text) { storm_ = text.substr(0, text.find('\n')); });
     write();
@@ -120,6 +122,15 @@ void try_group(api_key key, protocol::version_range versions, group_protocol pro
   try_every_code(key, versions, [&](const fault& what) { return group_under_fault(protocol).run(what); }, known, how);
 }
 
+/// For the requests that the rules affect: those of sessions and offsets.
+void try_both_rules(api_key key, protocol::version_range versions, group_protocol protocol,
+                    const std::vector<exception>& known = {}, answer_with how = nullptr) {
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_every_code(
+      key, versions, [&](const fault& what) { return group_under_fault(protocol, rules).run(what); }, known, how);
+}
+
 const exception ends_the_member{"is the end of the member", is({broker_errc::fenced_instance_id}),
                                 "another member has taken its place"};
 /// As for Java's member of such a group.
@@ -131,6 +142,20 @@ const exception ends_new_member{
     "the group does not take this member as it is configured"};
 const exception awaits_the_lost{"takes more than ten seconds", is({broker_errc::unknown_member_id}),
                                 "each new member waits for the session of the one before it to end"};
+
+/// With `latest`, a member of the C++ API reads all offsets of its group before it joins, and that request gets the
+/// errors. In the other cases, the lookup for its assignment gets them.
+void try_offset_fetch(protocol::version_range versions, group_protocol protocol) {
+  try_group(api_key::offset_fetch, versions, protocol);
+  for (const rule_set rules : {rule_set::native, rule_set::librdkafka}) {
+    INFO(rules_name(rules));
+    std::vector known{ends_the_member};
+    if (rules == rule_set::native && protocol == group_protocol::classic) known.push_back(awaits_the_lost);
+    try_every_code(
+        api_key::offset_fetch, versions,
+        [&](const fault& what) { return group_under_fault(protocol, rules, offset_reset::earliest).run(what); }, known);
+  }
+}
 
 /// The error stands at each partition.
 fake::verdict partitions_of_offset_fetch(broker_errc code) {
@@ -172,16 +197,16 @@ TEST_CASE("members of classic groups handle every error code in SyncGroup respon
   try_group(api_key::sync_group, {0, 5}, group_protocol::classic, {ends_the_member, awaits_the_lost});
 }
 TEST_CASE("members of classic groups handle every error code in Heartbeat responses") {
-  try_group(api_key::heartbeat, {0, 4}, group_protocol::classic, {ends_the_member});
+  try_both_rules(api_key::heartbeat, {0, 4}, group_protocol::classic, {ends_the_member});
 }
 TEST_CASE("members of classic groups handle every error code in OffsetFetch responses") {
-  try_group(api_key::offset_fetch, {1, 10}, group_protocol::classic);
+  try_offset_fetch({1, 10}, group_protocol::classic);
 }
 TEST_CASE("members of classic groups handle every error code in OffsetFetch responses for a partition") {
-  try_group(api_key::offset_fetch, {2, 10}, group_protocol::classic, {}, partitions_of_offset_fetch);
+  try_both_rules(api_key::offset_fetch, {2, 10}, group_protocol::classic, {}, partitions_of_offset_fetch);
 }
 TEST_CASE("members of classic groups handle every error code in OffsetCommit responses") {
-  try_group(api_key::offset_commit, {2, 10}, group_protocol::classic, {ends_the_member, awaits_the_lost});
+  try_both_rules(api_key::offset_commit, {2, 10}, group_protocol::classic, {ends_the_member, awaits_the_lost});
 }
 TEST_CASE("members of classic groups leave regardless of the LeaveGroup error code") {
   try_group(api_key::leave_group, {0, 5}, group_protocol::classic);
@@ -196,10 +221,10 @@ TEST_CASE("members of consumer protocol groups handle every error code in Consum
   try_group(api_key::consumer_group_heartbeat, {0, 1}, group_protocol::consumer, {ends_new_member});
 }
 TEST_CASE("members of consumer protocol groups handle every error code in OffsetFetch responses") {
-  try_group(api_key::offset_fetch, {9, 10}, group_protocol::consumer);
+  try_offset_fetch({9, 10}, group_protocol::consumer);
 }
 TEST_CASE("members of consumer protocol groups handle every error code in OffsetCommit responses") {
-  try_group(api_key::offset_commit, {9, 10}, group_protocol::consumer, {ends_the_member});
+  try_both_rules(api_key::offset_commit, {9, 10}, group_protocol::consumer, {ends_the_member});
 }
 
 }  // namespace

@@ -16,8 +16,8 @@ producer_config producer_settings(bool idempotent) {
   return out;
 }
 
-std::string produce_under(const fault& what, bool idempotent, expectation expected) {
-  producer_fixture self(producer_settings(idempotent));
+std::string produce_under(const fault& what, bool idempotent, expectation expected, rule_set rules = rule_set::native) {
+  producer_fixture self(producer_settings(idempotent), 1, "4.3", produce_rules_of(rules));
   std::string storm;
   self.client.on_storm([&](const std::string& text) { storm = text.substr(0, text.find('\n')); });
   self.create_topic("t");
@@ -44,7 +44,12 @@ std::string produce_under(const fault& what, bool idempotent, expectation expect
 
 /// UNKNOWN_SERVER_ERROR may come after the records were written, so that the same batch is sent again; a sequence that
 /// the broker does not know goes on under another epoch.
-expectation expectation_for_produce(broker_errc code, bool idempotent) {
+expectation expectation_for_produce(broker_errc code, bool idempotent, rule_set rules) {
+  if (rules == rule_set::librdkafka) {
+    // librdkafka does not retry an error without a reason, and looks for another leader if a broker is unavailable.
+    if (code == broker_errc::unknown_server_error) return expectation::refused;
+    if (code == broker_errc::broker_not_available) return expectation::passes;
+  }
   const bool is_about_sequence = code == broker_errc::out_of_order_sequence_number ||
                                  code == broker_errc::unknown_producer_id ||
                                  code == broker_errc::invalid_producer_epoch;
@@ -53,17 +58,21 @@ expectation expectation_for_produce(broker_errc code, bool idempotent) {
 }
 
 TEST_CASE("producers handle every error code in Produce responses") {
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
   for (const bool idempotent : {false, true}) {
     INFO((idempotent ? "idempotent" : "plain"));
     try_every_code(api_key::produce, {3, 13}, [&](const fault& what) {
-      return produce_under(what, idempotent, expectation_for_produce(what.code, idempotent));
+      return produce_under(what, idempotent, expectation_for_produce(what.code, idempotent, rules), rules);
     });
   }
 }
 
 TEST_CASE("producers handle every error code in Metadata responses") {
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
   try_every_code(api_key::metadata, {4, 13},
-                 [&](const fault& what) { return produce_under(what, true, expectation::either); });
+                 [&](const fault& what) { return produce_under(what, true, expectation::either, rules); });
 }
 
 TEST_CASE("idempotent producers handle every error code in InitProducerId responses") {

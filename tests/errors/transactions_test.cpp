@@ -22,7 +22,8 @@ producer_config mover_settings() {
 /// What an application may have to do about an error.
 class mover : public producer_fixture {
  public:
-  explicit mover(const std::string& version) : producer_fixture(mover_settings(), 1, version) {
+  mover(const std::string& version, rule_set rules)
+      : producer_fixture(mover_settings(), 1, version, produce_rules_of(rules)) {
     create_topic("t");
     create_topic("in");
     client.on_storm([this](const std::string& text) { storm_ = text.substr(0, text.find('\n')); });
@@ -134,16 +135,20 @@ const exception is_fenced{
     "the coordinator denies a transaction that it has open, and ends it for the next producer id"};
 
 void try_mover(api_key key, protocol::version_range versions, const std::string& cluster_version,
-               const std::vector<exception>& known = {is_its_end}) {
+               const std::vector<exception>& known = {is_its_end}, rule_set rules = rule_set::native) {
   INFO("as with " << cluster_version);
-  try_every_code(key, versions, [&](const fault& what) { return mover(cluster_version).run(what); }, known);
+  try_every_code(key, versions, [&](const fault& what) { return mover(cluster_version, rules).run(what); }, known);
 }
 
 TEST_CASE("transactional producers handle every error code in FindCoordinator responses") {
-  try_mover(api_key::find_coordinator, {1, 6}, "4.3", {});
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_mover(api_key::find_coordinator, {1, 6}, "4.3", {}, rules);
 }
 TEST_CASE("transactional producers handle every error code in InitProducerId responses") {
-  try_mover(api_key::init_producer_id, {0, 5}, "4.3", {});
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_mover(api_key::init_producer_id, {0, 5}, "4.3", {}, rules);
 }
 TEST_CASE("transactional producers handle every error code in AddPartitionsToTxn responses") {
   try_mover(api_key::add_partitions_to_txn, {0, 3}, "3.9");
@@ -157,12 +162,38 @@ TEST_CASE("transactional producers handle every error code in TxnOffsetCommit re
   try_mover(api_key::txn_offset_commit, {6, 6}, "4.4");
 }
 TEST_CASE("transactional producers handle every error code in EndTxn responses") {
-  try_mover(api_key::end_txn, {0, 4}, "3.9", {is_unclear, is_fenced});
-  try_mover(api_key::end_txn, {5, 5}, "4.3", {is_unclear, is_fenced});
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  const exception& is_fatal = rules == rule_set::native ? is_unclear : is_its_end;
+  try_mover(api_key::end_txn, {0, 4}, "3.9", {is_fatal, is_fenced}, rules);
+  try_mover(api_key::end_txn, {5, 5}, "4.3", {is_fatal, is_fenced}, rules);
 }
 TEST_CASE("transactional producers handle every error code in Produce responses") {
-  try_mover(api_key::produce, {3, 11}, "3.9");
-  try_mover(api_key::produce, {12, 13}, "4.3");
+  const rule_set rules = each_rule_set();
+  INFO(rules_name(rules));
+  try_mover(api_key::produce, {3, 11}, "3.9", {is_its_end}, rules);
+  try_mover(api_key::produce, {12, 13}, "4.3", {is_its_end}, rules);
+}
+
+TEST_CASE("with librdkafka's rules, a rejected abort of a committed transaction fails fatally") {
+  const char* const version = GENERATE("3.9", "4.3");
+  const std::size_t times = GENERATE(std::size_t{1}, SIZE_MAX);
+  CAPTURE(version, times);
+  constexpr broker_errc code = broker_errc::transaction_coordinator_fenced;
+  producer_fixture self(mover_settings(), 1, version, produce_rules_of(rule_set::librdkafka));
+  self.create_topic("t");
+  REQUIRE_FALSE(self.transact(call::init{}));
+  REQUIRE_FALSE(self.transact(call::begin{}));
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  self.cluster.control(
+      api_key::end_txn, [](fake::call&) { return fake_verdict{fake_verdict::kind::apply_then_fail, code, {}}; }, 1);
+  REQUIRE(self.transact(commit) == code);
+  fault{api_key::end_txn, code, times}.apply_to(self.cluster);
+  const error failure = self.transact(abandon, 2 * self.config.transaction_timeout);
+  REQUIRE(self.committed_values("t") == std::vector<std::string>{"a"});
+  REQUIRE(failure);
+  CHECK(failure.severity() == error_class::fatal);
 }
 
 }  // namespace
