@@ -298,7 +298,7 @@ class share_run : share_world {
 TEST_CASE(
     "each record of a share group is finished once by an acknowledgement, and each result is reported correctly") {
   const seeds tried(300);
-  for (std::uint64_t seed = tried.first; seed < tried.first + tried.count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     INFO(again(seed, "sim_share"));
     share_run(seed).run();
   }

@@ -208,7 +208,7 @@ class plain_model {
 
 TEST_CASE("keys keep their order and only processed records count as processed, in any interleaving of threads") {
   const test::seeds tried(300);
-  for (std::uint64_t seed = tried.first; seed < tried.first + tried.count; ++seed) {
+  for (const std::uint64_t seed : tried) {
     INFO("again: KAFKA_SIM_FIRST=" << seed << " KAFKA_SIM_SEEDS=1");
     random_source random(seed);
     const std::uint64_t keys = 1 + random.below(random.below(2) == 0 ? 4 : 200);
