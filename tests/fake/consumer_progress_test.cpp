@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <thread>
 #include <vector>
@@ -179,6 +180,67 @@ TEST_CASE_METHOD(progress_fixture, "poll returns no records while the removal of
   consumer reader = assigned(config);
   REQUIRE_FALSE(reader.poll(30s).empty());
   CHECK(committed().metadata.empty());
+}
+
+TEST_CASE_METHOD(progress_fixture, "a loop that is interrupted between processed ranges preserves them") {
+  const std::string loop = GENERATE("run", "run_batches", "run_parallel");
+  const std::string interruption = GENERATE("stop", "throw", "pause");
+  const std::string ending = GENERATE("crash", "close", "commit", "again");
+  const std::size_t poll_records_max = GENERATE(1U, 500U);
+  CAPTURE(loop, interruption, ending, poll_records_max);
+  const auto is_open = [](std::int64_t offset) { return offset % 10 == 0; };
+  append(40, [&](std::int64_t offset) { return is_open(offset) ? "blocked" : own_key(offset); });
+  consumer_config config = settings();
+  config.poll_records_max = poll_records_max;
+  config.fetch_wait_max = 10ms;
+  {
+    consumer first = assigned(config);
+    fail_at(first, 0, 36);
+    REQUIRE_FALSE(first.close());
+  }
+  std::atomic<int> repeated = 0;
+  const auto process = [&](const record_view& record) {
+    if (!is_open(record.offset())) ++repeated;
+    apply(record);
+  };
+  {
+    consumer reader = assigned(config);
+    const auto run_once = [&] {
+      std::stop_source stop;
+      const auto handle = [&](const record_view& record) {
+        if (interruption == "throw" && record.offset() > 0) throw std::domain_error("not now");
+        process(record);
+        if (interruption == "pause") reader.pause({only});
+        if (interruption != "throw") stop.request_stop();
+      };
+      const auto handle_all = [&](const records& batch) {
+        for (const record_view& record : batch) handle(record);
+      };
+      try {
+        if (loop == "run") reader.run(handle, stop.get_token());
+        if (loop == "run_batches") reader.run_batches(handle_all, stop.get_token());
+        if (loop == "run_parallel") reader.run_parallel(2, handle, stop.get_token());
+      } catch (const std::domain_error&) {
+        CHECK(interruption == "throw");
+      }
+    };
+    run_once();
+    if (ending == "again" && calls < 40) {
+      reader.resume({only});
+      run_once();
+    }
+    if (ending == "commit") reader.commit();
+    (void)reader.committed(std::vector{only});  // waits for the loop's commits
+    if (ending == "close") REQUIRE_FALSE(reader.close());
+  }
+  append(1, own_key);
+  consumer last = assigned(config);
+  last.run([&](const record_view& record) {
+    process(record);
+    if (record.offset() == 40) last.stop();
+  });
+  CHECK(repeated == 0);
+  CHECK(wrong_rows() == 0);
 }
 
 TEST_CASE_METHOD(progress_fixture, "run carries over the processed ranges that it has not reached") {

@@ -21,7 +21,7 @@ bool skip_filter::parse(const progress_place& where) {
 
 bool skip_filter::accepts(const fetched& set, std::string_view group) {
   if (set.failure && set.batches.empty()) return true;
-  if (set.from_offset < std::max(begin_, fetched_end_)) return false;  // the log was truncated
+  if (set.from_offset < std::max({begin_, resumed_at_, fetched_end_})) return false;  // the log was truncated
   fetched_end_ = set.next_offset;
   if (set.batches.empty()) return true;
   if (!is_parsed_ && !parse({group, set.topic_id, set.partition.partition, begin_})) return false;
@@ -41,11 +41,16 @@ void skip_filter::fetch_again() noexcept {
 }
 
 void skip_filter::resume(processed_ranges handled, std::int64_t offset) {
-  if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
-  metadata_.clear();
-  is_parsed_ = true;
-  begin_ = offset;
-  handled_ = std::move(handled);
+  // Unchanged ranges still hold for earlier offsets. A loop commits the end of its last record, but goes back to the
+  // next one that is not skipped.
+  if (!is_parsed_ || offset < begin_ || handled != handled_) {
+    if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
+    metadata_.clear();
+    is_parsed_ = true;
+    begin_ = offset;
+    handled_ = std::move(handled);
+  }
+  resumed_at_ = offset;
   skipped_last_ = false;
   fetch_again();
 }

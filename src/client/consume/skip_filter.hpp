@@ -65,6 +65,8 @@ class skip_filter {
   /// Hashes of the keys of checked records that were not skipped. A collision only repeats a record.
   std::unordered_set<std::size_t> delivered_keys_;
 
+  /// No set begins before this offset, unless the log was truncated.
+  std::int64_t resumed_at_ = 0;
   /// Where the accepted sets end, and the epoch of their last batch.
   std::int64_t fetched_end_ = 0;
   std::int32_t fetched_epoch_ = -1;

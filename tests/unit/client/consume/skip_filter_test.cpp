@@ -90,6 +90,15 @@ TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, a
   CHECK(filter.metadata_for(at(10)).empty());
 }
 
+TEST_CASE_METHOD(filtered_partition, "after going back with unchanged ranges, a truncation still ends the filter") {
+  skip_filter filter = filter_of({{{11, 20}, {21, 30}}, 3});
+  REQUIRE(filter.accepts(set_of(10, {3}), "g"));
+  filter.resume(filter.handled(), 20);
+  CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == filter.handled());
+  filter.fetch_again();
+  CHECK_FALSE(filter.accepts(set_of(15, {3}), "g"));
+}
+
 TEST_CASE_METHOD(
     filtered_partition,
     "with version 1 metadata, a record is skipped and carried over only if no earlier one with its key is delivered") {
