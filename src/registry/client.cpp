@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "client/runtime/system_resources.hpp"
 #include "registry/engine.hpp"
 #include "system/thread.hpp"
 
@@ -73,7 +74,8 @@ auto or_throw(const Call& make) {
 
 }  // namespace
 
-client::client(const config& settings) : engine_(std::make_shared<threaded_engine>(settings)) {}
+client::client(const config& settings)
+    : engine_(kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); })) {}
 client::client(client&&) noexcept = default;
 client& client::operator=(client&&) noexcept = default;
 client::~client() = default;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/engine/client_base.hpp"
+#include "client/runtime/system_resources.hpp"
 
 namespace kafka::registry {
 
@@ -34,7 +35,10 @@ engine::engine(const boost::asio::any_io_executor& executor, const config& setti
       strand_(boost::asio::make_strand(executor)),
       api_timeout_(settings.api_timeout),
       missing_id_ttl_(settings.missing_id_ttl),
-      transport_(std::make_shared<transport>(strand_, settings)),
+      transport_(kafka::client::with_system_resources([&] {
+        kafka::client::open_reactor(executor);
+        return std::make_shared<transport>(strand_, settings);
+      })),
       responses_(settings.cache_bytes_max / 4),
       ids_(settings.cache_bytes_max / 4 * 3) {}
 

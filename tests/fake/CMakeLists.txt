@@ -44,6 +44,12 @@ endif()
 if(NOT KAFKA_SANITIZE)
   kafka_add_test(fake_fork SOURCES fork_test.cpp)
 endif()
+# Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
+if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
+  kafka_add_test(fake_resources SOURCES scarce_resources_test.cpp
+    LIBS asio_kafka_registry $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS}
+    DEFINITIONS KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
+endif()
 kafka_add_test(fake_telemetry SOURCES telemetry_test.cpp)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)

@@ -7,9 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
-#include <boost/system/system_error.hpp>
 #include <optional>
-#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -21,6 +19,7 @@
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
+#include "client/runtime/system_resources.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "net/connection_pool.hpp"
 #include "system/thread.hpp"
@@ -44,6 +43,7 @@ class driver final : public runtime, public net::connection_observer, public std
       : strand_(std::move(serial)),
         options_(std::move(options)),
         meter_(options_.client_id, options_.connection.on_request, options_.log) {
+    open_reactor(strand_);
     bound_waits(options_.connection);
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
@@ -346,27 +346,14 @@ class threaded_runtime final : public runtime {
   process_origin origin_;
 };
 
-/// Creates a runtime. If the system refuses something (descriptors, a thread), throws a kafka::error.
-template <class Runtime, class... Arguments>
-std::shared_ptr<runtime> make(Arguments&&... arguments) {
-  constexpr const char* what = "the client could not be started";
-  try {
-    return std::make_shared<Runtime>(std::forward<Arguments>(arguments)...);
-  } catch (const boost::system::system_error& refused) {
-    throw error(std::error_code(refused.code()), what);
-  } catch (const std::system_error& refused) {
-    throw error(refused.code(), what);
-  }
-}
-
 }  // namespace
 
 std::shared_ptr<runtime> make_threaded_runtime(runtime_options options) {
-  return make<threaded_runtime>(std::move(options));
+  return with_system_resources([&] { return std::make_shared<threaded_runtime>(std::move(options)); });
 }
 
 std::shared_ptr<runtime> make_runtime_on(const asio::any_io_executor& executor, runtime_options options) {
-  return make<driver>(driver::strand(executor), std::move(options));
+  return with_system_resources([&] { return std::make_shared<driver>(driver::strand(executor), std::move(options)); });
 }
 
 asio::any_io_executor executor_of(const runtime& running) {

@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "base/deadline.hpp"
+#include "client/runtime/system_resources.hpp"
 
 namespace kafka::client {
 
@@ -19,7 +20,9 @@ void waiting_loop::waker::operator()() const {
 }
 
 waiting_loop::waiting_loop(const std::stop_token& stop, steady_time ends)
-    : loop_(1), work_(loop_.get_executor()), stop_(stop), ends_(ends), wake_(stop, waker{&loop_}) {}
+    : loop_(1), work_(loop_.get_executor()), stop_(stop), ends_(ends), wake_(stop, waker{&loop_}) {
+  with_system_resources([this] { open_reactor(executor()); });
+}
 
 bool waiting_loop::pause(std::chrono::milliseconds length) {
   const steady_time over = deadline_after(std::chrono::steady_clock::now(), length);
