@@ -10,10 +10,12 @@
 #include <chrono>
 #include <concepts>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -138,7 +140,7 @@ class consumer {
   /// in the order of the calls. Ends with timed_out after a minute, or after the timeout that follows the offsets. A
   /// commit that timed out, or that was cancelled after its request was sent, may still be executed.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
-    requires(!committable<Token>)
+    requires(!committable<Token> && other_than<Token, error&>)
   auto async_commit(Token&& token = {}) {
     return commit(positions(), std::forward<Token>(token));
   }
@@ -150,17 +152,44 @@ class consumer {
   auto async_commit(std::chrono::milliseconds timeout, Rest&&... rest) {
     return commit(positions(), timeout, std::forward<Rest>(rest)...);
   }
-  template <class... Rest>
-  auto async_commit(const records& processed, Rest&&... rest) {
-    return commit(ends_of(processed), std::forward<Rest>(rest)...);
+  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(const records& processed, Token&& token = {}) {
+    return commit(ends_of(processed), std::forward<Token>(token));
   }
-  template <class... Rest>
-  auto async_commit(const record_view& processed, Rest&&... rest) {
-    return commit(end_of(processed), std::forward<Rest>(rest)...);
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(const records& processed, error& failure, Token&& token = {}) {
+    return commit(ends_of(processed), failure, std::forward<Token>(token));
   }
-  template <class... Rest>
-  auto async_commit(std::vector<group_offset> offsets, Rest&&... rest) {
-    return commit(std::move(offsets), std::forward<Rest>(rest)...);
+  template <class Next, class... Rest>
+    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
+  auto async_commit(const records& processed, Next&& next, Rest&&... rest) {
+    return commit(ends_of(processed), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(const record_view& processed, Token&& token = {}) {
+    return commit(end_of(processed), std::forward<Token>(token));
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(const record_view& processed, error& failure, Token&& token = {}) {
+    return commit(end_of(processed), failure, std::forward<Token>(token));
+  }
+  template <class Next, class... Rest>
+    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
+  auto async_commit(const record_view& processed, Next&& next, Rest&&... rest) {
+    return commit(end_of(processed), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(std::vector<group_offset> offsets, Token&& token = {}) {
+    return commit(std::move(offsets), std::forward<Token>(token));
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_commit(std::vector<group_offset> offsets, error& failure, Token&& token = {}) {
+    return commit(std::move(offsets), failure, std::forward<Token>(token));
+  }
+  template <class Next, class... Rest>
+    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
+  auto async_commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
+    return commit(std::move(offsets), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
   /// The committed offsets of the group. Partitions without one are left out. Ends with timed_out after a minute, or
@@ -191,6 +220,7 @@ class consumer {
     return async_partitions_of(std::move(topic), timeout, nullptr, std::forward<Token>(token));
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_partitions_of(std::string topic, Next&& next, Rest&&... rest) {
     return async_partitions_of(std::move(topic), std::chrono::minutes(1), std::forward<Next>(next),
                                std::forward<Rest>(rest)...);
@@ -212,6 +242,7 @@ class consumer {
     return async_offsets_for_times(std::move(times), timeout, nullptr, std::forward<Token>(token));
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_offsets_for_times(std::map<topic_partition, timestamp_ms> times, Next&& next, Rest&&... rest) {
     return async_offsets_for_times(std::move(times), std::chrono::minutes(1), std::forward<Next>(next),
                                    std::forward<Rest>(rest)...);
@@ -230,6 +261,7 @@ class consumer {
     return async_beginning_offsets(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_beginning_offsets(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
     return async_beginning_offsets(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
                                    std::forward<Rest>(rest)...);
@@ -247,6 +279,7 @@ class consumer {
     return async_end_offsets(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_end_offsets(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
     return async_end_offsets(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
                              std::forward<Rest>(rest)...);

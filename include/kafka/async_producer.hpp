@@ -58,9 +58,10 @@ using plain_handler = boost::asio::any_completion_handler<void(boost::system::er
 template <class Token, class... Result>
 concept completion_token = boost::asio::completion_token_for<Token, void(boost::system::error_code, Result...)>;
 
-/// Distinguishes a completion token from an optional argument before it.
+/// Distinguishes a completion token from an optional argument before it. An integer in place of a pointer is NULL.
 template <class Argument, class Other>
-concept other_than = !std::convertible_to<Argument, Other>;
+concept other_than =
+    !std::convertible_to<Argument, Other> && !(std::integral<Argument> && std::convertible_to<std::nullptr_t, Other>);
 
 /// Where an operation stores its full error: a kafka::error, which must live until completion, or nowhere.
 class failure_target {
@@ -193,6 +194,10 @@ class producer {
   auto async_flush(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_flush, timeout, &failure);
   }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_flush(error& failure, Token&& token = {}) {
+    return async_flush(std::chrono::minutes(3), failure, std::forward<Token>(token));
+  }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
   auto async_flush(Next&& next, Rest&&... rest) {
     return async_flush(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
@@ -242,6 +247,7 @@ class producer {
     return initiate(std::forward<Token>(token), engine_, start_init, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_init_transactions(Next&& next, Rest&&... rest) {
     return async_init_transactions(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
@@ -267,6 +273,7 @@ class producer {
                     timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group, Next&& next, Rest&&... rest) {
     return async_send_offsets(std::move(offsets), std::move(group), std::chrono::minutes(1), std::forward<Next>(next),
                               std::forward<Rest>(rest)...);
@@ -281,6 +288,7 @@ class producer {
     return initiate(std::forward<Token>(token), engine_, start_end, true, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_commit(Next&& next, Rest&&... rest) {
     return async_commit(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
@@ -294,6 +302,7 @@ class producer {
     return initiate(std::forward<Token>(token), engine_, start_end, false, timeout, nullptr);
   }
   template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
   auto async_abort(Next&& next, Rest&&... rest) {
     return async_abort(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
