@@ -208,15 +208,14 @@ void sent_records::judge_memory(const std::function<producer_metrics()>& metrics
         record.is_cancelled && record.outcome && record.outcome->error().outcome() == write_outcome::unknown;
     open += !record.outcome || record.decided >= settled || is_still_sent;
     if (!expects_outcome(record) || record.outcome || record.called >= settled) continue;
+    if (record.how == way::async_send) continue;  // any number may have started before an outage
     held_bytes += record.value.size();
     largest = std::max(largest, record.value.size());
   }
   if (seen.records_pending > open)
     broken("cancelled-copies", {seen.records_pending, " records are pending, but only ", open, " have no outcome"});
-  // As much as the buffer holds may wait for it; of async_send, at least 2 MiB.
-  const bool has_operations = std::ranges::find(records_, way::async_send, &sent_record::how) != records_.end();
-  const std::size_t waiting_max = std::max<std::size_t>(config_.buffer_memory, has_operations ? 2U << 20U : 0U);
-  if (config_.compression == compression::none && held_bytes > config_.buffer_memory + waiting_max + 2 * largest)
+  // As much as the buffer holds may wait for it.
+  if (config_.compression == compression::none && held_bytes > 2 * config_.buffer_memory + 2 * largest)
     broken("memory", {held_bytes, " bytes of records wait with a buffer_memory of ", config_.buffer_memory});
 }
 
