@@ -172,8 +172,13 @@ class producer {
 
   /// Sends one record. Completes when the record is acknowledged or has failed; it waits at most max_block for the
   /// topic's metadata and for buffer space. Records of one topic are written in the order in which these operations
-  /// start, whatever they wait for. While the records that wait occupy more than buffer_memory (at least 2 MiB),
-  /// further ones that would have to wait fail with buffer_full.
+  /// start, whatever they wait for. Any number of them may be pending; each that waits holds a copy of its record.
+  ///
+  /// In an outage, the copies are limited: while they exceed buffer_memory (at least 2 MiB), further records that would
+  /// have to wait fail with buffer_full, are logged, and count in records_failed. An outage means that no broker is
+  /// reachable, or that for eight seconds the buffer was full without an acknowledgement or the topic was missing.
+  ///
+  /// async_flush and async_close do not report this operation's failure, even if its token is asio::detached.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, Token&& token = {}) {
     return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), nullptr);

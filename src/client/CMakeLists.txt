@@ -72,6 +72,7 @@ kafka_sources(asio_kafka_fast GROUP facades
   engine/consumer_engine_group.cpp
   engine/consumer_reader_calls.cpp
   engine/offering_engine.cpp
+  engine/outage_watch.cpp
   engine/producer_engine_calls.cpp
   facade/async_consumer.cpp
   facade/async_producer.cpp

@@ -316,8 +316,17 @@ TEST_CASE("a flush waits for a thread that is blocked in send, and purge and abo
   REQUIRE(sent.get() == client_errc::cancelled);
 }
 
-TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits, and a cancelled one frees its copy") {
+TEST_CASE("enqueue accepts a burst whose data and 192 bytes per record fit into buffer_memory") {
   fake_cluster cluster({.auto_create_topics = false});
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 200'000});
+  for (int sent = 0; sent < 1000; ++sent) sender.enqueue({.topic = "missing", .value = "v"}, nullptr);
+  CHECK(sender.metrics().records_pending == 1000);
+  sender.purge(purge::queued);
+}
+
+TEST_CASE("in an outage, async_send fails while more than buffer_memory waits, and a cancelled one frees its copy") {
+  fake_cluster cluster;
+  cluster.stop_node(1);
   asio::io_context context;
   async::producer sender(
       context,
@@ -330,6 +339,7 @@ TEST_CASE("async_send fails with buffer_full while more than buffer_memory waits
   sender.async_send({.topic = "missing", .value = value}, asio::detached);
   sender.async_send({.topic = "missing", .value = value}, second,
                     asio::bind_cancellation_slot(signal.slot(), [](error_code, delivery) {}));
+  while (sender.metrics().connections.failed < 2) context.run_one();
   sender.async_send({.topic = "missing", .value = value}, third, asio::detached);
   signal.emit(asio::cancellation_type::terminal);
   REQUIRE(sender.metrics().records_pending == 1);

@@ -67,7 +67,11 @@ void producer_engine::take(actions& step) {
   for (const observed_request& seen : step.requests) metrics_.count(seen);
   for (const broker_condition& now : step.brokers) metrics_.update(now);
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
-  for (completed_batch& batch : step.batches) complete(batch);
+  bool has_delivered = false;
+  for (completed_batch& batch : step.batches) {
+    has_delivered = has_delivered || !batch.failure;
+    complete(batch);
+  }
   for (error& why : step.transaction_failure) keep_transaction_failure(std::move(why));
   for (completed_transaction_call& call : step.transaction_calls) {
     leaves_open_ = call.leaves_open;
@@ -76,7 +80,7 @@ void producer_engine::take(actions& step) {
   for (auto& [operation, failure] : step.flushes) {
     if (const auto done = calls_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
   }
-  if (has_waiting_) advance_waiting();
+  if (has_waiting_) advance_waiting(has_delivered);
 }
 
 std::shared_ptr<const producer_engine::topic_route> producer_engine::make_route(const cluster_view& view,

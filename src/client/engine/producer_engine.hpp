@@ -22,7 +22,9 @@
 #include "base/buffer_pool.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/declared_topic.hpp"
+#include "client/engine/drop_log.hpp"
 #include "client/engine/hooked_record.hpp"
+#include "client/engine/outage_watch.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
@@ -36,6 +38,13 @@ enum class engine_status : std::uint8_t {
   needs_topic,  ///< The topic, or the partition, is not known yet; try again when the view changes.
   needs_room,   ///< buffer_memory is used up; try again when there is room.
   failed,       ///< `failure` says why.
+};
+
+/// A record that would have to wait fails instead while the copies that wait occupy more than `bytes`.
+struct waiting_limit {
+  std::size_t bytes = 0;
+  /// See outage_watch.
+  bool only_in_outage = false;
 };
 
 /// For an interface whose records have notes and go to declared topics. It admits them with a record_budget.
@@ -78,8 +87,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   /// Never blocks and never throws for the record: `done` gets its outcome on the strand, or the next flush does if
   /// `done` is null. A record that has to wait is copied, and its turn is returned; otherwise 0.
-  /// It fails instead while the copies that wait occupy more than `waiting_bytes_max`.
-  std::uint64_t enqueue(const message& record, delivery_callback done, std::size_t waiting_bytes_max);
+  std::uint64_t enqueue(const message& record, delivery_callback done, waiting_limit limit);
   /// Removes the record with this turn, if it still waits. True: it is certainly not written, and its callback is not
   /// called. Its transaction fails.
   bool withdraw(std::uint64_t turn);
@@ -251,7 +259,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void report_to_observers(completed_batch& done);
 
   // Records that wait (producer_engine_waiting.cpp)
-  std::uint64_t enqueue_as_is(const message& record, delivery_callback&& done, std::size_t waiting_bytes_max);
+  std::uint64_t enqueue_as_is(const message& record, delivery_callback&& done, waiting_limit limit);
   /// From add_blocked until remove_blocked, flushes and commits wait for the sender. False: it may not block.
   [[nodiscard]] bool add_blocked(blocked_sender& sender, error& failure);
   void remove_blocked(blocked_sender& sender, const error& why);
@@ -264,10 +272,14 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] engine_status append_enqueued(const message& record, delivery_callback& done, steady_time since,
                                               error& failure);
   /// On the strand, after each step: appends and fails what can be, and continues the deferred calls.
-  void advance_waiting();
+  void advance_waiting(bool has_delivered);
   void append_waiting(lock_type& lock);
   void expire_waiting(lock_type& lock, steady_time now);
   // The following functions need the lock.
+  /// Why one more record of this topic may not wait; no error if it may.
+  [[nodiscard]] error check_limit(std::string_view topic, waiting_limit limit) const;
+  /// The line about dropped records that is due; may be empty. On the strand.
+  [[nodiscard]] std::string take_drop_line(steady_time now);
   /// Gives it its turn.
   void add_waiting(const waiting_records::record_ptr& record);
   /// A record that was admitted will not be written: neither will its transaction.
@@ -358,6 +370,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
   waiting_records waiting_;
+  outage_watch outage_;
+  drop_log drops_;
   waiting_records::record_ptr in_hand_;   // the one that the strand is trying to append, without the lock
   bool lacks_room_ = false;               // the next of waiting_ does
   std::vector<blocked_sender*> blocked_;  // oldest first
@@ -377,7 +391,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::atomic<bool> closing_{false};
   std::atomic<bool> over_{false};
   std::atomic<bool> transaction_failed_{false};
-  /// Set whenever waiting_ or deferred_ has something; the strand clears it.
+  /// Set whenever waiting_, deferred_ or drops_ has something; the strand clears it.
   std::atomic<bool> has_waiting_{false};
 
   bool leaves_open_ = false;  // of the transaction call that the strand is completing

@@ -132,14 +132,13 @@ engine_status producer_engine::append_enqueued(const message& record, delivery_c
   return engine_status::failed;
 }
 
-std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, std::size_t waiting_bytes_max) {
-  if (!config_.on_send) return enqueue_as_is(record, std::move(done), waiting_bytes_max);
+std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, waiting_limit limit) {
+  if (!config_.on_send) return enqueue_as_is(record, std::move(done), limit);
   hooked_record hooked = apply_hook(record, &done);
-  return enqueue_as_is(hooked.record, std::move(hooked.done), waiting_bytes_max);
+  return enqueue_as_is(hooked.record, std::move(hooked.done), limit);
 }
 
-std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_callback&& done,
-                                             std::size_t waiting_bytes_max) {
+std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_callback&& done, waiting_limit limit) {
   error failure;
   if (!may_append_.load(std::memory_order_acquire)) {
     failure = why_not_admitted();
@@ -152,11 +151,15 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);
-  if (copy && may_append_ && !transaction_failed_ && waiting_.bytes() <= waiting_bytes_max) {
-    copy->since = std::chrono::steady_clock::now();
-    copy->until = deadline_after(copy->since, config_.max_block);
-    add_waiting(copy);
-    return copy->turn;
+  if (copy && may_append_ && !transaction_failed_) {
+    failure = check_limit(record.topic, limit);
+    if (!failure) {
+      copy->since = std::chrono::steady_clock::now();
+      copy->until = deadline_after(copy->since, config_.max_block);
+      add_waiting(copy);
+      return copy->turn;
+    }
+    if (config_.log && drops_.add(record.topic, failure)) runtime_->wake();
   }
   metrics_.count_unbatched_failures(record.topic, 1);
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
@@ -166,12 +169,18 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
     report_failed(std::move(callback), failure);
     return 0;
   }
-  if (!failure && transaction_failed_) failure = transaction_failure_;
-  if (!failure) {
-    failure = {client_errc::buffer_full, "the records waiting for topic metadata or buffer space exceed buffer.memory"};
-  }
+  if (!failure) failure = transaction_failure_;
   fail_records(std::move(callback), failure);
   return 0;
+}
+
+error producer_engine::check_limit(std::string_view topic, waiting_limit limit) const {
+  if (waiting_.bytes() <= limit.bytes) return {};
+  const std::string_view outage = outage_.outage_of(topic);
+  if (limit.only_in_outage && outage.empty()) return {};
+  std::string cause = "the records waiting for topic metadata or buffer space exceed buffer.memory";
+  if (!outage.empty()) cause.append(", and ").append(outage);
+  return {client_errc::buffer_full, std::move(cause)};
 }
 
 void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
@@ -261,6 +270,7 @@ void producer_engine::append_waiting(lock_type& lock) {
     const engine_status status = append_enqueued(record->kept.record, record->done, record->since, failure);
     lock.lock();
     in_hand_.reset();
+    outage_.set_missing(record->kept.record.topic, status == engine_status::needs_topic);
     if (status != engine_status::accepted && record->removed_for) failure = record->removed_for;
     if (status == engine_status::accepted || failure) {
       waiting_.remove(record->turn);
@@ -304,11 +314,25 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
   if (has_expired && !waiting_.empty()) runtime_->wake();
 }
 
-void producer_engine::advance_waiting() {
+std::string producer_engine::take_drop_line(steady_time now) {
+  const steady_time due = drops_.due_at();
+  if (due == never) return {};
+  if (due <= now || closing_) return drops_.take_line(now);
+  runtime_->wake_at(due);
+  return {};
+}
+
+void producer_engine::advance_waiting(bool has_delivered) {
   lock_type lock(mutex_);
   const steady_time now = std::chrono::steady_clock::now();
   append_waiting(lock);
   expire_waiting(lock, now);
+  if (!on_result_) {  // records with notes have no waiting_limit
+    outage_.check(waiting_, lacks_room_, machine_->brokers(), now);
+    if (has_delivered) outage_.on_delivery();
+    if (!waiting_.empty()) runtime_->wake_at(now + outage_watch::check_interval);
+  }
+  const std::string dropped = take_drop_line(now);
   std::vector<std::pair<std::function<void(bool)>, bool>> ready;
   for (auto next = deferred_.begin(); next != deferred_.end();) {
     deferred_call& call = next->second;
@@ -321,8 +345,9 @@ void producer_engine::advance_waiting() {
       ++next;
     }
   }
-  has_waiting_ = !waiting_.empty() || !deferred_.empty();
+  has_waiting_ = !waiting_.empty() || !deferred_.empty() || drops_.due_at() != never;
   lock.unlock();
+  if (!dropped.empty()) config_.log(log_level::error, dropped);
   for (const auto& [then, is_due] : ready) then(is_due);
 }
 

@@ -35,8 +35,9 @@ std::string_view owned_message::keep(std::string_view text) {
 namespace {
 
 std::size_t memory_of(const waiting_record& record) noexcept {
-  constexpr std::size_t index_bytes = 128;  // its nodes in two trees, and its reference count
-  return sizeof(waiting_record) + index_bytes + record.kept.size();
+  // Not the size of the bookkeeping: if that grows, a burst that an application enqueues must still fit.
+  constexpr std::size_t bytes_per_record = 192;
+  return bytes_per_record + record.kept.size();
 }
 
 }  // namespace

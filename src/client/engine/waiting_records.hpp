@@ -31,8 +31,8 @@ class owned_message {
   owned_message(const owned_message&) = delete;
   owned_message& operator=(const owned_message&) = delete;
 
-  /// The bytes that it has allocated.
-  [[nodiscard]] std::size_t size() const noexcept { return bytes_.size() + headers_.size() * sizeof(header); }
+  /// The bytes of its topic, key, value and headers.
+  [[nodiscard]] std::size_t size() const noexcept { return bytes_.size(); }
 
   message record;
 
@@ -73,7 +73,7 @@ class waiting_records {
 
   [[nodiscard]] bool empty() const noexcept { return by_turn_.empty(); }
   [[nodiscard]] std::size_t size() const noexcept { return by_turn_.size(); }
-  /// The memory of all records, with their bookkeeping.
+  /// What counts against the limit: the data of all records, and a fixed amount for each.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
   /// Null if there is none.
   [[nodiscard]] record_ptr oldest() const { return empty() ? nullptr : by_turn_.begin()->second; }

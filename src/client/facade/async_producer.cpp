@@ -88,7 +88,7 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
     return engine->enqueue(
         record.get(),
         [operation](const delivery_result& result) { operation->complete(result.error(), result.delivery()); },
-        std::max(engine->config().buffer_memory, waiting_bytes_least));
+        {.bytes = std::max(engine->config().buffer_memory, waiting_bytes_least), .only_in_outage = true});
   };
   if (!operation->may_be_cancelled()) return void(enqueue());
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);

@@ -54,7 +54,7 @@ class producer_facade {
   }
 
   void enqueue(const message& record, delivery_callback done) {
-    engine_->enqueue(record, std::move(done), engine_->config().buffer_memory);
+    engine_->enqueue(record, std::move(done), {.bytes = engine_->config().buffer_memory});
   }
 
   std::size_t try_send(std::span<const message> records, delivery_callback* done) {

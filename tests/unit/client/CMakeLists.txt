@@ -6,6 +6,7 @@ kafka_add_test(unit_client
     produce/accumulator_test.cpp
     engine/client_base_test.cpp
     engine/group_inbox_test.cpp
+    engine/outage_watch_test.cpp
     engine/partition_table_test.cpp
     consume/skip_filter_test.cpp
     cluster/bootstrap_timeout_test.cpp
