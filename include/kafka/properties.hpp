@@ -86,9 +86,19 @@ struct load_options {
 ///
 /// Errors: invalid_config, which names the file, and the line and key of every problem in it; invalid_argument if the
 /// file cannot be read. The configuration is then unchanged.
-error load_properties(const std::string& path, producer_config& config, const load_options& options = {});
-error load_properties(const std::string& path, consumer_config& config, const load_options& options = {});
-error load_properties(const std::string& path, admin_config& config, const load_options& options = {});
+error load_properties(const std::string& path, producer_config& config, const load_options& options);
+error load_properties(const std::string& path, consumer_config& config, const load_options& options);
+error load_properties(const std::string& path, admin_config& config, const load_options& options);
+/// The same with the default options.
+inline error load_properties(const std::string& path, producer_config& config) {
+  return load_properties(path, config, {});
+}
+inline error load_properties(const std::string& path, consumer_config& config) {
+  return load_properties(path, config, {});
+}
+inline error load_properties(const std::string& path, admin_config& config) {
+  return load_properties(path, config, {});
+}
 
 /// Parses text in the format of java.util.Properties: comments (`#`, `!`), `=`, `:` or white space between key and
 /// value, continued lines, and the escapes \t \n \r \f \uXXXX (including surrogate pairs). The text is UTF-8, UTF-16

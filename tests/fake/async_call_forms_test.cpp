@@ -4,9 +4,11 @@
 #include <chrono>
 #include <concepts>
 #include <functional>
+#include <string>
 #include <vector>
 
 #include <kafka/async.hpp>
+#include <kafka/properties.hpp>
 
 namespace kafka {
 namespace {
@@ -116,6 +118,12 @@ struct call_forms {
   static_assert(defers<decltype(consumer.async_commit<error&, deferred_t>(polled, failure, {}))>);
   static_assert(defers<decltype(producer.async_flush<error&, deferred_t>(failure, {}))>);
 };
+
+// A default argument in place of an overload would change the function's type.
+template <class Config, class... Options>
+concept has_loader = requires { static_cast<error (*)(const std::string&, Config&, Options...)>(&load_properties); };
+static_assert(has_loader<producer_config> && has_loader<consumer_config> && has_loader<admin_config>);
+static_assert(has_loader<producer_config, const load_options&>);
 
 }  // namespace
 }  // namespace kafka
