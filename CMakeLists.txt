@@ -20,6 +20,8 @@ option(KAFKA_PCH "Precompile the headers that most sources include" ${PROJECT_IS
 option(KAFKA_FUZZ "Link the fuzz targets with libFuzzer (clang)" OFF)
 option(KAFKA_WERROR "Treat warnings as errors" ${KAFKA_KNOWN_COMPILER})
 option(KAFKA_CCACHE "Compile through ccache when it is found" ${PROJECT_IS_TOP_LEVEL})
+include(CMakeDependentOption)
+cmake_dependent_option(KAFKA_ASSERTIONS "For work on asio-kafka itself: abort when an invariant is violated" OFF PROJECT_IS_TOP_LEVEL OFF)
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake" "${CMAKE_CURRENT_SOURCE_DIR}/cmake/find")
 include(GNUInstallDirs)

@@ -65,6 +65,11 @@ if(KAFKA_SANITIZE)
   endif()
 endif()
 
+# Set on the directory, so that all our sources agree on them and no target exports them.
+if(KAFKA_ASSERTIONS)
+  add_compile_definitions(KAFKA_ASSERTIONS _GLIBCXX_ASSERTIONS)
+endif()
+
 # What every target of ours compiles with and nobody else gets; link it as $<BUILD_INTERFACE:asio_kafka_internal>.
 # kafka_testing.cmake adds the warnings.
 add_library(asio_kafka_internal INTERFACE)

@@ -10,6 +10,7 @@
 #include <new>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "base/process.hpp"
 #include "system/memory.hpp"
 
@@ -91,6 +92,7 @@ base::block* buffer_pool::state::lend(std::size_t capacity) {
       base::block* const block = idle[index].pop();
       retained -= block->capacity;
       block->owner = this;
+      KAFKA_ASSERT(block->references.load() == 0, "a buffer is reused only when nothing refers to it");
       block->references.store(1, std::memory_order_relaxed);
       return block;
     }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/assertion.hpp"
 #include "group/own_metadata.hpp"
 
 namespace kafka::group {
@@ -127,6 +128,7 @@ std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
   for (const std::vector<waiting>* who : {&sent_for_, &waiting_}) {  // oldest first
     for (const waiting& one : *who) {
       for (const auto& [where, offset] : one.what) {
+        KAFKA_ASSERT(!out.contains(where) || out.at(where) <= one.number, "a lookup waits for the oldest open commit");
         if (pending_.contains(where) || sent_.contains(where)) out.try_emplace(where, one.number);
       }
     }
@@ -180,6 +182,7 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
   out.request.generation_id_or_member_epoch = who.generation;
   auto& topics = out.request.topics;
   for (auto& [where, one] : sent_) {
+    KAFKA_ASSERT(!differ(one.topic, id_of(ids, where.topic)), "no offset of a deleted topic is committed");
     if (one.topic.is_zero()) one.topic = id_of(ids, where.topic);
     if (one.topic.is_zero()) out.version_max = topics_by_name;
     if (one.metadata.size() > own_metadata_bytes_max_ && is_own_metadata(one.metadata)) one.metadata.clear();

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "base/deadline.hpp"
 #include "protocol/frame.hpp"
 
@@ -28,6 +29,7 @@ bool inflight::push(request&& what, const protocol::api_spec& api, bool internal
   std::size_t body_bytes = 0;
   for (const shared_bytes& piece : what.body.pieces) body_bytes += piece.size();
   slot& made = at(end_);
+  KAFKA_ASSERT(made.body.empty(), "a slot is reused only after the socket has read its bytes");
   made.prefix.clear();
   made.prefix.reserve(header_bytes_max + client_id_.size() + copied_body_bytes_max);
   made.body.clear();
@@ -146,6 +148,7 @@ bool inflight::take_back(request_id id) noexcept {
   for (std::uint64_t index = std::max(begin_, staged_end_); index != end_; ++index) {
     slot& which = at(index);
     if (which.id != id || which.done || which.internal) continue;
+    KAFKA_ASSERT(state_of(index) == request_state::waiting, "bytes that the socket may read are not freed");
     drop(which);
     step_over_done();
     return true;
@@ -173,6 +176,7 @@ request_state inflight::state_of(std::uint64_t index) const noexcept {
 }
 
 void inflight::finish(slot& which) noexcept {
+  KAFKA_ASSERT(!which.done, "a request gets one reply");
   which.done = true;
   if (--pending_ == 0) deadline_bound_ = never;
 }

@@ -177,15 +177,17 @@ def portable_code(tree):
 _PURE = r"src/(base|protocol|group|fake|client)/"
 # Drivers and facades: they own clocks and threads; everything else under src/ is told the time.
 _IMPURE = r"src/client/(engine|runtime|async|diagnosis|loops|facade)/|src/base/log_to_stderr|src/fake/(tcp_server|fake_cluster)"
+# KAFKA_ASSERT prints and aborts, but never in a user's build.
+_ASSERTION = r"src/base/assertion\.hpp$"
 _CODE_WORDS = (
     (r"src/|include/|tests/(?!integration/)", None, r"\b(sleep_for|sleep_until|usleep|nanosleep)\b", "time is an argument; nobody sleeps"),
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
     (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),
     (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
-    (r"src/|include/", None, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
+    (r"src/|include/", _ASSERTION, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.
-    (r"src/|include/", r"src/base/log_to_stderr\.|src/rdkafka/(handle/logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
+    (r"src/|include/", _ASSERTION + r"|src/base/log_to_stderr\.|src/rdkafka/(handle/logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),
 )
 
 

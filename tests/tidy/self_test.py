@@ -76,6 +76,7 @@ REFUSED = {
         ("cli/a.cpp", "auto n = boost::endian::native_to_big(1);\n"),
         ("src/net/a.cpp", "assert(x);\n"),
         ("src/net/a.cpp", "std::abort();\n"),
+        ("src/base/assertion.cpp", "std::abort();\n"),
         ("src/net/a.cpp", "std::cerr << 1;\n"),
     ],
     "unfinished_work": [
@@ -163,6 +164,7 @@ ALLOWED = {
         ("src/protocol/a.cpp", "boost::endian::big_to_native(x);\n"),
         ("bench/codec.cpp", "boost::endian::big_to_native(x);\n"),
         ("src/net/a.cpp", "static_assert(sizeof(int) == 4);\n"),
+        ("src/base/assertion.hpp", "std::fprintf(stderr, text);\nstd::abort();\n"),
         ("cli/main.cpp", "std::cout << 1;\n"),
     ],
     "unfinished_work": [("src/a.cpp", "// a method todo() and FIXED\n")],

@@ -6,6 +6,8 @@
 #include <boost/asio/query.hpp>
 #include <mutex>
 
+#include "base/assertion.hpp"
+
 namespace kafka::client {
 
 /// The open operations of one execution context.
@@ -18,6 +20,7 @@ class operation_service final : public boost::asio::execution_context::service {
 
   void add(const std::shared_ptr<open_operation>& operation) {
     const std::lock_guard lock(mutex_);
+    KAFKA_ASSERT(!operation->service_ && !operation->over(), "one execution context owns an operation from its start");
     operation->service_ = this;
     operation->place_ = open_.insert(open_.end(), operation);
   }
@@ -25,6 +28,7 @@ class operation_service final : public boost::asio::execution_context::service {
   std::shared_ptr<open_operation> remove(open_operation& operation) {
     const std::lock_guard lock(mutex_);
     std::shared_ptr<open_operation> removed = std::move(*operation.place_);
+    KAFKA_ASSERT(removed.get() == &operation, "the execution context owns an operation until it completes");
     open_.erase(operation.place_);
     return removed;
   }

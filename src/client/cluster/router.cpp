@@ -5,6 +5,7 @@
 #include <type_traits>
 #include <variant>
 
+#include "base/assertion.hpp"
 #include "base/deadline.hpp"
 #include "client/cluster/telemetry_meter.hpp"
 
@@ -85,6 +86,7 @@ error encode_request(const any_request& request, std::int16_t version, protocol:
 }  // namespace
 
 void router::submit(outgoing&& request, steady_time now) {
+  KAFKA_ASSERT(!sent_.contains(request.id), "each request has its own id, and so its own reply");
   if (!pacer_.admits(request)) return delayed_.push_back({std::move(request)});
   if (!can_send_at_once(request, now)) return enqueue(std::move(request));
   const broker_directory::broker_lane where{request.node, request.lane};
@@ -155,6 +157,7 @@ void router::fail_all(queue& waiting, const std::string& broker, const error& wh
 }
 
 void router::fail(outgoing&& request, const std::string& broker, error why, write_outcome outcome) {
+  KAFKA_ASSERT(!sent_.contains(request.id), "a request gets one reply");
   pacer_.failed(pacer::question_of(request), why);
   reply done;
   done.id = request.id;
@@ -248,6 +251,7 @@ void router::handle(connection_id, net::event::request_failed& failed, steady_ti
 }
 
 void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_time now) {
+  KAFKA_ASSERT(now < request.deadline, "a request fails at its deadline");
   broker_directory::link& link = directory_.ready_link(node_id, on);
   const api_key key = key_of(request.request);
   const auto version = link.versions.best(key, request.version_max);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/assertion.hpp"
 #include "client/cluster/lookup_timestamp.hpp"
 #include "group/own_metadata.hpp"
 
@@ -144,6 +145,7 @@ const partition_view* fetch_machine::leader_for(entry& partition, metadata& clus
   // If the broker no longer knows the topic, another of the same name may follow soon. Before the next request,
   // metadata must show whether that happened.
   const bool in_doubt = state.topic && state.topic->failure && state.failures > 0;
+  KAFKA_ASSERT(state.waits_for_metadata_after <= version, "the next version of the metadata ends the wait");
   if (!in_doubt && state.leader && state.leader->leader >= 0 && state.waits_for_metadata_after < version) {
     state.waits_for_metadata_after = 0;
     return state.leader;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "client/consume/reset_policy.hpp"
 #include "client/engine/consumer_engine.hpp"
 
@@ -131,6 +132,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
       const group::stored_offset& known = news.stored[where];
       position from = position::at(std::max<std::int64_t>(known.offset, 0), known.leader_epoch);
       assigned_partition& made = partitions_.add(where, known, news.since[where]);
+      KAFKA_ASSERT(made.ownership_id != 0, "commits name the assignment that the polling thread has seen");
       if (known.offset < 0) {
         if (news.added_later.contains(where) && config_.new_partitions_from_start) {
           from = position::oldest();

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "base/assertion.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -144,6 +146,7 @@ bool fetched_queue::is_repeated(const fetched& result) const {
 }
 
 void fetched_queue::add(fetched&& result, const assigned_partition& of) {
+  KAFKA_ASSERT(result.version == of.version, "results for an older position are dropped");
   sets_.emplace_back(std::move(result), of.topic, unpacker_ != nullptr);
   unbegun_ = true;
 }
@@ -185,6 +188,8 @@ std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bo
     }
     if (has_records && next->what().failure && next->what().batches.empty()) return std::nullopt;
     if (!partitions_.admits(next->what().partition, *state, skips, removals)) continue;
+    KAFKA_ASSERT(next->what().version >= state->seek_version, "no record from before a seek is returned");
+    KAFKA_ASSERT(skips || !state->ranges_commit, "metadata that marks records as processed is removed first");
     std::optional<fetched_set> out(std::move(*next));
     sets_.erase(next);
     opening_ = state->version;

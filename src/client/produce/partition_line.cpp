@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assertion.hpp"
+
 namespace kafka::client {
 
 producer_batch* partition_line::oldest_unreported() const noexcept {
@@ -30,16 +32,22 @@ void partition_line::use(std::int64_t producer_id, std::int16_t epoch) noexcept 
 }
 
 void partition_line::send(producer_batch& batch, bool transactional) {
+  KAFKA_ASSERT(!renumbering_is_due_, "after a failure, nothing is sent until all batches have responses");
+  KAFKA_ASSERT(next().get() == &batch, "the oldest batch is sent first");
+  KAFKA_ASSERT(!batch.stamped() || uses(batch.stamp.producer_id, batch.stamp.producer_epoch),
+               "a batch keeps its epoch");
   if (sequenced_ && !batch.stamped()) {
     batch.stamp = {sequences_.producer_id, sequences_.epoch, sequences_.next, transactional};
     batch.sealed_bytes.stamp(batch.stamp);
     sequences_.next = sequence_after(sequences_.next, batch.record_count());
   }
+  KAFKA_ASSERT(batch.sealed_bytes.header().base_sequence == batch.stamp.base_sequence, "a batch keeps its sequence");
   batch.under_way = true;
   ++under_way_;
 }
 
 void partition_line::ended(producer_batch& batch) noexcept {
+  KAFKA_ASSERT(batch.under_way && under_way_ > 0, "each attempt to send a batch has one result");
   batch.under_way = false;
   --under_way_;
 }
@@ -79,6 +87,7 @@ bool partition_line::reported(const batch_ptr& batch) {
 }
 
 void partition_line::replace(const batch_ptr& batch, const std::vector<batch_ptr>& parts, bool same_numbers) {
+  KAFKA_ASSERT(!batch->under_way && !batch->maybe_written, "a batch that may have been written is not split");
   const auto at = std::find(line_.begin(), line_.end(), batch);
   if (at == line_.end()) return;
   if (batch->stamped()) {
@@ -104,6 +113,7 @@ void partition_line::renumber_from(std::size_t index, std::int32_t sequence) {
 }
 
 partition_line::renumbering partition_line::renumber() {
+  KAFKA_ASSERT(under_way_ == 0, "no batch in flight is renumbered");
   renumbering out;
   out.producer_id = sequences_.producer_id;
   out.epoch = sequences_.epoch;
@@ -147,6 +157,8 @@ partition_line::renumbering partition_line::renumber() {
     sequences_ = {};
     out.wants_epoch = true;
   } else if (hole) {
+    KAFKA_ASSERT(std::none_of(line_.begin() + static_cast<std::ptrdiff_t>(behind_hole), line_.end(), may_be_written),
+                 "a batch that may have been written is not renumbered");
     renumber_from(behind_hole, *hole);
   }
   return out;

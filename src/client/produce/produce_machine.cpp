@@ -2,6 +2,7 @@
 // Decides what to send and when. produce_machine_answers.cpp handles the responses.
 #include "client/produce/produce_machine.hpp"
 
+#include "base/assertion.hpp"
 #include "client/config/config_table.hpp"
 #include "client/produce/transaction.hpp"
 
@@ -196,6 +197,7 @@ const partition_view* produce_machine::leader_for(produce_state& state, const ba
     return nullptr;
   }
   const std::uint64_t version = cluster.view().version;
+  KAFKA_ASSERT(state.waits_for_metadata_after <= version, "the next version of the metadata ends the wait");
   if (found && found->leader >= 0 && state.waits_for_metadata_after < version) {
     state.waits_for_metadata_after = 0;
     cluster.use(where.topic, now);
@@ -288,6 +290,8 @@ void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::in
     if (state.line.under_way() == 0 && now - state.acknowledged_at > rest_max) state.line.begin_anew();
     state.line.use(identity_.producer_id(), identity_.epoch());
   }
+  KAFKA_ASSERT(state.waits_for_metadata_after == 0, "no batch is sent with stale metadata");
+  KAFKA_ASSERT(state.line.under_way() == 0 || state.node_id == node_id, "batches in flight share one connection");
   state.line.send(*batch, transaction_ != nullptr);
   state.node_id = batch->node_id = node_id;
   if (++batch->attempts == 1) batch->first_sent_at = now;
@@ -376,6 +380,7 @@ outgoing produce_machine::make_request(const request_plan& plan, const metadata&
         sent.version_max = produce_by_id_version - 1;
       }
     }
+    KAFKA_ASSERT(one.state->topic_id == request.topic_data.back().topic_id, "a sequence belongs to one topic id");
     auto& partition = request.topic_data.back().partition_data.emplace_back();
     partition.index = where.partition;
     partition.records = one.batch->sealed_bytes.bytes();

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/assertion.hpp"
 #include "base/deadline.hpp"
 
 namespace kafka::client {
@@ -330,6 +331,7 @@ void transaction::ask_for_offsets(request_id& next_id, steady_time now, std::vec
 }
 
 void transaction::ask_to_end(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+  KAFKA_ASSERT(!commit_ || !abort_reason_, "a transaction with a failed record is not committed");
   protocol::end_txn_request request;
   request.transactional_id = config_.transactional_id;
   request.producer_id = identity_->producer_id();
