@@ -207,6 +207,11 @@ class producer {
   auto async_flush(Next&& next, Rest&&... rest) {
     return async_flush(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
+  /// In `async_flush({})`, the braces are the token and not a timeout of zero.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_flush(std::nullptr_t) {
+    return async_flush(std::chrono::minutes(3), Token{});
+  }
   void purge(kafka::purge what);
   [[nodiscard]] producer_metrics metrics() const;
   /// As kafka::producer::instance_id.

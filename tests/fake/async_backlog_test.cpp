@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Many pending async_send operations: a healthy cluster gets all their records, and an outage limits their memory.
+#include <boost/asio/deferred.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <chrono>
@@ -61,6 +62,12 @@ struct backlog {
   boost::asio::io_context context;
   std::optional<async::producer> created;
 };
+
+TEST_CASE_METHOD(backlog, "async_flush with empty braces for its token waits for the pending records") {
+  send(10);
+  CHECK_FALSE(wait([&](const completion& done) { sender().async_flush<boost::asio::deferred_t>({})(done); }));
+  CHECK(sender().metrics().total.records_delivered == 10);
+}
 
 TEST_CASE_METHOD(backlog, "async_send delivers a burst far beyond buffer_memory to a healthy cluster") {
   const std::string setting = GENERATE("plain", "small buffer", "slow broker", "transaction", "dead bootstrap server");

@@ -102,6 +102,7 @@ struct call_forms {
   KAFKA_TOKEN_FORMS(admin.async_close, timeout);
   KAFKA_TOKEN_FORMS(producer.async_begin, 0);  // NOLINT(modernize-use-nullptr)
 
+  static_assert(awaits<decltype(producer.async_flush({}))>);
   KAFKA_DEDUCED_FORMS(producer.async_close, failure);
   KAFKA_DEDUCED_FORMS(producer.async_commit, failure);
   KAFKA_DEDUCED_FORMS(producer.async_commit, pointer);
