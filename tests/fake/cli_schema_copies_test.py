@@ -95,13 +95,15 @@ class SchemaCopies(SchemaTest):
             self.assertEqual(self.copied(self.saved_by_spreadsheet(**cells), "--csv"), [(*expected, [])])
         self.assertIn("invalid JSON", self.rejection(self.saved_by_spreadsheet(value=PAY_JSON[:-1]), "--csv"))
 
-    def test_a_copy_to_another_registry_uses_its_subjects_and_never_an_id_of_another_schema(self):
-        self.send_payment()
+    def test_a_copy_to_another_registry_uses_its_subjects_or_reports_an_id_of_another_schema(self):
+        sent = self.send_payment()
         other = self.new_registry()
         value, key = frame(other.add("v", PAY), PAY_BYTES), frame(other.add("k", '"string"'), b"\2k")
         for form in FORMATS:
             self.assertEqual(self.copied(self.export(form), form, *setting(other), "--subject", "v", "--key-subject", "k"), [(key, value, [])])
-            self.assertIn("another schema", self.rejection(self.export(form), form, *setting(other)))
+            self.assertEqual(self.copied(self.export(form), form, *setting(other)), [(*sent, [])])
+            self.assertIn("another schema", self.run_cli("produce", "noticed", form, *setting(other), stdin=self.export(form))[1])
+        self.assertIn("another schema", self.rejection(self.export("--json"), "--json", "--registry", other.url))
         self.assertEqual(self.copied(self.export("--csv"), "--csv", *setting(other), "--subject", "v"), [(b'"k"', value, [])])
         self.assertIn("404", self.rejection(self.export("--json"), "--json", "--registry", self.new_registry().url))
 

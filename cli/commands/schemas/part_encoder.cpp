@@ -95,8 +95,13 @@ const compiled_schema* part_encoder::try_id(const registry::schema_id& id) {
 
 void part_encoder::check_copy(const json_value& description) {
   const registry::schema_id id = id_in(&description);
-  if (const compiled_schema* const here = options_.registry.url ? from_id(id).schema.get() : try_id(id))
-    check_schema_hash(description, *here);
+  if (options_.registry.url) return check_schema_hash(description, *from_id(id).schema);
+  const compiled_schema* const here = try_id(id);
+  if (here && here->hash != description.text_of("hash") && !std::exchange(has_reported_mismatch_, true)) {
+    notice(
+        "kafka-cli: produce: records are copied with ID " + id.str() +
+        ", which is another schema in the target's registry; to encode them for it, use --subject and --key-subject");
+  }
 }
 
 bool part_encoder::has_schema(const json_value& description) {

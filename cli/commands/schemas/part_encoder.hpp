@@ -35,8 +35,8 @@ class part_encoder {
   /// precedence over it. The result is valid until the next call. Throws a std::exception.
   encoded encode(const json_value& value, const json_value* description, bool is_for_header);
 
-  /// For bytes that are copied with their id. Throws a std::exception if the id stands for another schema in the
-  /// registry. Only with --registry must the registry have it.
+  /// For bytes that are copied with their id. If the registry lacks the id or has another schema for it, this throws a
+  /// std::exception with --registry, and otherwise prints one notice.
   void check_copy(const json_value& description);
   /// Whether there is a registry that has the described schema under the same id.
   [[nodiscard]] bool has_schema(const json_value& description);
@@ -65,6 +65,7 @@ class part_encoder {
   std::map<registry::schema_id, target> by_id_;
   std::string bytes_;
   bool has_reported_lookup_ = false;
+  bool has_reported_mismatch_ = false;
   bool is_registry_unavailable_ = false;
 };
 
