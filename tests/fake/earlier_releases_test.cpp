@@ -205,14 +205,18 @@ TEST_CASE_METHOD(old_file, "the login of a channel applies if another channel on
 }
 
 TEST_CASE_METHOD(old_file,
-                 "channels with different logins or servers yield to the shared connection unless that is plaintext") {
+                 "channels with different logins or servers yield to the shared connection unless that drops its TLS") {
   const std::string text =
       std::string(
           "kafka.bootstrap.servers=a:1\nmp.messaging.incoming.b.bootstrap.servers=b:1\n"
           "mp.messaging.incoming.b.security.protocol=SASL_SSL\nmp.messaging.incoming.b.sasl.username=b\n") +
       GENERATE("mp.messaging.incoming.c.sasl.username=c\n", "mp.messaging.incoming.c.bootstrap.servers=c:1\n");
   auto config = logging<consumer_config>();
-  CHECK_THAT(load(text, config).message(), Contains("plaintext"));
+  CHECK_THAT(load(text + "kafka.bootstrap.servers=b:1\n", config).message(), Contains("plaintext"));
+  config = loaded<consumer_config>(text);
+  CHECK(config.bootstrap_servers == "a:1");
+  CHECK(config.connection.security.username.empty());
+  warnings.clear();
   config = loaded<consumer_config>(text + login_after("kafka."));
   CHECK(config.bootstrap_servers == "a:1");
   CHECK(config.connection.security.username == "a");

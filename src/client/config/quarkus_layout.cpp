@@ -214,8 +214,9 @@ class channel_settings {
       if (!is_of_connection(key)) continue;
       for (const auto& [channel, each] : channels) {
         sorter.skip(each.what, each.shown + ": the channels connect in different ways, so the shared settings apply");
-        // This rejects the file if the client would use plaintext where the channel does not.
-        sorter.leave({each.shown, each.what.value, each.what.line}, {});
+        // This rejects the file if the client would use plaintext with servers for which a channel does not.
+        if (key != servers_key || each.what.value != sorter.value_of(servers_key))
+          sorter.leave({each.shown, each.what.value, each.what.line}, channel);
       }
     }
     std::erase_if(settings_, [](const auto& each) { return is_of_connection(each.first); });
