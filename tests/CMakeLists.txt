@@ -6,7 +6,7 @@ if(NOT KAFKA_SANITIZE)  # these ask about the release build, or about no build a
   list(APPEND folders chaos contract integration readme tidy package)
 endif()
 if(KAFKA_SANITIZE MATCHES "thread")  # in what has one thread there is nothing to find
-  set(folders support unit/base unit/client unit/system fake random rdkafka)
+  set(folders support unit/base unit/cli unit/client unit/fake unit/net unit/system fake random rdkafka)
 endif()
 
 # The other suites need Linux, and programs such as Java and kcat beside the tests.

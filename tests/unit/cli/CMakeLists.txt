@@ -1,4 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
+if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
+  if(TARGET kafka_cli_parts)
+    kafka_add_test(unit_cli SOURCES session/interrupts_test.cpp streams_test.cpp LIBS kafka_cli_parts)
+  endif()
+  return()
+endif()
+
 kafka_add_test(unit_config
   SOURCES "${PROJECT_SOURCE_DIR}/tests/unit/client/config/config_table_test.cpp"
           "${PROJECT_SOURCE_DIR}/tests/unit/client/config/every_setting_test.cpp"

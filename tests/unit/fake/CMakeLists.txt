@@ -1,4 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
+if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
+  kafka_add_test(unit_fake SOURCES tcp_server_test.cpp)
+  return()
+endif()
+
 kafka_add_test(unit_fake SOURCES
   access_rules_test.cpp
   broker_settings_test.cpp

@@ -9,6 +9,10 @@ kafka_add_test(unit_net SOURCES
   resolver_test.cpp
   session_login_test.cpp
   APART ../../support/heap_watch.cpp session_test.cpp)
+if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
+  return()
+endif()
+
 kafka_add_test(unit_routes SOURCES routes_test.cpp)
 if(KAFKA_HAVE_TLS)
   set(scram_test sasl/aws_login_test.cpp sasl/aws_profile_test.cpp sasl/sasl_scram_test.cpp)
