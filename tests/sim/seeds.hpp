@@ -41,7 +41,8 @@ struct seeds {
     return text ? std::strtoull(text, nullptr, 10) : otherwise;
   }
   static constexpr std::uint64_t less(std::uint64_t all) {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || defined(KAFKA_TEST_EMULATED)
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || defined(KAFKA_TEST_EMULATED) || \
+    defined(KAFKA_COVERAGE)
     return (all + 24) / 25;
 #else
     return all;

@@ -12,6 +12,10 @@
 #include "random/frame/program.hpp"
 #include "random/world/world.hpp"
 
+#ifdef KAFKA_COVERAGE
+extern "C" void __gcov_dump();
+#endif
+
 namespace kafka::test {
 namespace {
 
@@ -67,6 +71,9 @@ void run_seed(const family& of, std::uint64_t seed) {
   const std::int64_t grown = run_once(of, seed);
   if (const int left = open_descriptors() - descriptors; left > 0) broken("remains", {left, " descriptors stay open"});
   if (grown > static_bytes_max) broken("remains", {grown, " bytes stay allocated"});
+#ifdef KAFKA_COVERAGE
+  __gcov_dump();  // _exit would discard the counts
+#endif
   ::_exit(0);
 }
 
