@@ -27,6 +27,8 @@ kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test
 kafka_add_test(fake_share SOURCES share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)
 kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp)
+kafka_add_test(fake_offsets SOURCES consumer_offsets_test.cpp)
+kafka_trust_strings(fake_offsets)
 kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
 kafka_add_test(fake_registry SOURCES registry_test.cpp
   APART ../support/heap_watch.cpp

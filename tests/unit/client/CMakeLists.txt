@@ -28,6 +28,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
       consume/consume_metrics_test.cpp
       consume/fetch_budget_test.cpp
       consume/fetch_session_test.cpp
+      engine/fetched_queue_test.cpp
       engine/unpacking_test.cpp
     LIBS kafka_test_simulation)
   kafka_add_test(unit_admin
