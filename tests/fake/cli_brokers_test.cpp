@@ -132,7 +132,9 @@ TEST_CASE_METHOD(read_by_group, "the lag is not known if the committed offset is
   CHECK(run({"groups", "lag", "g", "--lag", ">0"}) == "g\tt\t0\t3\t1\t-\t-\t-\t-\n");
 }
 
-TEST_CASE_METHOD(read_by_group, "a sum of lags is not known if a topic of the group cannot be described") {
+TEST_CASE_METHOD(read_by_group, "with a topic that cannot be described, a sum of lags is unknown only if it is 0") {
+  const std::string total = GENERATE("3", "-");
+  if (total == "-") run({"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"});
   cluster.cap_version(api_key::metadata, 12);  // later versions would fail as a whole
   // The topics are described right after the offsets are fetched.
   const auto describes = std::make_shared<bool>(false);
@@ -143,8 +145,8 @@ TEST_CASE_METHOD(read_by_group, "a sum of lags is not known if a topic of the gr
   cluster.control(api_key::metadata, [describes](fake_request& asked) {
     return std::exchange(*describes, false) ? asked.fail(broker_errc::topic_authorization_failed) : asked.pass();
   });
-  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t-\n");
-  CHECK(run({"groups", "lag", "g", "--by-topic"}) == "g\tt\t-\n");
+  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t" + total + "\n");
+  CHECK(run({"groups", "lag", "g", "--by-topic"}) == "g\tt\t" + total + "\n");
 }
 
 TEST_CASE_METHOD(read_by_group, "a partition without a leader does not hide the lag of the others") {
