@@ -66,13 +66,12 @@ TEST_CASE_METHOD(fixture, "a group is listed, described and left alone while it 
 
 TEST_CASE_METHOD(fixture, "a static member that is removed leaves an empty group, whose offsets can be changed") {
   admin client({.bootstrap_servers = cluster.bootstrap_servers()});
-  {
-    consumer reader = member("one");
-    const auto removed = client.remove_group_members("g", {"one", "two"});
-    REQUIRE_FALSE(removed.at(0).failure);
-    REQUIRE(removed.at(1).failure == broker_errc::unknown_member_id);
-    REQUIRE_FALSE(client.alter_group_offsets("g", {at("t", 0, 4), at("t", 1, 5)}).at(0).failure);
-  }
+  // A static member stays in the group when it is destroyed. If it were still running, it could join again.
+  static_cast<void>(member("one"));
+  const auto removed = client.remove_group_members("g", {"one", "two"});
+  REQUIRE_FALSE(removed.at(0).failure);
+  REQUIRE(removed.at(1).failure == broker_errc::unknown_member_id);
+  REQUIRE_FALSE(client.alter_group_offsets("g", {at("t", 0, 4), at("t", 1, 5)}).at(0).failure);
   REQUIRE(cluster.committed_offset("g", "t", 0) == 4);
   REQUIRE_FALSE(client.delete_group_offsets("g", {{"t", 0}}).at(0).failure);
   const auto left = client.list_group_offsets({{"g", {}}, {"h", {}}});

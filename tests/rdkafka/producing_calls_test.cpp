@@ -138,6 +138,7 @@ TEST_CASE("a flush after each message delivers them in order, and keeps its time
     const auto one = next_message(reader.get());
     REQUIRE(std::string(static_cast<const char*>(one->payload), one->len) == std::to_string(number));
   }
+  REQUIRE(rd_kafka_consumer_close(reader.get()) == 0);  // later, its commit would wait for the broker
   for (const int round_trip_ms : {0, 0, 600'000}) {
     REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, round_trip_ms) == 0);
     REQUIRE(cluster::send(client.get(), "last") == 0);
