@@ -68,6 +68,8 @@ endif()
 # Set on the directory, so that all our sources agree on them and no target exports them.
 if(KAFKA_ASSERTIONS)
   add_compile_definitions(KAFKA_ASSERTIONS _GLIBCXX_ASSERTIONS)
+  # Messages name files from the project's root, so that ccache can use one checkout's objects for another.
+  add_compile_options("$<$<NOT:$<BOOL:${MSVC}>>:-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=>")
 endif()
 
 # What every target of ours compiles with and nobody else gets; link it as $<BUILD_INTERFACE:asio_kafka_internal>.
