@@ -24,7 +24,8 @@ void append_code_point(std::string& out, std::uint32_t code) {
 /// With a null `out`, its functions only check the text.
 class json_parser {
  public:
-  explicit json_parser(std::string_view text) : text_(text) {}
+  explicit json_parser(std::string_view text, std::span<const std::string_view> raw_members = {})
+      : text_(text), raw_members_(raw_members) {}
 
   void document(json_value* out) {
     value(out, 0);
@@ -49,13 +50,14 @@ class json_parser {
       throw schema_error("the JSON has more than " + std::to_string(json_values_max) + " values");
     skip_spaces();
     const std::size_t begin = at_;
+    json_value* const content = out && depth == 1 && std::ranges::count(raw_members_, out->name) > 0 ? nullptr : out;
     json_value::kind is = null;
     if (peek() == '"') {
       is = string;
-      characters(out ? &out->text : nullptr);
+      characters(content ? &content->text : nullptr);
     } else if (peek() == '[' || peek() == '{') {
       is = peek() == '[' ? array : object;
-      items(out, depth + 1);
+      items(content, depth + 1);
     } else if (take("true") || take("false")) {
       is = boolean;
     } else if (!take("null")) {
@@ -162,6 +164,7 @@ class json_parser {
   }
 
   std::string_view text_;
+  std::span<const std::string_view> raw_members_;
   std::size_t at_ = 0;
   std::size_t values_ = 0;
   std::vector<std::string_view> names_;
@@ -180,9 +183,9 @@ std::string_view json_value::text_of(std::string_view member) const noexcept {
   return found ? found->text : std::string_view();
 }
 
-json_value parse_json(std::string_view text) {
+json_value parse_json(std::string_view text, std::span<const std::string_view> raw_members) {
   json_value out;
-  json_parser(text).document(&out);
+  json_parser(text, raw_members).document(&out);
   return out;
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -34,8 +35,8 @@ struct json_value {
 };
 
 /// Throws schema_error if the text is not one JSON value, exceeds the limits above, or has an object with two members
-/// of the same name.
-[[nodiscard]] json_value parse_json(std::string_view text);
+/// of the same name. Members of the outermost object that `raw_members` names get only `is` and `raw`.
+[[nodiscard]] json_value parse_json(std::string_view text, std::span<const std::string_view> raw_members = {});
 
 /// Appends a JSON text without the white space between its tokens. Throws schema_error if it is invalid or too deep.
 void append_compact_json(std::string& out, std::string_view text);

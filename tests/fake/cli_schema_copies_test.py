@@ -46,6 +46,7 @@ class SchemaCopies(SchemaTest):
         self.send_payment()
         union, text = self.registry.add("u", ["null", "int", "long"]), self.registry.add("j", "{}", "JSON")
         self.send(frame(union, b"\4\2"), frame(union, b"\0"), frame(text, b'{ "a": "\x7f\\n" }'), None, b"", b"plain", frame(99, b"x"))
+        self.send(frame(text, b'{"a":1,"a":2}'), frame(text, rb'"\ud800"'))
         self.send(PAY_BYTES, headers=[("__value_schema_id", b"\1" + guid_of(2).bytes), ("value_schema", b'{"check":"1"}'), ("key_schema", b"\xff")])
         unusable = (*setting(self.registry), "-X", "bearer.auth.credentials.source=CUSTOM")
         for form in FORMATS:

@@ -2,6 +2,7 @@
 #include "cli/commands/schemas/record_encoder.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "cli/commands/schemas/original_bytes.hpp"
@@ -70,7 +71,9 @@ std::string_view record_encoder::take_nested(std::string_view line) {
     each->is_in_line = false;
   }
   if (!key_.is_default && !value_.is_default && line.find(R"(_schema")") == std::string_view::npos) return line;
-  line_ = parse_json(line);
+  // Data that cannot be encoded, such as a map with a repeated key, can still be copied.
+  const std::array<std::string_view, 2> parsed_later{key_.name, value_.name};
+  line_ = parse_json(line, parsed_later);
   find_nested(key_, line_);
   find_nested(value_, line_);
   rest_of_line_.clear();
@@ -137,9 +140,8 @@ void record_encoder::encode_part(part& of, bytes_view& data) {
     // The header of a copied record would take precedence over a new frame.
     const bool had_header = std::erase_if(headers_, [&](const header& one) { return one.key == of.header; }) > 0;
     const bool is_for_header = id_in_header_ || had_header;
-    const json_value parsed = of.nested ? json_value() : parse_cell(data.view());
-    const part_encoder::encoded made =
-        of.encoder.encode(of.nested ? *of.nested : parsed, of.description, is_for_header);
+    const json_value parsed = of.nested ? parse_json(of.nested->raw) : parse_cell(data.view());
+    const part_encoder::encoded made = of.encoder.encode(parsed, of.description, is_for_header);
     data = bytes_view(is_for_header ? made.payload : made.whole);
     if (is_for_header && made.frame) headers_.push_back({of.header, bytes_view(*made.frame)});
   } catch (const schema_error& wrong) {
