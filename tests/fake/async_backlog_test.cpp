@@ -69,6 +69,14 @@ TEST_CASE_METHOD(backlog, "async_flush with empty braces for its token waits for
   CHECK(sender().metrics().total.records_delivered == 10);
 }
 
+TEST_CASE_METHOD(backlog, "async_send counts and logs a record that has waited for max_block") {
+  config.max_block = 1ms;
+  send(1, "missing");
+  flush();
+  CHECK(failed() == 1);
+  CHECK(drop_lines.size() == 1);
+}
+
 TEST_CASE_METHOD(backlog, "async_send delivers a burst far beyond buffer_memory to a healthy cluster") {
   const std::string setting = GENERATE("plain", "small buffer", "slow broker", "transaction", "dead bootstrap server");
   const bool runs_meanwhile = GENERATE(false, true);

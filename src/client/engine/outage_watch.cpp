@@ -26,9 +26,9 @@ void outage_watch::check(const waiting_records& waiting, bool lacks_room, const 
   bool is_backing_off = false;
   bool is_throttled = false;
   for (const std::int32_t id : brokers.known()) {
-    // A healthy broker may lose a connection, too.
+    // A healthy broker may lose a connection, too, or be slower than the short deadline of a first request.
     const error& why = brokers.why_unreachable(id);
-    all_failed = all_failed && why && why != client_errc::connection_lost;
+    all_failed = all_failed && why && why != client_errc::connection_lost && why != client_errc::request_timed_out;
     const steady_time retry = brokers.retry_at(id, lane::control);
     is_backing_off = is_backing_off || (retry != never && retry > now);
     is_throttled = is_throttled || brokers.throttles(id, now);

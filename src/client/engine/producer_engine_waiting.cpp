@@ -309,6 +309,7 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     lock.lock();
     in_hand_.reset();
     metrics_.count_unbatched_failures(topic, 1);
+    if (config_.log) drops_.add(topic, why);
     fail_records(only(std::move(record->done)), why);
   }
   if (has_expired && !waiting_.empty()) runtime_->wake();

@@ -64,6 +64,10 @@ TEST_CASE_METHOD(watched_backlog, "failed connections are an outage at once only
     fail(-2, client_errc::connection_lost);
     CHECK_FALSE(is_outage_after(0s));
   }
+  SECTION("it is only slow") {
+    fail(-2, client_errc::request_timed_out);
+    CHECK_FALSE(is_outage_after(0s));
+  }
   SECTION("both failed long ago") {
     fail(-2);
     now += 1min;
