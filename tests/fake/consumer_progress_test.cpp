@@ -11,6 +11,9 @@
 #include <thread>
 #include <vector>
 
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/io_context.hpp>
+#include <kafka/async_consumer.hpp>
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
 
@@ -366,6 +369,32 @@ TEST_CASE_METHOD(progress_fixture, "committed returns the offsets of an earlier 
   const std::vector<group_offset> found = reader.committed(std::vector{only});
   REQUIRE(found.size() == 1);
   CHECK(found[0].offset == 50);
+}
+
+TEST_CASE_METHOD(progress_fixture, "the removal of the ranges does not store the offset of a cancelled commit") {
+  append(50, few_keys);
+  leave_ranges(0, 49);
+  consumer_config config = settings();
+  config.auto_commit = false;
+  boost::asio::io_context context;
+  const auto run_until = [&](const auto& done) {
+    return until([&] { return context.restart(), context.poll(), done(); });
+  };
+  async::consumer reader(context, config);
+  reader.subscribe({"t"});
+  REQUIRE(run_until([&] { return reader.keep_alive(), !reader.assigned().empty(); }));
+  boost::asio::cancellation_signal signal;
+  error failure;
+  reader.async_commit(std::vector<group_offset>{{only, 30, -1, {}}}, failure,
+                      boost::asio::bind_cancellation_slot(signal.slot(), [](auto&&...) {}));
+  signal.emit(boost::asio::cancellation_type::terminal);
+  REQUIRE(run_until([&] { return failure == client_errc::cancelled; }));
+  REQUIRE_FALSE(committed().metadata.empty());
+  bool has_records = false;
+  reader.async_poll([&](const auto&, const records& polled) { has_records = !polled.empty(); });
+  REQUIRE(run_until([&] { return has_records; }));
+  CHECK(committed().metadata.empty());
+  CHECK(stored() == 0);
 }
 
 }  // namespace

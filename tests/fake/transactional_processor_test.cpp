@@ -665,5 +665,115 @@ TEST_CASE_METHOD(processing_fixture, "settings without which nothing can be exac
   REQUIRE_THROWS_AS(closed.run([](const record_view&, transactional_output&) {}), error);
 }
 
+TEST_CASE_METHOD(processing_fixture, "a processor whose InitProducerId is rejected throws, and can be run again") {
+  write(0, 10);
+  constexpr auto denied = broker_errc::transactional_id_authorization_failed;
+  cluster.control(api_key::init_producer_id, [](auto& request) { return request.fail(denied); });
+  transactional_processor one(settings());
+  std::stop_source stop;
+  int handled = 0;
+  const auto handler = [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    ++handled;
+  };
+  error thrown;
+  try {
+    one.run(handler);
+  } catch (const error& failure) {
+    thrown = failure;
+  }
+  REQUIRE(thrown == denied);
+  REQUIRE(handled == 0);
+  cluster.remove_all_controls();
+  const std::jthread watch([&] {
+    (void)all_stored();
+    stop.request_stop();
+  });
+  one.run(handler, stop.get_token());
+  REQUIRE(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor whose InitProducerId never completes stops without an error") {
+  write(0, 10);
+  std::stop_source stop;
+  cluster.control(api_key::init_producer_id, [stop](auto& request) mutable {
+    stop.request_stop();
+    return request.fail(broker_errc::concurrent_transactions);
+  });
+  transactional_processor one(settings());
+  int handled = 0;
+  one.run([&](const record_view&, transactional_output&) { ++handled; }, stop.get_token());
+  REQUIRE(handled == 0);
+  REQUIRE(stored() == 0);
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor whose lookup of the restart offset fails duplicates no record") {
+  constexpr auto code = broker_errc::coordinator_load_in_progress;
+  write(0, 50);
+  // The transaction is committed, which the processor can learn only from the group's offsets.
+  const auto is_hidden = std::make_shared<std::atomic<bool>>();
+  const auto hide_outcome = [this, is_hidden](auto& request) {
+    *is_hidden = true;
+    cluster.control(api_key::offset_fetch, [](auto& lookup) { return lookup.fail(code); });
+    return request.apply_then_fail(broker_errc::invalid_txn_state);
+  };
+  cluster.control(api_key::end_txn, hide_outcome, 1);
+  transactional_processor one(settings());
+  std::stop_source stop;
+  const std::jthread watch([&] {
+    (void)all_stored();
+    stop.request_stop();
+  });
+  one.run(copy, stop.get_token(), [&](const error& failure) {
+    if (failure == client_errc::timed_out && *is_hidden) cluster.remove_all_controls();
+  });
+  REQUIRE(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture,
+                 "a processor whose send fails aborts and retries, even if the handler catches it") {
+  const bool rethrows = GENERATE(false, true);
+  write(0, 10);
+  transactional_processor_config config = settings();
+  config.producer.allow_auto_create_topics = false;
+  config.producer.max_block = 200ms;
+  std::atomic<bool> has_failed = false;
+  running one(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    if (has_failed) return;
+    try {
+      output.send({.topic = "missing", .value = record.value()});
+    } catch (const error&) {
+      has_failed = true;
+    }
+    if (rethrows) copy(record, output);
+  });
+  REQUIRE(all_stored());
+  REQUIRE_FALSE(one.stop());
+  REQUIRE(one.processor().counts().aborted >= 1);
+  REQUIRE(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor whose commit times out repeats the commit and not the records") {
+  write(0, 1);
+  const auto is_committing = std::make_shared<std::atomic<bool>>();
+  cluster.control(api_key::end_txn, [is_committing](auto& request) {
+    *is_committing = true;
+    return request.fail(broker_errc::concurrent_transactions);
+  });
+  transactional_processor one(settings());
+  std::stop_source stop;
+  int timeouts = 0;
+  one.run(copy, stop.get_token(), [&](const error& failure) {
+    if (!*is_committing || failure != client_errc::timed_out) return;
+    stop.request_stop();  // does not end the wait for the outcome
+    if (++timeouts == 2) cluster.remove_all_controls();
+  });
+  REQUIRE(one.counts().committed == 1);
+  REQUIRE(one.counts().aborted == 0);
+  REQUIRE(all_stored());
+  REQUIRE(seen() == expected());
+}
+
 }  // namespace
 }  // namespace kafka

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Responses that are reordered or incomplete must not give a record or an offset a wrong result.
+#include "protocol/messages/api_versions.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
@@ -90,6 +91,72 @@ TEST_CASE("a transaction over two topics and groups commits everything after res
     REQUIRE(stored);
     CHECK(stored->offset == 42);
   }
+}
+
+void hide_api(fake::cluster& cluster, api_key key) {
+  cluster.control(
+      api_key::api_versions,
+      [key](auto&) {
+        return fake::verdict::edited<protocol::api_versions_response>([key](auto& response) {
+          std::erase_if(response.api_keys,
+                        [key](const auto& one) { return one.api_key == static_cast<std::int16_t>(key); });
+        });
+      },
+      SIZE_MAX);
+}
+
+TEST_CASE("a batch for a broker that does not list Produce fails at once as not written") {
+  producer_fixture self;
+  self.create_topic("t");
+  hide_api(self.cluster, api_key::produce);
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1, 1s));
+  CHECK(self.done[0].failure == client_errc::unsupported_version);
+  CHECK(self.done[0].failure.outcome() == write_outcome::not_written);
+  CHECK(self.requests(api_key::produce) == 0);
+}
+
+TEST_CASE("a commit at a broker that does not list EndTxn is fatal, with an unknown outcome if it was sent before") {
+  const bool was_sent = GENERATE(false, true);
+  producer_config config;
+  config.transactional_id = std::string("tx");
+  producer_fixture self(config, 1, "3.9");
+  self.create_topic("t");
+  if (!was_sent) hide_api(self.cluster, api_key::end_txn);
+  self.cluster.control(api_key::end_txn, [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_drop}; }, 1);
+  REQUIRE_FALSE(self.transact(client::transaction_call::init{}));
+  REQUIRE_FALSE(self.transact(client::transaction_call::begin{}));
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  if (was_sent) hide_api(self.cluster, api_key::end_txn);
+  const error failure = self.transact(commit);
+  CHECK(failure == client_errc::unsupported_version);
+  CHECK(failure.outcome() == (was_sent ? write_outcome::unknown : write_outcome::not_written));
+  CHECK(self.committed_values("t").size() == (was_sent ? 1 : 0));
+  CHECK(self.transact(client::transaction_call::begin{}) == client_errc::unsupported_version);
+}
+
+TEST_CASE("a producer whose cluster enables KIP-890 during a transaction gets a new epoch for the next one") {
+  producer_config config;
+  config.transactional_id = std::string("tx");
+  producer_fixture self(config);
+  self.create_topic("t");
+  const auto without_features = [](auto&) {
+    return fake::verdict::edited<protocol::api_versions_response>([](auto& all) { all.finalized_features.clear(); });
+  };
+  const auto before_upgrade = self.cluster.control(api_key::api_versions, without_features, SIZE_MAX);
+  self.cluster.control(api_key::end_txn, [](auto&) { return fake_verdict{fake_verdict::kind::drop_connection}; }, 1);
+  REQUIRE_FALSE(self.transact(client::transaction_call::init{}));
+  self.cluster.remove_control(before_upgrade);
+  for (std::size_t sent = 0; const char* value : {"a", "b"}) {
+    REQUIRE_FALSE(self.transact(client::transaction_call::begin{}));
+    self.send("t", value);
+    REQUIRE(self.run_until_completed(++sent));
+    REQUIRE_FALSE(self.transact(commit));
+  }
+  CHECK(self.requests(api_key::add_partitions_to_txn) == 1);
+  CHECK(self.done[1].batch->stamp.producer_epoch > self.done[0].batch->stamp.producer_epoch);
+  CHECK(self.committed_values("t") == std::vector<std::string>{"a", "b"});
 }
 
 }  // namespace

@@ -463,5 +463,23 @@ TEST_CASE("a position behind a marker has the marker's leader epoch") {
   REQUIRE(self.failures.empty());
 }
 
+TEST_CASE("a recreated topic follows offset_reset without new_partitions_from_start") {
+  const bool skips = GENERATE(false, true);
+  consumer_config config = with_reset(skips ? offset_reset::latest : offset_reset::earliest);
+  config.new_partitions_from_start = false;
+  recreating self(config);
+  self.read_three();
+  self.client.set_stopped(true);
+  self.recreate();
+  self.write("t", {"x"});
+  self.client.set_stopped(false);
+  self.client.run_for(5s);
+  self.write("t", {"y"});
+  self.client.run_for(5s);
+  CHECK(self.values_received() == (skips ? strings{"a", "b", "c", "y"} : strings{"a", "b", "c", "x", "y"}));
+  REQUIRE(self.failures.size() == 1);
+  CHECK(self.failures[0] == client_errc::topic_recreated);
+}
+
 }  // namespace
 }  // namespace kafka::client

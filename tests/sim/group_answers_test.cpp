@@ -156,5 +156,42 @@ TEST_CASE("an error that a coordinator keeps returning is reported once") {
   }
 }
 
+TEST_CASE("a member with a truncated SyncGroup assignment joins again and reads") {
+  answered_member self(false);
+  const auto cut_short = [](auto&) {
+    return fake::verdict::edited<protocol::sync_group_response>(
+        [](auto& all) { all.assignment = all.assignment.slice(0, 7); });
+  };
+  self.cluster.control(api_key::sync_group, cut_short, 1);
+  REQUIRE(self.reads_within(30s));
+  CHECK(self.requests(api_key::sync_group) == 2);
+  CHECK_FALSE(self.member->failure());
+}
+
+TEST_CASE("a member with a commit queued on its connection does not send it after it is cancelled") {
+  const bool cancels = GENERATE(false, true);
+  answered_member self(false);
+  self.member->subscribe({});
+  simulated_client& process = self.member->process();
+  const auto commit_offset = [&](client::operation_id operation, std::int64_t offset) {
+    process.post(client::event::commit_requested{operation, {{{"t", 0}, {offset, -1, {}}}}});
+    process.run_for(1s);
+  };
+  const auto stored = [&] {
+    const auto* found = self.cluster.state().offsets().find("g", {"t", 0});
+    return found ? found->offset : -1;
+  };
+  commit_offset(1, 10);
+  REQUIRE(stored() == 10);
+  process.set_cut_off(true);
+  commit_offset(2, 20);
+  if (cancels) process.post(client::event::operation_cancelled{2});
+  process.set_cut_off(false);
+  process.run_for(5s);
+  CHECK(stored() == (cancels ? 10 : 20));
+  commit_offset(3, 30);
+  CHECK(stored() == 30);
+}
+
 }  // namespace
 }  // namespace kafka::test

@@ -263,5 +263,54 @@ TEST_CASE("no error code of a share API makes a member hang, flood the broker, h
   });
 }
 
+TEST_CASE("acquired records in adjacent ranges arrive once, each with its own delivery count") {
+  share_world world;
+  world.fill(4);
+  spoil(world, [](fetched_share& part) { part.acquired_records = {{0, 0, 1}, {1, 2, 1}, {3, 3, 2}}; });
+  share_user user(world);
+  std::vector<std::pair<std::int64_t, int>> seen;
+  for (const acquired_record& one : user.poll()) {
+    seen.emplace_back(one.offset(), one.attempt());
+    REQUIRE(one.accept());
+  }
+  CHECK(seen == decltype(seen){{0, 1}, {1, 1}, {2, 1}, {3, 2}});
+  REQUIRE(user.flush().empty());
+  CHECK(world.state().start_offset == 4);
+}
+
+TEST_CASE("acquired records with an offset beyond their batch are rejected as corrupt") {
+  share_world world;
+  world.fill(1);
+  const std::size_t size = world.partition("t").log.size_bytes();
+  world.fill(1);
+  spoil(world, [&](fetched_share& part) {
+    std::vector<std::byte> all(part.records.span().begin(), part.records.span().end());
+    const std::span<std::byte> first(all.data(), size);
+    constexpr std::size_t offset_delta_at = 61 + 3;  // after the batch header, length, attributes and timestamp delta
+    first[offset_delta_at] = std::byte{2};           // 1 as a varint
+    protocol::record_batch_header header = protocol::read_batch_header(first);
+    header.crc = protocol::batch_crc(first);
+    protocol::write_batch_header(first, header);
+    part.records = shared_bytes::copy_of(std::span<const std::byte>(all));
+  });
+  share_user user(world);
+  CHECK(user.drain() == offsets_from(1, 1));
+  REQUIRE(user.problems.size() == 1);
+  CHECK(user.problems[0] == client_errc::corrupt_batch);
+  CHECK(world.state().start_offset == 2);
+}
+
+TEST_CASE("acquired records that wait for their dead letter keep their first decision") {
+  using client::acknowledged;
+  const auto second = GENERATE(acknowledged::accept, acknowledged::release, acknowledged::reject);
+  client::leased_chunk one;
+  one.chunk.count = 1;
+  client::share_lease lease(nullptr, 0, one.chunk, 1);
+  REQUIRE(lease.set(0, 1, acknowledged::guarded));
+  REQUIRE(lease.set(0, 1, acknowledged::reject));
+  CHECK_FALSE(lease.set(0, 1, second));
+  CHECK(lease.state_of(0).load() == acknowledged::rejecting);
+}
+
 }  // namespace
 }  // namespace kafka::test

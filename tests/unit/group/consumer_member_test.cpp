@@ -592,5 +592,18 @@ TEST_CASE("a topic that was made again under its name is given up before its suc
   REQUIRE(owned.topic_partitions->at(0).topic_id == topic_u);
 }
 
+TEST_CASE("unsubscribing during a revocation revokes the other partitions before the member leaves") {
+  script group;
+  group.join({0, 1});
+  group.heartbeat();
+  group.accept(1, partitions{0});
+  REQUIRE(group.news(kind::revoking) == partitions{1});
+  group.self.subscribe({}, group.now);
+  group.self.revoked(group.now);
+  REQUIRE(group.news(kind::revoking) == partitions{0});
+  group.self.revoked(group.now);
+  CHECK(group.expect().member_epoch == -1);
+}
+
 }  // namespace
 }  // namespace kafka::group
