@@ -173,9 +173,12 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
   for (const auto& [lines, own, other] : files) {
     const std::string text = lines + "config.providers=env\n";
     CAPTURE(text);
-    warnings.clear();
     auto config = logging<consumer_config>();
-    CHECK(load(text + login_after(own), config) == client_errc::invalid_config);
+    const error failure = load(text + login_after(own), config);
+    // Where channels differ, their credentials are skipped together with their servers.
+    CHECK((text.find("incoming.c.") == std::string::npos ? failure == client_errc::invalid_config : !failure));
+    CHECK(config.connection.security.username.empty());
+    warnings.clear();
     CHECK(loaded<consumer_config>(text).bootstrap_servers == "a:1");
     CHECK(loaded<consumer_config>(text + login_after(other)).bootstrap_servers == "a:1");
     CHECK(warnings.size() == 2);
@@ -221,6 +224,18 @@ TEST_CASE_METHOD(old_file,
   CHECK(config.bootstrap_servers == "a:1");
   CHECK(config.connection.security.username == "a");
   CHECK(warnings.size() == 1);
+}
+
+TEST_CASE("overriding the servers with those of secure channels does not connect to them in plaintext") {
+  std::map<std::string, std::string> texts{{"file", "kafka.bootstrap.servers=a:1\n"}};
+  for (const std::string name : {"b", "c"}) {
+    for (const std::string line : {"bootstrap.servers=b:1", "security.protocol=SASL_SSL"})
+      texts["file"] += "mp.messaging.incoming." + name + "." + line + "\n";
+    texts["file"] += "mp.messaging.incoming." + name + ".sasl.username=" + name + "\n";
+  }
+  consumer_config config;
+  const load_options options{.texts = &texts, .winning = {{"bootstrap.servers", "b:1"}}};
+  CHECK_THAT(load_properties("file", config, options).message(), Contains("plaintext"));
 }
 
 TEST_CASE_METHOD(old_file, "the switch for pushing metrics accepts the words of librdkafka") {

@@ -165,7 +165,7 @@ class channel_settings {
   }
 
   void give(const std::vector<property>& winning, layout_sorter& sorter) {
-    if (have_different_connections(winning) && sorter.has(servers_key)) skip_connections(sorter);
+    if (have_different_connections(winning) && sorter.has(servers_key)) skip_connections(winning, sorter);
     if (!is_decided(servers_key, winning)) skip_logins_for_other_servers(sorter);
     for (auto& [key, channels] : settings_) {
       setting& first = channels.begin()->second;
@@ -209,13 +209,15 @@ class channel_settings {
   }
 
   /// Leaves the client with the shared servers and the TLS and SASL settings that were written for them.
-  void skip_connections(layout_sorter& sorter) {
+  void skip_connections(const std::vector<property>& winning, layout_sorter& sorter) {
+    const auto overridden = std::ranges::find(winning, servers_key, &property::key);
+    const std::string servers = overridden == winning.end() ? sorter.value_of(servers_key) : overridden->value;
     for (const auto& [key, channels] : settings_) {
       if (!is_of_connection(key)) continue;
       for (const auto& [channel, each] : channels) {
         sorter.skip(each.what, each.shown + ": the channels connect in different ways, so the shared settings apply");
         // This rejects the file if the client would use plaintext with servers for which a channel does not.
-        if (key != servers_key || each.what.value != sorter.value_of(servers_key))
+        if (key != servers_key || each.what.value != servers)
           sorter.leave({each.shown, each.what.value, each.what.line}, channel);
       }
     }
