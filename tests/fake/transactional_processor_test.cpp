@@ -708,13 +708,14 @@ TEST_CASE_METHOD(processing_fixture, "a processor whose InitProducerId never com
 }
 
 TEST_CASE_METHOD(processing_fixture, "a processor whose lookup of the restart offset fails duplicates no record") {
-  constexpr auto code = broker_errc::coordinator_load_in_progress;
+  const auto code = GENERATE(broker_errc::coordinator_load_in_progress, broker_errc::group_authorization_failed);
+  CAPTURE(static_cast<int>(code));
   write(0, 50);
   // The transaction is committed, which the processor can learn only from the group's offsets.
   const auto is_hidden = std::make_shared<std::atomic<bool>>();
-  const auto hide_outcome = [this, is_hidden](auto& request) {
+  const auto hide_outcome = [this, code, is_hidden](auto& request) {
     *is_hidden = true;
-    cluster.control(api_key::offset_fetch, [](auto& lookup) { return lookup.fail(code); });
+    cluster.control(api_key::offset_fetch, [code](auto& lookup) { return lookup.fail(code); });
     return request.apply_then_fail(broker_errc::invalid_txn_state);
   };
   cluster.control(api_key::end_txn, hide_outcome, 1);
@@ -724,9 +725,22 @@ TEST_CASE_METHOD(processing_fixture, "a processor whose lookup of the restart of
     (void)all_stored();
     stop.request_stop();
   });
-  one.run(copy, stop.get_token(), [&](const error& failure) {
-    if (failure == client_errc::timed_out && *is_hidden) cluster.remove_all_controls();
-  });
+  const bool is_final = code == broker_errc::group_authorization_failed;
+  error thrown;
+  try {
+    one.run(copy, stop.get_token(), [&](const error& failure) {
+      if (!is_final && failure == client_errc::timed_out && *is_hidden) cluster.remove_all_controls();
+    });
+  } catch (const error& failure) {
+    thrown = failure;
+  }
+  if (is_final) {
+    REQUIRE(thrown == code);
+    cluster.remove_all_controls();
+    one.run(copy, stop.get_token());
+  } else {
+    REQUIRE_FALSE(thrown);
+  }
   REQUIRE(seen() == expected());
 }
 

@@ -154,7 +154,7 @@ void transactional_loop::run(const transactional_processor::record_handler& hand
     if (open_) {
       records_max_ = std::max<std::size_t>(handled_count_, 1);
       give_up({});
-    } else if (!fatal_) {
+    } else if (!fatal_ && ready_) {  // otherwise only the group's offsets show where to continue
       go_back();
     }
     on_error_ = nullptr;
