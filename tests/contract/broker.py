@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The real broker of the contract scripts.
 
-Usage: broker.py start|stop|run SCRIPTS_BROKER FOLDER VERSION CONTRACT_SCRIPTS [API...]
-`start` gives it the settings that the scripts expect; `run` runs the scripts of these APIs against it.
+Usage: broker.py start|stop|run|alone SCRIPTS_BROKER FOLDER VERSION CONTRACT_SCRIPTS [API...]
+`start` gives it the settings that the scripts expect; `run` runs the scripts of these APIs against it; `alone` does all three.
 """
 
 import os
@@ -23,7 +23,7 @@ OF_BROKERS = ("group.consumer.migration.policy=disabled", "group.consumer.assign
 def main(command: str, script: str, folder: str, version: str, scripts: str, *apis: str) -> int:
     cluster = Cluster(script, folder, version)
     if command == "start":
-        settings = subprocess.run([scripts, "--settings"], stdout=subprocess.PIPE, text=True, check=True).stdout
+        settings = subprocess.run([scripts, "--settings", *apis], stdout=subprocess.PIPE, text=True, check=True).stdout
         cluster.start(os.getppid(), settings=(*settings.split(), *OF_BROKERS))
         # Brokers create the topics of groups and transactions when somebody first asks for a coordinator.
         subprocess.run([scripts, cluster.brokers(), version, "FindCoordinator"], check=False)
@@ -31,6 +31,12 @@ def main(command: str, script: str, folder: str, version: str, scripts: str, *ap
         cluster.stop()
     elif command == "run":
         return subprocess.run([scripts, cluster.brokers(), version, *apis], check=False).returncode
+    elif command == "alone":
+        try:
+            main("start", script, folder, version, scripts, *apis)
+            return main("run", script, folder, version, scripts, *apis)
+        finally:
+            cluster.stop()
     else:
         sys.exit(__doc__)
     return 0

@@ -26,6 +26,9 @@ if(contract_failure EQUAL 0)
       "${contract_folder}/broker" ${contract_version} "${contract_scripts}" ${api})
     set_tests_properties("contract/${api}" PROPERTIES LABELS contract TIMEOUT 300 FIXTURES_REQUIRED contract)
   endforeach()
+  add_test(contract/OffsetExpiry "${contract_python}" -B "${contract_tests}/broker.py" alone "${contract_broker}"
+    "${contract_folder}/expiring" ${contract_version} "${contract_scripts}" OffsetExpiry)
+  set_tests_properties(contract/OffsetExpiry PROPERTIES LABELS "contract;slow" TIMEOUT 600)
   # It leaves offsets in the group without a name, which the others ask about as one that is not there.
   set(contract_others ${contract_apis})
   list(REMOVE_ITEM contract_others OffsetCommit)

@@ -16,11 +16,11 @@ using namespace kafka;
 using namespace kafka::contract;
 
 constexpr const char* usage =
-    "usage: contract_scripts --list | --settings | HOST:PORT VERSION [API...]\n"
+    "usage: contract_scripts --list | --settings [API...] | HOST:PORT VERSION [API...]\n"
     "--list      the names of the APIs that there are scripts for\n"
     "--settings  the broker configuration that the scripts expect, one KEY=VALUE a line\n"
     "Otherwise runs the scripts (of the named APIs) in the lowest and the highest version that both clusters speak.\n"
-    "VERSION is the broker's.\n";
+    "VERSION is the broker's. OffsetExpiry in place of the APIs runs a script that needs a broker of its own.\n";
 
 /// What the scripts expect of both clusters.
 const std::map<std::string, std::string> settings_of_brokers = {
@@ -30,14 +30,22 @@ const std::map<std::string, std::string> settings_of_brokers = {
     {"group.consumer.max.size", "3"},
     {"group.initial.rebalance.delay.ms", "0"},
     {"group.max.size", "3"},
-    // Not more often: it also forgets groups whose first member has been given an id and not yet joined with it.
-    {"offsets.retention.check.interval.ms", "5000"},
     {"offsets.topic.num.partitions", "8"},
     {"producer.id.expiration.check.interval.ms", "500"},
     {"producer.id.expiration.ms", "30000"},
     {"transaction.remove.expired.transaction.cleanup.interval.ms", "500"},
     {"transactional.id.expiration.ms", "30000"},
 };
+
+bool is_offset_expiry(const std::vector<std::string_view>& wanted) {
+  return wanted.size() == 1 && wanted[0] == "OffsetExpiry";
+}
+
+std::map<std::string, std::string> settings_for(const std::vector<std::string_view>& wanted) {
+  auto out = settings_of_brokers;
+  out["offsets.retention.check.interval.ms"] = is_offset_expiry(wanted) ? "500" : "86400000";
+  return out;
+}
 
 std::vector<script> all_scripts() {
   std::vector<script> out;
@@ -72,8 +80,9 @@ int compare(const std::string& address, const std::string& version, const std::v
   fake_cluster_options options;
   const std::string release = version.substr(0, version.find('.', version.find('.') + 1));
   if (fake::versions_like(release)) options.broker_version = release;  // otherwise the newest that is known
-  options.broker_configs = settings_of_brokers;
+  options.broker_configs = settings_for(wanted);
   stage on(address, options);
+  if (is_offset_expiry(wanted)) run(on, offset_expiry_script());
   for (const script& one : all_scripts()) {
     const bool is_wanted =
         wanted.empty() || std::find(wanted.begin(), wanted.end(), to_string(one.api)) != wanted.end();
@@ -91,8 +100,9 @@ int main(int count, char** words) {
       for (const script& one : all_scripts()) std::printf("%s\n", std::string(to_string(one.api)).c_str());
       return 0;
     }
-    if (given.size() == 1 && given[0] == "--settings") {
-      for (const auto& [key, value] : settings_of_brokers) std::printf("%s=%s\n", key.c_str(), value.c_str());
+    if (!given.empty() && given[0] == "--settings") {
+      for (const auto& [key, value] : settings_for({given.begin() + 1, given.end()}))
+        std::printf("%s=%s\n", key.c_str(), value.c_str());
       return 0;
     }
     if (given.size() >= 2) {

@@ -160,11 +160,16 @@ void ask_commit(stage& on, std::int16_t version) {
   of.commit("nobody's member in a group of the new protocol", version, consumers);
   ++modern.epoch;
   of.commit("a member epoch that is too high", version, consumers, modern);
+}
+
+void ask_offset_expiry(stage& on, std::int16_t version) {
   if (version > 4) return;
+  offsets_of of(on, "topic");
+  await_groups(of.by, on.name("short"));
   of.commit("an offset that is kept for a moment", version, on.name("short"), {},
             [](auto& request) { request.retention_time_ms = 1; });
   of.await_nothing(on.name("short"));
-  of.fetch("an offset whose time is over", newest, on.name("short"), {0});
+  of.fetch("an offset whose time is over", on.newest(api_key::offset_fetch), on.name("short"), {0});
 }
 
 void ask_offset_fetch(stage& on, std::int16_t version) {
@@ -231,6 +236,10 @@ constexpr script offset_table[] = {
 
 std::span<const script> offset_scripts() noexcept {
   return offset_table;
+}
+
+script offset_expiry_script() noexcept {
+  return {api_key::offset_commit, ask_offset_expiry};
 }
 
 }  // namespace kafka::contract

@@ -25,5 +25,8 @@ struct script {
 [[nodiscard]] std::span<const script> offset_scripts() noexcept;
 [[nodiscard]] std::span<const script> share_scripts() noexcept;
 [[nodiscard]] std::span<const script> transaction_scripts() noexcept;
+/// Needs clusters that look for expired offsets often. That would disturb the other scripts, because it also removes
+/// empty groups, even one whose first member is about to join.
+[[nodiscard]] script offset_expiry_script() noexcept;
 
 }  // namespace kafka::contract
