@@ -70,6 +70,10 @@ bool offsets::is_sent(std::uint64_t done) const {
   return std::ranges::find(sent_for_, done, &waiting::done) != sent_for_.end();
 }
 
+bool offsets::has_forgotten_all_sent() const {
+  return !sent_.empty() && std::ranges::all_of(sent_, [](const auto& one) { return one.second.given_up; });
+}
+
 void offsets::take_back_commit() {
   commit_in_flight_ = false;
   for (auto& [where, one] : std::exchange(sent_, {})) {

@@ -82,6 +82,8 @@ class offsets {
               error refused = {});
   /// Whether the commit in flight contains the offsets of this caller.
   [[nodiscard]] bool is_sent(std::uint64_t done) const;
+  /// Whether a commit is in flight, and forget() has named all its partitions since.
+  [[nodiscard]] bool has_forgotten_all_sent() const;
   /// The commit in flight never left the client: its offsets are pending again.
   void take_back_commit();
   /// Drops a commit that is not in flight, without a result. Earlier ones of its partitions are still sent.

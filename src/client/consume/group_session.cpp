@@ -115,14 +115,16 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
 
 void group_session::cancel(operation_id operation, const std::function<bool(request_id)>& take_back) {
   lookups_.cancel_call(operation);
-  if (offsets_.is_sent(operation)) {
-    const auto sent =
-        std::ranges::find_if(in_flight_, [](const auto& one) { return one.second.what == asked::commit; });
-    if (sent == in_flight_.end() || !take_back(sent->first)) return;
-    in_flight_.erase(sent);
-    offsets_.take_back_commit();
-  }
+  if (offsets_.is_sent(operation) && !take_back_commit(take_back)) return;
   offsets_.cancel_commit(operation);
+}
+
+bool group_session::take_back_commit(const std::function<bool(request_id)>& take_back) {
+  const auto sent = std::ranges::find_if(in_flight_, [](const auto& one) { return one.second.what == asked::commit; });
+  if (sent == in_flight_.end() || !take_back(sent->first)) return false;
+  in_flight_.erase(sent);
+  offsets_.take_back_commit();
+  return true;
 }
 
 void group_session::look_up_positions(const std::vector<topic_partition>& partitions) {
@@ -201,7 +203,8 @@ void group_session::send_offsets(request_id& next_id, steady_time now, std::vect
   }
 }
 
-void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
+                         const std::function<bool(request_id)>& take_back) {
   stepped_at_ = now;
   offsets_.expire(now);
   lookups_.expire(now, coordinator_.is_known() ? offsets_.last_failure() : coordinator_.last_failure());
@@ -222,6 +225,9 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
     }
   }
   assignment_.update(*member_, cluster.view());
+  // A new coordinator may reuse the number of an incomplete generation, and would then accept such a commit.
+  if (offsets_.has_forgotten_all_sent() && member_->generation() != commit_generation_)
+    (void)take_back_commit(take_back);
   lookups_.request();
   if (coordinator_.is_known()) send_offsets(next_id, now, out);
   // Both may end a wait for commits. What follows from that is due at once, by deadline().

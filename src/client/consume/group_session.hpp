@@ -78,7 +78,9 @@ class group_session {
   /// The partitions that look_up_positions() has requested so far start somewhere else, or are not read at all.
   void forget_positions() { lookups_.cancel_manual(); }
 
-  void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out);
+  /// `take_back` is as for cancel().
+  void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
+            const std::function<bool(request_id)>& take_back);
   std::vector<node> on_reply(reply& answer, steady_time now);
   void fail_all(const error& why);
   [[nodiscard]] steady_time deadline() const;
@@ -146,6 +148,8 @@ class group_session {
   [[nodiscard]] steady_time short_deadline(steady_time now) const;
   void ask(asked what, any_request request, lane on, std::int16_t version_max, steady_time deadline,
            request_id& next_id, std::vector<outgoing>& out);
+  /// False if the commit in flight may have left this client.
+  [[nodiscard]] bool take_back_commit(const std::function<bool(request_id)>& take_back);
   void send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out);
   void send_offsets(request_id& next_id, steady_time now, std::vector<outgoing>& out);
 
