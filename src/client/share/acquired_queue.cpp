@@ -12,7 +12,7 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     leased_chunk& next = waiting_.front();
     const std::size_t taken = std::min(count, next.chunk.count);
     const std::int64_t first = next.first_offset();
-    // The ledger releases what is lost.
+    // The ledger withdraws records whose locks are lost.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
     if (hands_over && !next.lease->show(first + static_cast<std::int64_t>(taken) - 1)) continue;
     next.lease->is_in_loop = !hands_over;

@@ -14,14 +14,14 @@ class acquired_queue {
  public:
   void add(leased_chunk records) { waiting_.push_back(std::move(records)); }
   [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
-  /// Leaves out records that are void or withdrawn. `hands_over`: the user gets them at once; otherwise the caller is a
-  /// loop, and calls hand_over() for each.
+  /// Takes up to `count` records, skipping void and withdrawn ones. With `hands_over`, they count as shown at once.
+  /// Otherwise the caller is a loop, and calls hand_over() for each.
   [[nodiscard]] acquired_records take(std::size_t count, bool hands_over = true);
-  /// The time for processing this record begins. False if it is void or withdrawn. Any thread.
+  /// Marks the record as shown, just before its handler runs. Returns false if it is void or withdrawn. Any thread.
   [[nodiscard]] static bool hand_over(const acquired_record& record) noexcept {
     return !record.lease_->is_void() && record.lease_->show(record.offset());
   }
-  /// For the result of the last take(): the records that the user has not got wait here again, in front.
+  /// Returns those records of the last take() that the application has not received to the front of the queue.
   void put_back(acquired_records taken, bool was_handed_over);
   /// Releases the records of all other topics unless their delivery may be the last, and frees the memory of withdrawn
   /// ones.

@@ -20,7 +20,7 @@ bool are_possible(const std::vector<acquired_range>& sorted) {
   return true;
 }
 
-/// Brokers name each offset by itself once they have divided its batch.
+/// Merges adjacent ranges. Once a broker has split a batch, it lists each offset separately.
 std::span<acquired_range> joined(std::span<acquired_range> sorted) {
   std::size_t count = 0;
   for (const acquired_range& one : sorted) {
@@ -49,7 +49,7 @@ class acquisition_reader {
         continue;
       }
       const protocol::record_batch& batch = batches.batch();
-      // What a corrupt batch says of its own end may be wrong.
+      // The last offset in a corrupt batch's header may be wrong, so the next batch determines its end.
       if (corrupt) give_up(batch.base_offset(), std::exchange(corrupt, {}));
       if (has_below(batch.next_offset()) && !batch.header().is_control()) {
         if (const error bad = lease_records(batch, pool)) give_up(batch.next_offset(), bad);
@@ -59,7 +59,7 @@ class acquisition_reader {
     }
     if (corrupt) give_up(corrupt_end_, corrupt);
     // Brokers also acquire offsets that compaction has removed, and send no batch for them. After damaged bytes,
-    // though, the offsets may have records, which as gaps would never come again.
+    // however, the offsets may have records, which would be lost if they were acknowledged as gaps.
     if (corrupt || batches.valid_bytes() != records.size())
       give_up(INT64_MAX,
               {client_errc::malformed_response, "the records were acquired but are missing from the response"});
@@ -83,7 +83,8 @@ class acquisition_reader {
     }
   }
 
-  /// Another member may have the codec or the memory. Nobody can read a corrupt batch.
+  /// Rejects corrupt records. Other unreadable records are released, because another member may have the codec or the
+  /// memory for them.
   void give_up(std::int64_t end, const error& why) {
     if (!has_below(end)) return;
     const std::int64_t first = ranges_.front().first_offset;

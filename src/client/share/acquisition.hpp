@@ -9,24 +9,24 @@
 
 namespace kafka::client {
 
-/// Offsets, both ends included, and what is said of them.
+/// An inclusive range of offsets, and their acknowledgement.
 struct acknowledged_span {
   std::int64_t first = 0;
   std::int64_t last = 0;
   acknowledged what{};
 };
 
-/// What a response has acquired of one partition. Each acquired offset is in a lease or answered, unless the ranges
-/// themselves are malformed.
+/// The offsets that one response has acquired in one partition. Each is either in `records` or in `answered`, unless
+/// the acquired ranges are malformed.
 struct acquisition {
   std::shared_ptr<const share_lease::origin> from;
   std::vector<leased_chunk> records;
-  /// Offsets that have nothing for the user.
+  /// Offsets without a readable record, which the client acknowledges itself.
   std::vector<acknowledged_span> answered;
   std::vector<error> problems;
 };
 
-/// Decompresses and checks the batches, which may have records of other members, too.
+/// Decompresses and validates the batches. They may also contain records that this member has not acquired.
 [[nodiscard]] acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
                                            std::shared_ptr<const share_lease::origin> from,
                                            protocol::read_limits limits, buffer_pool& pool);

@@ -8,7 +8,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A write that fails sooner costs the loop little, and its cause may lie in that letter alone.
+/// A write that fails faster than this starts no letter_pause: it hardly delays the loop, and the cause may be specific
+/// to that record.
 constexpr std::chrono::milliseconds blocking_write{200};
 
 std::string reason_of(const std::exception_ptr& thrown, bool is_rejected) {
@@ -56,14 +57,14 @@ bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool
     std::unique_lock lock(link.pause_mutex);
     const letter_pause pause = link.pause;
     lock.unlock();
-    // After closing, this is the only chance.
+    // After closing, the write is tried despite a pause, because it cannot be repeated later.
     if (now < pause.until && !is_closed) keep_unwritten(pause.failure, 0, pause.until - now);
     return true;
   }
   if (!is_left_to_others && lease_.attempt + 1 == options_.attempts) {
     lease_.keep(record_.offset(), state_, std::nullopt);
   } else if (state.compare_exchange_strong(state_, thrown ? acknowledged::not_yet : acknowledged::retry)) {
-    lease_.announce();  // whoever catches what was thrown decides
+    lease_.announce();  // after an exception, the code that catches it decides
   }
   return false;
 }

@@ -11,7 +11,7 @@
 
 namespace kafka::client {
 
-/// What with_dead_letters returns in a `Function`, so that a loop knows the attempts before its first record.
+/// The handler that with_dead_letters returns inside a `Function`. A loop reads `attempts` before its first record.
 template <class Function>
 struct letter_handler {
   Function call;
@@ -20,15 +20,15 @@ struct letter_handler {
   auto operator()(const acquired_record& record) const { return call(record); }
 };
 
-/// 0 if the handler is no letter_handler.
+/// The handler's number of attempts, or 0 if it did not come from with_dead_letters.
 template <class Function>
 [[nodiscard]] int letter_attempts_of(const Function& handler) noexcept {
   const auto* const known = handler.template target<letter_handler<Function>>();
   return known ? known->attempts : 0;
 }
 
-/// The rules of with_dead_letters for one call of its handler. From its construction on, a decision that could end the
-/// record without a letter waits for this object.
+/// Applies the rules of with_dead_letters to one call of the handler. From construction on, it holds back a rejection
+/// or release, so that the broker cannot archive the record before its dead letter is written.
 class dead_letter {
  public:
   /// Throws kafka::error (invalid_argument).
@@ -39,15 +39,15 @@ class dead_letter {
   dead_letter& operator=(const dead_letter&) = delete;
   ~dead_letter() = default;
 
-  /// False if the record has failed before, and only its letter is missing.
+  /// False if the handler has already failed, and only the dead letter remains to be written.
   [[nodiscard]] bool needs_handler() const noexcept { return !lease_.letter; }
-  /// Call this once, after the handler. True: write to_message(), and call on_written(). During a
-  /// letter_pause, it keeps the record and throws as on_written() does. `is_cancelled`: what was thrown says nothing
-  /// about the record.
+  /// Call this once, after the handler. If it returns true, write to_message() and call on_written(). During a
+  /// letter_pause, it keeps the record and throws like on_written(). With `is_cancelled`, an exception is attributed to
+  /// the cancellation and not to the record.
   [[nodiscard]] bool is_due(const std::exception_ptr& thrown, steady_time now, bool is_cancelled = false);
-  /// Borrows from this object.
+  /// The dead letter. It refers to this object's memory.
   [[nodiscard]] message to_message();
-  /// Rejects the record. With a `failure`, keeps it for another write and throws that.
+  /// Rejects the record after a successful write. Otherwise keeps it for another write, and throws `failure`.
   void on_written(const error& failure, steady_time now);
 
  private:
@@ -56,7 +56,7 @@ class dead_letter {
   const dead_letter_options& options_;
   const acquired_record record_;
   share_lease& lease_;
-  /// What the handler has left.
+  /// The record's state after the handler.
   acknowledged state_ = acknowledged::guarded;
   steady_time due_at_{};
   std::string reason_;

@@ -12,12 +12,12 @@ namespace {
 constexpr std::int8_t broker_resource = 4;
 constexpr std::int8_t group_resource = 32;
 constexpr const char* group_limit_key = "share.delivery.count.limit";
-/// Before Kafka 4.3, all groups have the same.
+/// Before Kafka 4.3, this broker setting applies to all groups.
 constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
 /// The limit can be changed at any time.
 constexpr std::chrono::minutes limit_lifetime{1};
 
-/// 0 if the response does not say.
+/// The group's delivery limit, or 0 if the response does not have it.
 int limit_in(const protocol::describe_configs_response& response) {
   int own = 0;
   int common = 0;

@@ -6,12 +6,12 @@
 
 namespace kafka::client {
 
-/// Asks a broker how often the group delivers a record, for share_link::confirmed_limit. Pure.
+/// Reads the group's delivery limit from a broker into share_link::confirmed_limit. Pure.
 class limit_lookup {
  public:
   explicit limit_lookup(share_context& context) : context_(context) {}
 
-  /// Does nothing while the last result counts, even if that was a failure.
+  /// Does nothing until the last result has expired, even if that was a failure.
   void ask(const attached_machine::turn& core, std::int32_t node);
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
   void on_reply(reply& answer);

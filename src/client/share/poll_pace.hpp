@@ -9,10 +9,10 @@
 
 namespace kafka::client {
 
-/// Fits demands to the way in which the user polls, so that few records are acquired only to be released again. Pure.
+/// Adapts demands to the application's polling, so that few records are acquired only to be released again. Pure.
 class poll_pace {
  public:
-  /// A poll looks for records, for the first time or again.
+  /// Call this each time a poll looks for records.
   [[nodiscard]] share_demand adapt(share_demand demand, steady_time now) noexcept {
     if (began_at_ == never) begin(now);
     demand.is_exact = demand.is_exact || is_slow_;
@@ -20,7 +20,7 @@ class poll_pace {
     demand.unshown_timeout = unshown_timeout_;
     return demand;
   }
-  /// The poll returns so many records. Returns when its demand ends; never if no poll had begun.
+  /// Call this when a poll returns. The result is the end of its demand, or `never` if no poll had begun.
   steady_time end(std::size_t records, steady_time now) noexcept {
     if (began_at_ == never) return never;
     const steady_time until = std::exchange(began_at_, never) + demand_min;
@@ -32,7 +32,7 @@ class poll_pace {
   void on_withdrawn() noexcept { is_slow_ = true; }
 
  private:
-  /// Polls that hardly wait would otherwise never get a record.
+  /// The minimum duration of a demand. Without it, polls with a very short timeout would never receive a record.
   static constexpr std::chrono::milliseconds demand_min{100};
   /// At this pace, a large batch is processed well within the time that its records may wait.
   static constexpr std::chrono::microseconds quick_record{100};
@@ -44,14 +44,14 @@ class poll_pace {
     if (returned_ > 0) {
       is_slow_ = is_slow_ && pause >= returned_ * quick_record;
     } else {
-      // A program that only glances now and then gets its records at the next glance.
+      // If the application polls briefly and rarely, records wait long enough for its next poll.
       unshown_timeout_ = std::clamp<steady_time::duration>(was_short_ ? 2 * pause : steady_time::duration(),
                                                            unshown_timeout_min, unshown_timeout_max);
     }
   }
 
   steady_time began_at_ = never;
-  // Of the last poll.
+  // These describe the last poll.
   steady_time ended_at_{};
   std::int64_t returned_ = 0;
   bool was_short_ = false;

@@ -16,50 +16,50 @@
 
 namespace kafka::client {
 
-/// What the machines of a share consumer have for their engine, which takes it after each step, in this order.
+/// The output of a share consumer's machines. The engine takes it after each step, and processes it in this order.
 struct share_results {
   std::vector<action::write_log> log;
   std::vector<decided_range> decided;
-  /// The member goes on. They are in the log, too.
+  /// Recoverable errors. `log` also has them.
   std::vector<error> problems;
-  /// The group does not take this member until it subscribes again.
+  /// The group has rejected this member, which does not try again until the next subscription.
   error refusal;
   std::vector<leased_chunk> records;
-  /// Records were released because the user did not get to them in time.
+  /// Records were released because the application did not reach them in time.
   bool has_withdrawn = false;
-  /// Closing has released a record at its last delivery that the user has not got, or that may need a dead letter.
+  /// Set if closing released a record at its last delivery, before it was processed or its dead letter was written.
   error given_up;
   std::vector<std::pair<operation_id, error>> flushes;
-  /// How closing has ended.
+  /// The result of closing, once it is complete.
   std::optional<error> end;
 };
 
-/// What member, sessions and ledgers of one share consumer have in common.
+/// The state that the member, sessions and ledgers of one share consumer have in common.
 struct share_context {
   consumer_config config;
   std::shared_ptr<share_link> link;
   random_source random;
   std::string member_id = {};
-  /// Of all topics that were assigned.
+  /// The names of all topics that have been assigned, by id.
   std::map<uuid, std::shared_ptr<const std::string>> names = {};
   share_results out = {};
   steady_time now = {};
-  /// When the user last waited for records or decided one.
+  /// When the application last waited for records or decided one.
   steady_time active_at = {};
-  /// Each step sets it anew.
+  /// When the next step is due. Each step computes it again.
   steady_time deadline = never;
-  /// How many flushes were asked for.
+  /// The number of the latest flush.
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
   bool renews_locks = true;
-  /// Until when share_link::confirmed_limit need not be read again.
+  /// When share_link::confirmed_limit expires.
   steady_time confirmed_until = {};
-  /// A ledger waits for that.
+  /// A ledger needs a current share_link::confirmed_limit.
   bool needs_limit = false;
-  /// Of the last demand.
+  /// Copied from the last demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
 
-  /// Whether this time has come. If not, a step follows then.
+  /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {
     if (when > now) deadline = std::min(deadline, when);
     return when <= now;
@@ -72,7 +72,7 @@ struct share_context {
     out.log.push_back({level, problem.message()});
     out.problems.push_back(std::move(problem));
   }
-  /// No error for code 0.
+  /// Describes a broker's error code. Code 0 gives an empty error.
   [[nodiscard]] error error_of(std::int16_t code, const std::optional<std::string>& message, api_key request,
                                const reply& answer) const {
     if (code == 0) return {};

@@ -16,12 +16,13 @@ void skip_records(record_chunk& chunk, std::size_t count) {
 bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept {
   if (what == acknowledged::reject) what = acknowledged::rejecting;
   if (what == acknowledged::release || what == acknowledged::retry) what = acknowledged::releasing;
-  // A decision that still waits for its letter when the records end must not be sent, so the record is released.
+  // If the records are destroyed before the dead letter is written, the rejection must not be sent. The record is
+  // released instead.
   for (acknowledged before = state;
        before == acknowledged::guarded || (before > acknowledged::guarded && what == acknowledged::unused);) {
     if (state.compare_exchange_weak(before, what)) return true;
   }
-  // The guard may have ended meanwhile.
+  // The dead_letter may have removed its guard meanwhile.
   if (what == acknowledged::rejecting) what = acknowledged::reject;
   if (what == acknowledged::releasing) what = acknowledged::retry;
   acknowledged undecided = acknowledged::not_yet;
@@ -59,7 +60,7 @@ bool share_lease::keep(std::int64_t offset, acknowledged before, std::optional<u
   next->attempt = unwritten ? attempt : attempt + 1;
   if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
   {
-    // The ledger finds the successor as soon as it sees the state.
+    // Under the lock, so that a ledger which sees the state `kept` also finds the successor.
     const std::lock_guard lock(mutex_);
     successors_.reserve(successors_.size() + 1);
     if (!state_of(offset).compare_exchange_strong(before, acknowledged::kept)) return false;

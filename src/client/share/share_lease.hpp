@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the threads of a share consumer's user have in common with its machines.
+// The state that a share consumer's application threads share with its machines. A "decision" is the application's
+// acknowledgement of a record before it is sent. A record is "shown" once a poll or a handler has received it.
 #pragma once
 
 #include <atomic>
@@ -20,42 +21,43 @@
 
 namespace kafka::client {
 
-/// A partition by the id of its topic.
+/// A topic id and a partition number.
 using share_key = std::pair<uuid, std::int32_t>;
 
-/// How long acquired records wait for the user before other members get them.
+/// How long acquired records wait for the application before they are released to other members.
 inline constexpr std::chrono::seconds unshown_timeout_min{2};
-/// Of share.delivery.count.limit at brokers.
+/// The default and the minimum of the brokers' share.delivery.count.limit.
 inline constexpr int default_delivery_limit = 5;
 inline constexpr int delivery_limit_min = 2;
 
-/// How many records the user waits for.
+/// How many records the application is waiting for.
 struct share_demand {
   std::int32_t records = 0;
-  /// Otherwise brokers complete the last batch.
+  /// If false, a broker may exceed `records` to complete the last batch.
   bool is_exact = false;
-  /// How many may be asked for to pass offsets without records, if that is more than `records`.
+  /// A fetch that skips aborted or compacted offsets may request up to this many records.
   std::int32_t records_max = 0;
-  /// The demand ends then, and no fetch waits longer.
+  /// When the demand ends. No fetch waits longer.
   steady_time until = never;
   steady_time::duration unshown_timeout = unshown_timeout_min;
-  /// From then on, exactly `records_later` are wanted.
+  /// From this time, the demand is for exactly `records_later` records.
   steady_time shrinks_at = never;
   std::int32_t records_later = 0;
 };
 
-/// A write of a dead letter that blocked before it failed. The next ones would most likely do the same.
+/// Suspends writes to the dead-letter topic after one has blocked and then failed, because the next ones would probably
+/// block too.
 struct letter_pause {
   error failure;
   steady_time until{};
 };
 
-/// What all leases of a consumer know of it. Any thread.
+/// The state of a consumer that its leases need. It may outlive the consumer, and any thread may use it.
 struct share_link {
   share_link(std::function<void()> wake_machine, int limit) : wake(std::move(wake_machine)), delivery_limit(limit) {}
 
-  /// Another delivery that may be the last, or 0. A program that leaves the limit at its default may name the group's
-  /// real one only as the attempts of its dead letters.
+  /// A second candidate for the group's delivery limit, or 0. An application that leaves the setting at its default may
+  /// state the real limit only in dead_letter_options::attempts.
   [[nodiscard]] int possible_limit() const noexcept {
     const int attempts = letter_attempts;
     return delivery_limit == default_delivery_limit && attempts >= delivery_limit_min ? attempts : 0;
@@ -64,19 +66,36 @@ struct share_link {
   /// Makes the machine take a step.
   const std::function<void()> wake;
   std::atomic<bool> is_closed{false};
-  /// A loop ends, or has ended and no poll has followed. Nothing is acquired, and whatever waits is released.
+  /// A loop is ending, or has ended and no poll has followed. The consumer acquires no records, and releases those that
+  /// are waiting unless their delivery may be the last.
   std::atomic<bool> is_stopping{false};
   /// consumer_config::share_delivery_count_limit.
   const int delivery_limit;
   /// dead_letter_options::attempts; 0 without dead letters.
   std::atomic<int> letter_attempts{0};
-  /// The group's delivery limit as a broker has described it; 0 if none was asked, or it would not.
+  /// The group's delivery limit according to DescribeConfigs, or 0 if the request was not made or failed.
   std::atomic<int> confirmed_limit{0};
   std::mutex pause_mutex;  // guards pause
   letter_pause pause;
 };
 
-/// What is said of an acquired offset. The numbers of the user's decisions are those of kafka::decision.
+/// The state of an acquired offset. `accept` to `renew` have the values of kafka::decision. `renew`, `gap` and
+/// `unreadable` occur only in the ledger's ranges, never in a lease.
+///
+/// | from | to | by | when |
+/// |---|---|---|---|
+/// | not_yet | accept, release, reject, retry | application | it decides; in a loop, a release is a retry |
+/// | not_yet | guarded | dead_letter | the handler starts |
+/// | guarded | accept, rejecting, releasing | application | it accepts, rejects or releases |
+/// | guarded | not_yet | dead_letter | the handler returned without a decision |
+/// | guarded | releasing | dead_letter | the handler threw, or a write is repeated |
+/// | rejecting, releasing | reject | dead_letter | the dead letter was written |
+/// | rejecting, releasing | kept | dead_letter | the write failed, or the next attempt is the last |
+/// | rejecting, releasing | retry; not_yet after a throw | dead_letter | the broker will deliver it again |
+/// | not_yet, guarded, rejecting, releasing | unused | any thread | the record is withdrawn or destroyed |
+/// | accept, release, reject, unused, kept | collected | ledger | it queues the range, or adopts the successor |
+/// | retry | delayed | ledger | it starts the backoff |
+/// | delayed | collected | ledger | it queues the release |
 enum class acknowledged : std::uint8_t {
   not_yet,
   accept,
@@ -84,36 +103,36 @@ enum class acknowledged : std::uint8_t {
   reject,
   renew,
   gap,         ///< There is no record.
-  unused,      ///< Released, because nobody decided.
+  unused,      ///< Released without a decision of the application.
   unreadable,  ///< Rejected, because the batch is corrupt.
   retry,       ///< To be released after a delay.
   kept,        ///< A successor of the lease has the record now.
   collected,   ///< The ledger has taken the decision.
-  // The ledger leaves the following alone.
-  delayed,    ///< The ledger has taken a retry, and holds the lock until its time.
-  guarded,    ///< No decision, and one that fails the record will wait for a dead_letter:
-  rejecting,  ///< a rejection,
-  releasing,  ///< or a release.
+  // share_ledger::collect_decisions skips `collected` and the following states.
+  delayed,    ///< The ledger keeps the lock until the backoff of a retry ends.
+  guarded,    ///< Undecided. A rejection or release will wait for the dead_letter.
+  rejecting,  ///< A rejection is waiting for the dead_letter.
+  releasing,  ///< A release is waiting for the dead_letter.
 };
 
 /// A dead letter that could not be written.
 struct unwritten_letter {
   /// Why the record failed.
   std::string reason;
-  /// Of the last write.
+  /// Why the last write failed.
   error failure;
   /// How many writes in a row have failed; 0 if a pause prevented the last one.
   int writes = 0;
-  /// What was left of the letter_pause.
+  /// The remaining time of the letter_pause.
   steady_time::duration pause{};
 };
 
-/// Records with consecutive offsets that one fetch has acquired. Deciding takes no lock, and wakes the IO thread only
-/// if that would not look soon anyway.
+/// Records with consecutive offsets that one fetch has acquired, and their states. A decision takes no mutex, and wakes
+/// the IO thread only if the ledger is not about to collect anyway.
 struct share_lease {
   enum class attention : std::uint8_t { quiet, changed, listening };
 
-  /// What the leases of a partition from one response have in common.
+  /// Shared by the leases that one response has for one partition.
   struct origin {
     share_key key;
     std::shared_ptr<const std::string> topic;
@@ -131,13 +150,13 @@ struct share_lease {
         open(records.count),
         records_(std::move(records)) {}
 
-  /// For those of these records that have no decision. Returns whether there were any.
+  /// Decides the records in this range that are still undecided. Returns whether the decision applies to any.
   bool decide(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
     const bool any = set(offset, count, what);
     if (any) announce();
     return any && !is_given_up;
   }
-  /// The same without telling the ledger.
+  /// Like decide(), but the caller must notify the ledger.
   bool set(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
     bool any = false;
     for (auto* state = states.data() + (offset - first_offset); count > 0; --count, ++state) {
@@ -147,7 +166,8 @@ struct share_lease {
     }
     return any;
   }
-  /// Sequentially consistent: either the ledger sees the change after it has set `news`, or this sees what it has set.
+  /// Notifies the ledger of a change. The accesses are sequentially consistent, so either the ledger sees the change
+  /// after it sets `news`, or this call sees `listening` and wakes it.
   void announce() noexcept {
     if (news != attention::changed && news.exchange(attention::changed) == attention::listening) from->link->wake();
   }
@@ -156,7 +176,7 @@ struct share_lease {
     return states[static_cast<std::size_t>(offset - first_offset)];
   }
 
-  /// The user is about to get the records up to this offset. False if they were withdrawn.
+  /// Marks the records up to this offset as received by the application. Returns false if they were withdrawn.
   [[nodiscard]] bool show(std::int64_t offset) noexcept {
     const auto count = static_cast<std::size_t>(offset - first_offset) + 1;
     for (std::size_t before = shown_; (before & ~withdrawn) < count;) {
@@ -165,38 +185,41 @@ struct share_lease {
     }
     return true;
   }
-  /// Takes back the last show(), which covered these records.
+  /// Reverts the last show(), which must have covered exactly these records.
   void unshow(std::int64_t offset, std::size_t count) noexcept;
-  /// The first offset that waits for the user; none if all were shown or withdrawn.
+  /// The first offset that the application has not received, or none if all were shown or withdrawn.
   [[nodiscard]] std::optional<std::int64_t> first_unshown() const noexcept {
     const std::size_t count = shown_;
     return count < states.size() ? std::optional(first_offset + static_cast<std::int64_t>(count)) : std::nullopt;
   }
-  /// Releases the records that were not shown. The caller tells the ledger.
+  /// Releases the records that were not shown. The caller must notify the ledger.
   void withdraw() noexcept;
 
-  /// Whether a release may skip the records for good. Brokers make the last of three or more deliveries alone.
+  /// Whether this may be the last delivery, after which the broker archives released records. With a limit of three or
+  /// more, brokers make the last delivery one record at a time.
   [[nodiscard]] bool may_be_last() const noexcept {
     const share_link& link = *from->link;
     return (deliveries >= link.delivery_limit || deliveries == link.possible_limit() ||
             deliveries == link.confirmed_limit) &&
            (states.size() == 1 || deliveries == delivery_limit_min);
   }
-  /// Whether nobody should start on the records. If no delivery follows, they are handled without a lock, too.
+  /// Whether the records must not be processed, because their locks are lost and the broker will deliver them again. At
+  /// the last delivery, they are processed even without a lock.
   [[nodiscard]] bool is_void() const noexcept { return is_lost && !may_be_last(); }
 
   /// At most `count` records from this offset on; none after forget_records().
   [[nodiscard]] record_chunk records_from(std::int64_t offset, std::size_t count);
   /// Frees the fetched buffer. Every record must have a decision.
   void forget_records();
-  /// Moves a record whose state is `before` to a successor, which the user gets after a delay: for the next attempt, or
-  /// with `unwritten` for another write. False if the state is another.
+  /// Moves a record to a new lease, its successor, without releasing its lock. After a delay, the handler receives the
+  /// record for the next attempt or, with `unwritten`, its dead letter is written again. Returns false if the record's
+  /// state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, std::optional<unwritten_letter> unwritten);
   [[nodiscard]] std::vector<std::shared_ptr<share_lease>> take_successors();
 
   const std::shared_ptr<const origin> from;
   const std::int64_t first_offset;
-  /// As the broker counts.
+  /// The broker's delivery count. `attempt` also counts the attempts that keep() adds.
   const int deliveries;
   // These three change only in keep(), before another thread sees the lease.
   int attempt;
@@ -206,19 +229,19 @@ struct share_lease {
   std::vector<std::atomic<acknowledged>> states;
   std::atomic<attention> news{attention::quiet};
   std::atomic<bool> is_lost{false};
-  /// Closing has released the open records, and left their states to a dead_letter.
+  /// Closing has released the undecided records. Their states are unchanged, so that a dead_letter can still finish.
   std::atomic<bool> is_given_up{false};
   std::atomic<bool> is_in_loop{false};
   std::atomic<bool> wants_renewal{false};
 
-  // Only the ledger uses what follows.
+  // Only the ledger uses the remaining public members.
 
   /// How many states are not collected.
   std::size_t open;
   steady_time expires{};
   steady_time renew_at = never;
   steady_time in_hand_since = never;
-  /// The user has asked for the renewal that is under way.
+  /// The application requested the renewal in progress, so its result is reported.
   bool reports_renewal = false;
   error why_lost;
   struct delayed_release {
@@ -227,11 +250,11 @@ struct share_lease {
     steady_time due;
   };
   std::vector<delayed_release> delayed;
-  /// The number of their records.
+  /// The number of records in `delayed`.
   std::size_t delayed_count = 0;
-  /// A later release might not reach the broker before the lock expires.
+  /// The latest time for a delayed release, so that it reaches the broker before the lock expires.
   steady_time release_by{};
-  /// When a successor goes to the user.
+  /// When this lease, if it is a successor, is queued for the application.
   steady_time offer_at = never;
   steady_time withdraw_at = never;
 
@@ -240,7 +263,7 @@ struct share_lease {
 
   static bool set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept;
 
-  /// How many records the user has got, and the bit `withdrawn`.
+  /// The number of records that were shown, combined with the bit `withdrawn`.
   std::atomic<std::size_t> shown_{0};
   std::mutex mutex_;  // guards what follows
   record_chunk records_;
@@ -250,7 +273,7 @@ struct share_lease {
 /// Drops the first records of a chunk.
 void skip_records(record_chunk& chunk, std::size_t count);
 
-/// Records on their way to a poll: the last `chunk.count` of their lease.
+/// Records that are waiting for a poll: the last `chunk.count` of their lease.
 struct leased_chunk {
   std::shared_ptr<share_lease> lease;
   record_chunk chunk;

@@ -9,7 +9,7 @@ namespace kafka::client {
 
 namespace {
 
-/// Whatever the settings say, a write that fails at once must not be repeated without a pause.
+/// The minimum backoff for dead letters, so that a write which fails at once is not repeated in a busy loop.
 constexpr std::chrono::milliseconds letter_delay_min{100};
 
 std::int8_t type_on_wire(acknowledged what) noexcept {
@@ -23,7 +23,7 @@ void mark_lost(share_lease& lease, const error& why) {
   if (why && !lease.is_lost.exchange(true)) lease.why_lost = why.with_outcome(write_outcome::not_written);
 }
 
-/// A former leader also answers as if the topic did not exist.
+/// Whether the error means that the locks are lost. A former leader may also report the topic as unknown.
 bool ends_locks(const error& why) noexcept {
   return why == broker_errc::not_leader_or_follower || why == broker_errc::fenced_leader_epoch ||
          why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_topic_id;
@@ -61,7 +61,7 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
-    // Where locks expire, a redelivered record that waits goes to other members that way.
+    // Without renewals, a waiting record that was redelivered is left to expire instead.
     if (one.lease->deliveries == 1 || context_.renews_locks)
       one.lease->withdraw_at = context_.now + context_.unshown_timeout;
   }
@@ -97,7 +97,8 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
     const std::int64_t offset = lease->first_offset + (first - begin);
     const auto count = static_cast<std::size_t>(at - first);
     if (what == acknowledged::retry) {
-      // A record that comes later or in a batch shows that the group's limit is higher.
+      // No backoff is needed after the last delivery. A higher delivery count, or a delivery in a batch, shows that the
+      // group's limit is higher than the setting.
       const int limit = context_.link->delivery_limit;
       const bool is_final =
           lease->deliveries == limit && lease->may_be_last() && context_.link->letter_attempts <= limit;
@@ -149,7 +150,7 @@ bool share_ledger::is_overdue(const share_lease& lease) {
   if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
   if (!context_.has_reached(lease.withdraw_at)) return false;
   if (link.delivery_limit != default_delivery_limit || possible != 0) return true;
-  // The default says nothing about the group.
+  // The setting has its default value, so the group's real limit may be lower.
   if (context_.has_reached(context_.confirmed_until)) {
     context_.needs_limit = true;
     return false;
@@ -180,7 +181,7 @@ void share_ledger::renew(const std::shared_ptr<share_lease>& lease) {
     lease->in_hand_since = never;
     if (lease->renew_at != never) lease->renew_at = context_.now;
   }
-  // Records that wait for their turn keep their locks as long as the user works on others.
+  // Waiting records keep their locks as long as the application is working on other records.
   const steady_time since = lease->in_hand_since != never ? lease->in_hand_since : context_.active_at;
   if (!context_.has_reached(lease->renew_at) || context_.now >= since + context_.config.max_poll_interval) return;
   lease->renew_at = never;
@@ -257,8 +258,8 @@ void share_ledger::release_all() {
       lease->withdraw();
       report_given_up(*lease, *first, lease->last_offset(), "before the application has received it");
     }
-    // With dead letters, the states of records in work stay as they are: the handler may still fail the record, and at
-    // its last delivery the letter must then be written.
+    // With dead letters, records that are being processed keep their states. The handler may still fail a record at its
+    // last delivery, and its dead letter must then be written.
     if (context_.link->letter_attempts != 0) {
       lease->is_given_up = true;
     } else {
@@ -281,7 +282,7 @@ void share_ledger::lose(const std::function<error(const share_lease::origin&)>& 
 }
 
 share_ledger::ranges share_ledger::send() {
-  // Renewals go first, because a broker refuses them for records that are decided.
+  // Renewals go first, because a broker rejects the renewal of an acknowledged record.
   const bool renews = renews_next();
   std::ranges::sort(queued_, {}, [](const entry& one) { return std::tie(one.lease->from->key, one.first); });
   ranges out;
@@ -291,7 +292,7 @@ share_ledger::ranges share_ledger::send() {
     if (!spans.empty() && (one.goes_alone || sent_.back().goes_alone) && one.lease->from != sent_.back().lease->from)
       return false;
     const std::int8_t type = type_on_wire(one.what);
-    // The renewals of a lease and of its successor may overlap, which brokers refuse.
+    // Merge ranges: the renewals of a lease and of its successor may overlap, which brokers reject.
     if (!spans.empty() && spans.back().last_offset + 1 >= one.first && spans.back().acknowledge_types.front() == type) {
       spans.back().last_offset = std::max(spans.back().last_offset, one.last);
     } else {
@@ -329,7 +330,7 @@ bool share_ledger::on_answer(const std::map<share_key, error>& results, steady_t
     } else {
       const bool renews = one.what == acknowledged::renew;
       if (renews && !why) start_lock(*one.lease, sent_at, duration);
-      // A group that forbids renewals answers as if the lock was gone.
+      // A group that forbids renewals rejects them with the error for a lost lock, although the lock remains.
       if (!renews || ends_locks(why)) mark_lost(*one.lease, why);
       finish(one, why && !is_refused ? why.with_outcome(write_outcome::unknown) : why);
     }

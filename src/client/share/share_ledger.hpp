@@ -11,43 +11,47 @@
 
 namespace kafka::client {
 
-/// The locks that a member holds at one broker, and the decisions on their way there. Pure except for the leases.
+/// The acquisition locks that a member holds at one broker, and the acknowledgements that the broker has not confirmed.
+/// Pure except for the leases.
 ///
-/// - Each decision of the user is reported once.
-/// - Nothing is sent for a lock that is lost: it would end a later delivery of the record, or the broker would call it
-/// a success because another member has accepted the record.
-/// - A broker refuses all that a request says of a partition if it refuses one offset. What was refused together is
-/// therefore sent again, acquisition by acquisition.
-/// - Brokers deliver a released record again at once, so a retry waits here, under its lock.
-/// - Records that the user does not get to are released for other members. That uses up an attempt, so it happens only
-/// while deliveries are to spare, or when the member stops.
+/// - The result of each of the application's decisions is reported once.
+/// - No acknowledgement is sent for a lost lock. It could complete a later delivery of the record, or succeed only
+///   because another member has accepted the record.
+/// - If a broker rejects one offset, it rejects all acknowledgements for that partition in the request. The ledger then
+///   resends them in one request per acquisition.
+/// - Brokers redeliver a released record at once, so a retry keeps its lock during the backoff.
+/// - Records that the application does not reach in time are released to other members. That costs a delivery attempt,
+///   so it happens only if two attempts remain, or when the member stops.
 class share_ledger {
  public:
   using ranges = std::map<share_key, std::vector<protocol::acknowledged_range>>;
 
   explicit share_ledger(share_context& context) : context_(context) {}
 
-  /// The locks began at `since`.
+  /// Starts tracking the acquired records, whose locks last from `since` for `duration`.
   void add(const acquisition& acquired, steady_time since, std::chrono::milliseconds duration);
-  /// Takes the user's decisions, lets locks expire, and queues renewals and the releases that are due. `listens`: the
-  /// next decision shall cause a step. Returns whether the user did anything.
+  /// Collects the application's decisions, expires locks, and queues the renewals and releases that are due. With
+  /// `listens`, the next decision wakes the machine. Returns whether the application changed any lease.
   bool collect(bool listens);
-  /// Releases what has no decision, and reports the jobs that this may end unseen or without their letter.
+  /// Releases all undecided records. At its last delivery, such a record may be archived without having been processed
+  /// or written to the dead-letter topic, so that case is reported as an error.
   void release_all();
-  /// The locks of the partitions for which `why` returns an error are gone.
+  /// Marks the locks as lost in each partition for which `why` returns an error.
   void lose(const std::function<error(const share_lease::origin&)>& why);
 
   [[nodiscard]] bool has_queued() const noexcept { return !queued_.empty(); }
   /// Whether send() will return renewals, and nothing else.
   [[nodiscard]] bool renews_next() const noexcept;
-  /// Whether something is sent a second time. No records may be acquired before that has ended.
+  /// Whether acknowledgements are queued for a retry. No records may be acquired meanwhile, or the retry could apply to
+  /// a new delivery.
   [[nodiscard]] bool repeats() const noexcept;
-  /// What the next request says. on_answer(), put_back() or fail_sent() follows.
+  /// Takes the acknowledgements for the next request. Call on_answer(), put_back() or fail_sent() with its result.
   [[nodiscard]] ranges send();
-  /// `duration`: of renewed locks, from `sent_at`. Returns whether to pause before the next request.
+  /// Applies the result of each partition. Renewed locks last from `sent_at` for `duration`. Returns whether to back
+  /// off before the next request.
   [[nodiscard]] bool on_answer(const std::map<share_key, error>& results, steady_time sent_at,
                                std::chrono::milliseconds duration);
-  /// The request was refused as a whole.
+  /// Queues the acknowledgements again after the broker has rejected the whole request.
   void put_back(const error& why);
   void fail_sent(const error& why);
 
@@ -55,7 +59,7 @@ class share_ledger {
   [[nodiscard]] bool holds_locks() const noexcept;
   /// The lowest offset of the partition that waits for a decision; INT64_MAX if there is none.
   [[nodiscard]] std::int64_t first_undecided(const share_key& key) const;
-  /// Whether something has not ended that was collected before the flush with this number.
+  /// Whether an acknowledgement that was collected before flush `number` has no result yet.
   [[nodiscard]] bool delays_flush(std::uint64_t number) const noexcept;
 
  private:
@@ -64,20 +68,20 @@ class share_ledger {
     steady_time expires;
     std::uint64_t flushes_before = 0;
     bool goes_alone = false;
-    /// Why an earlier attempt failed that may have had an effect.
+    /// The error of an earlier attempt, if the broker may have applied that attempt.
     std::shared_ptr<const error> doubt = {};
   };
 
   void queue(const std::shared_ptr<share_lease>& lease, acknowledged_span span);
   void collect_decisions(const std::shared_ptr<share_lease>& lease);
   void adopt_successors(share_lease& lease);
-  /// Of the failure with this number, from 1.
+  /// The backoff after a record's first, second or later failure. `failure` starts at 1.
   [[nodiscard]] std::chrono::milliseconds retry_delay(int failure) const noexcept;
-  /// `all`: also those whose time has not come.
+  /// Queues the delayed releases that are due or, with `all`, every one.
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
-  /// Whether records have waited for the user for too long, and can afford another delivery.
+  /// Whether the records have waited too long for the application, and have enough delivery attempts left.
   [[nodiscard]] bool is_overdue(const share_lease& lease);
-  /// Offers or withdraws records that the user has not got.
+  /// Withdraws records that were not shown and should not wait any longer, or queues a successor that is due.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
   void release_open(const std::shared_ptr<share_lease>& lease);
   void report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view why);
@@ -88,7 +92,7 @@ class share_ledger {
   void finish(const entry& one, const error& why);
 
   share_context& context_;
-  /// Those with open states, lost or not.
+  /// The leases with uncollected states, including those whose locks are lost.
   std::vector<std::shared_ptr<share_lease>> leases_;
   std::vector<entry> queued_;
   std::vector<entry> sent_;

@@ -61,7 +61,7 @@ void share_machine::follow_user(const turn& core) {
     context_.active_at = core.now;
     for (const std::string& topic : topics_) core.topics.want(topic, never, core.now);
   }
-  // Its partitions may have no other member.
+  // An inactive member leaves the group, because it may be the only member for its partitions.
   const bool rests = !topics_.empty() && context_.has_reached(context_.active_at + context_.config.max_poll_interval);
   if (std::exchange(is_resting_, rests) == rests && !is_new) return;
   if (rests)
@@ -102,7 +102,7 @@ void share_machine::fetch(const turn& core, share_demand demand) {
     for (auto& [id, session] : sessions_) (void)session.fetch(core, demand, wait_max);
     return;
   }
-  // One broker at a time, or each would return as many as are wanted in all.
+  // Fetch from one broker at a time, or each of them would satisfy the whole demand.
   if (!context_.has_reached(asked_until_)) return;
   if (std::ranges::none_of(sessions_, [](auto& one) { return one.second.has_backlog(); })) {
     fetch_from_next(core, demand, false,
@@ -133,7 +133,7 @@ bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool 
 }
 
 void share_machine::end_flushes() {
-  // The end of a loop must see all records that are still on their way to it.
+  // A loop that is ending must receive the records of the fetches in flight.
   const bool expects_records = !flushes_.empty() && context_.link->is_stopping &&
                                std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
   for (waiting_flush& one : flushes_) {
@@ -230,7 +230,7 @@ std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, stead
     if (!session.awaits(answer.id)) continue;
     if (id == asked_node_ && answer.id == session.last_fetch()) {
       asked_until_ = {};
-      // From its end, or slow probes would follow each other.
+      // The interval starts with the response, or slow probes would run back to back.
       if (!session.has_backlog()) probe_at_ = now + probe_interval;
     }
     return session.on_reply(answer, topics);

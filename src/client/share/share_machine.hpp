@@ -15,30 +15,30 @@
 namespace kafka::client {
 
 /// A share consumer without threads: the member, and a session at each leader of its partitions. It fetches only while
-/// the user waits, because each acquired record uses up an attempt. Pure except for the demand and the leases. A step
-/// must follow each call.
+/// the application is waiting, because each acquisition costs the record a delivery attempt. Pure except for the demand
+/// and the leases. A step must follow each call.
 class share_machine final : public attached_machine {
  public:
-  /// `wake`: asks for a step; any thread may call it, also after the end of the machine.
+  /// `wake` requests a step. Any thread may call it, even after the machine is destroyed.
   share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed);
 
   ~share_machine() override { mark_closed(); }
 
-  /// For users who rely on locks to expire.
+  /// Turns off automatic renewal, for applications that rely on the expiry of locks.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
   /// See share_link::letter_attempts. Any thread.
   void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
-  /// Any thread. Stays until its time or the next call, so whoever takes records from the results ends it. Returns
-  /// whether a step must follow.
+  /// Sets the demand until it expires or is replaced, so the caller that takes records from the results must end it.
+  /// Returns whether a step must follow. Any thread.
   bool want(share_demand demand);
-  /// Any thread. The present demand ends then at the latest.
+  /// Makes the current demand end no later than `until`. Any thread.
   void end_demand_at(steady_time until);
   /// See share_link::is_stopping. A flush then also waits for the fetches in flight. Async-signal-safe.
   void stop() noexcept { context_.link->is_stopping = true; }
   /// Ends stop(). Any thread.
   void resume();
-  /// From now on, all records say that they are lost. Any thread.
+  /// Makes is_lost() true for all records. Any thread.
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.push_back({operation, until}); }
   void cancel_flush(operation_id operation) {
@@ -71,7 +71,7 @@ class share_machine final : public attached_machine {
   void place_partitions(const turn& core);
   [[nodiscard]] share_demand present_demand();
   void fetch(const turn& core, share_demand demand);
-  /// Asks one broker for an exact number of records: of those with a backlog, or of the others.
+  /// Fetches an exact number of records from the least recently used broker that has, or does not have, a backlog.
   bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
   void end_flushes();
   void look_for_outages(const turn& core, bool is_wanted);
@@ -83,18 +83,18 @@ class share_machine final : public attached_machine {
   std::map<std::int32_t, share_session> sessions_;
   std::mutex demand_mutex_;
   share_demand demand_;
-  /// Until the next step.
+  /// A subscription that the next step applies.
   std::optional<std::set<std::string>> subscription_;
   std::set<std::string> topics_;
   bool is_resting_ = false;
   std::uint64_t view_version_ = 0;
-  /// Assigned partitions for which metadata name no leader.
+  /// Assigned partitions that have no leader in the metadata.
   outage_reporter::findings unplaced_;
-  /// For exact demands: the broker that was asked last, and until when the others wait for its answer.
+  /// For exact demands: the broker of the last fetch, and until when other fetches wait for its response.
   std::int32_t asked_node_ = -1;
   steady_time asked_until_{};
   steady_time acquired_at_{};
-  /// While a broker has a backlog: when one of the others is asked next.
+  /// While one broker has a backlog, the time of the next fetch from another broker.
   steady_time probe_at_{};
   std::vector<waiting_flush> flushes_;
   std::optional<steady_time> close_by_;

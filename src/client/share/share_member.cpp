@@ -98,7 +98,7 @@ void share_member::on_heartbeat(const protocol::share_group_heartbeat_response& 
       for (const std::int32_t partition : topic.partitions) assignment_.emplace(topic.topic_id, partition);
     }
   }
-  // The coordinator needs about a second for new members and topics. Waiting a whole interval for that would take five.
+  // The coordinator needs about a second to assign new members and topics, and the usual interval is five seconds.
   const auto early =
       std::chrono::floor<std::chrono::milliseconds>(context_.now - subscribed_at_) / (assignment_.empty() ? 10 : 1);
   if (!sends_all_) send_at_ = context_.now + std::max(heartbeat_pause_min, std::min(interval_, early));

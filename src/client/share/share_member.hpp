@@ -11,14 +11,14 @@
 
 namespace kafka::client {
 
-/// Membership in a share group: finds the coordinator and sends heartbeats. The assignment only says whom to ask for
-/// records. Nothing is revoked, and sessions and locks depend on the member's id alone, so the last assignment stays
-/// while the member joins again. Pure.
+/// Membership in a share group: finds the coordinator and sends heartbeats. The assignment only determines which
+/// partitions to fetch. Nothing is revoked, and sessions and locks depend only on the member id, so the last assignment
+/// remains while the member rejoins. Pure.
 class share_member {
  public:
   explicit share_member(share_context& context) : context_(context) {}
 
-  /// Without topics the member leaves. Ends a refusal.
+  /// With no topics, the member leaves. A member that the group has rejected tries again.
   void subscribe(std::set<std::string> topics);
   void step(const attached_machine::turn& core);
   std::vector<node> on_reply(reply& answer);
@@ -29,7 +29,7 @@ class share_member {
   [[nodiscard]] const std::set<share_key>& assignment() const noexcept { return assignment_; }
   /// Whether topics or assignment have changed since the last call.
   [[nodiscard]] bool take_change() noexcept { return std::exchange(has_changed_, false); }
-  /// No error after a heartbeat that succeeded.
+  /// Empty after a successful heartbeat.
   [[nodiscard]] const error& last_failure() const noexcept { return failure_; }
 
  private:
@@ -45,7 +45,7 @@ class share_member {
   std::int32_t epoch_ = 0;
   std::int32_t sent_epoch_ = 0;
   bool may_be_known_ = false;
-  /// The next heartbeat has all fields, and its answer then has the assignment.
+  /// The next heartbeat has all fields, so that its response has the assignment.
   bool sends_all_ = true;
   request_id request_ = 0;
   steady_time send_at_{};

@@ -25,10 +25,10 @@ constexpr std::int64_t record_locks_min = 100;
 constexpr milliseconds settling = 1s;
 /// Brokers count in whole milliseconds.
 constexpr milliseconds timer_error = 2ms;
-/// A fetch asks for one more record per so many offsets passed. What it acquires beyond the demand stays small, and the
-/// number of fetches grows with the logarithm of the range.
+/// While it skips offsets without records, a fetch requests one extra record per this many skipped offsets. The excess
+/// over the demand stays small, and the number of fetches grows with the logarithm of the range.
 constexpr std::int64_t skipped_per_extra_record = 32;
-/// The pause between such fetches grows by a millisecond per so many, in case a broker never waits.
+/// The pause between those fetches grows by a millisecond per this many fetches, in case a broker never waits.
 constexpr std::int64_t skips_per_millisecond = 128;
 
 template <class Topic>
@@ -37,7 +37,7 @@ auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
   return topics.back().partitions;
 }
 
-/// Only these come with the current leader; with other codes the field says 0, which may be a node.
+/// Whether a response with this code has the current leader. Otherwise that field is 0, which is a valid node id.
 bool names_leader(std::int16_t code) noexcept {
   const auto why = static_cast<broker_errc>(code);
   return why == broker_errc::not_leader_or_follower || why == broker_errc::fenced_leader_epoch;
@@ -101,7 +101,8 @@ void share_session::send(const turn& core, asking what, Request request, share_l
 }
 
 void share_session::update_partitions(share_fetch_request& request, share_ledger::ranges& named) {
-  // Every partition that is named joins, even if it only has decisions. Brokers add first, and then remove.
+  // Each partition in the request joins the session, even if it only has acknowledgements. Brokers add partitions
+  // before they remove the forgotten ones.
   for (const auto& [key, ranges] : named) known_.insert(key);
   for (const auto& [key, one] : partitions_) {
     if (one.retry_at <= context_.now && known_.insert(key).second) named.try_emplace(key);
@@ -128,10 +129,10 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   sent_decisions_ = !named.empty();
   if (skipped_.fetches > 0) wait = short_wait_max;  // long enough to recognize a response that comes early
   wait = std::min(wait, std::chrono::ceil<milliseconds>(std::min(demand.until, demand.shrinks_at) - context_.now));
-  // The results of these decisions, and later decisions, wait as long as the fetch.
+  // A waiting fetch delays the results of its acknowledgements, and all later acknowledgements.
   if (sent_decisions_) wait = std::min(wait, short_wait_max);
   if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));
-  // Locks count from now, because nobody can tell a broker that waited from a response that was held up.
+  // Lock times count from the request, because a broker's wait cannot be distinguished from a delayed response.
   wait_ = std::clamp(wait, short_wait_min, lock_duration_ / 6);
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
@@ -161,8 +162,8 @@ void share_session::maintain(const turn& core, bool hurries) {
   if (request_ != 0 || (!is_needed && epoch_ == 0) || !context_.has_reached(send_at_)) return;
   if (!is_needed || is_left_open_) return send(core, asking::ending, share_acknowledge_request(), {});
   if (epoch_ == 0) {
-    // It can carry no decisions. Since it acquires nothing, those that wait are still about the same deliveries
-    // afterwards.
+    // The request that opens a session must not have acknowledgements. It acquires no records, so the queued
+    // acknowledgements still refer to the same deliveries afterwards.
     share_fetch_request request;
     request.max_bytes = 0;
     share_ledger::ranges named;
@@ -212,7 +213,7 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
   const auto error_of = [&](std::int16_t code, const auto& message) {
     return context_.error_of(code, message, Response::api.key, answer);
   };
-  // The router would wait, too, but then the locks would seem older than they are.
+  // The router also observes the throttle time, but a request that waited there would make its locks seem older.
   send_at_ = context_.now + milliseconds(response.throttle_time_ms);
   if (response.error_code != 0) {
     on_refusal(error_of(response.error_code, response.error_message));
@@ -286,8 +287,8 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
   if (has_acquired) settled_at_ = {};
   const bool is_unreadable = context_.out.problems.size() != problems;
   const bool has_records = context_.out.records.size() != chunks;
-  // A broker that has passed aborted records responds before the wait is over, and does not say so. It does the same
-  // while it initializes partitions.
+  // The only sign that a broker has skipped aborted records is an early, empty response. It also responds early while
+  // it initializes partitions.
   const bool is_early = context_.now - sent_at_ + timer_error < wait_ && context_.now >= settled_at_ && !has_failed;
   const bool has_skipped = !has_records && !is_unreadable && (has_acquired || is_early);
   has_backlog_ = !is_unreadable && (has_records || has_skipped);
@@ -298,7 +299,7 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
   }
   skipped_ = {};
   if (!has_acquired && !sent_decisions_) fetch_at_ = sent_at_ + std::min(wait_, short_wait_max);
-  // Others get the first chance at what this member could not read.
+  // Let other members acquire the records that this one could not read.
   if (is_unreadable) fetch_at_ = context_.now + context_.config.connection.retry_backoff_max;
 }
 

@@ -12,43 +12,44 @@
 
 namespace kafka::client {
 
-/// The share session of a member at one leader. One request at a time: a broker ends a waiting fetch with an error if
-/// decisions overtake it. The session and its locks end with the connection. Pure.
+/// A member's share session at one leader. It has one request in flight, because a broker fails a waiting fetch if
+/// acknowledgements overtake it. The session and its locks end with the connection. Pure.
 class share_session {
  public:
   using turn = attached_machine::turn;
-  /// After this time beyond its wait, nothing else waits for a response.
+  /// Other sessions stop waiting for a fetch that has exceeded its wait time by this much.
   static constexpr std::chrono::milliseconds response_grace{250};
 
   share_session(share_context& context, buffer_pool& pool, std::int32_t node)
       : context_(context), pool_(pool), node_(node), ledger_(context) {}
 
-  /// Sets the partitions to read here. Locks of others stay while this broker leads them.
+  /// Sets the partitions to fetch from this broker. Locks in other partitions remain as long as it is their leader.
   void read(const std::set<share_key>& partitions, const cluster_view& view);
   /// The first part of a step: notices a lost connection, decisions and expired locks.
   void look(const turn& core);
-  /// Asks for records, and sends decisions along, if that is possible now.
+  /// Sends a fetch with the queued acknowledgements. Returns false if that is not possible now.
   [[nodiscard]] bool fetch(const turn& core, share_demand demand, std::chrono::milliseconds wait);
-  /// The last part: sends what else is due. `hurries`: decisions do not wait for more.
+  /// The last part of a step: opens or closes the session, or sends acknowledgements. With `hurries`, it does not wait
+  /// to combine them with later ones.
   void maintain(const turn& core, bool hurries);
   std::vector<node> on_reply(reply& answer, metadata& topics);
-  /// The connection has ended.
+  /// Ends the session and its locks, because the connection is gone.
   void lose(const error& why);
 
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
-  /// Whether the last fetch found something, and the next one can follow now or after a response that is due.
+  /// Whether the last fetch made progress, and the broker is responding promptly.
   [[nodiscard]] bool has_backlog() noexcept;
-  /// Whether a response is due that may bring records.
+  /// Whether a fetch is in flight and not overdue.
   [[nodiscard]] bool is_fetching() noexcept;
-  /// Grows with each fetch of any session.
+  /// The id of the last fetch. Ids increase across all sessions.
   [[nodiscard]] request_id last_fetch() const noexcept { return last_fetch_; }
-  /// Nothing is to be read, and the broker holds nothing for this member.
+  /// Whether the session is closed and has no partitions, locks or acknowledgements.
   [[nodiscard]] bool is_over() const noexcept { return partitions_.empty() && ledger_.empty() && epoch_ == 0; }
   [[nodiscard]] share_ledger& ledger() noexcept { return ledger_; }
-  /// Adds why partitions cannot be read, and logs records that seem to hold theirs back.
+  /// Adds the cause for each stalled partition, and logs unacknowledged records that seem to block their partition.
   void find_stalls(outage_reporter::findings& out);
 
-  /// The time that a fetch may wait while something else may become urgent: short while records flow.
+  /// The wait time for a fetch that could delay other work. It is shorter if records have arrived recently.
   [[nodiscard]] static std::chrono::milliseconds short_wait(steady_time::duration since_records) noexcept;
 
  private:
@@ -76,9 +77,9 @@ class share_session {
   const std::int32_t node_;
   share_ledger ledger_;
   std::map<share_key, partition> partitions_;
-  /// What the broker has in the session.
+  /// The partitions that the broker has in the session.
   std::set<share_key> known_;
-  /// Of the next request; 0: there is no session.
+  /// The session epoch of the next request, or 0 if there is no session.
   std::int32_t epoch_ = 0;
   connection_id connection_ = 0;
   /// The broker may not have noticed that the last session's connection is gone. A new session would inherit its locks.
@@ -96,19 +97,19 @@ class share_session {
   request_id last_fetch_ = 0;
   std::int32_t asked_records_ = 0;
   bool has_backlog_ = false;
-  /// The latest fetches in a row that only passed aborted or compacted offsets.
+  /// The latest consecutive fetches that only skipped aborted or compacted offsets.
   struct {
     std::int64_t fetches = 0;
     std::int64_t offsets = 0;
   } skipped_;
-  /// Until then, the broker may still initialize the partitions.
+  /// Until this time, the broker may still be initializing the partitions.
   steady_time settled_at_{};
 
   error failure_;
   unsigned failures_ = 0;
   steady_time send_at_{};
   steady_time fetch_at_{};
-  /// Until then, decisions wait for more and for a fetch that takes them along.
+  /// Until this time, acknowledgements wait to be combined with later ones or with a fetch.
   steady_time gather_until_{};
   steady_time acquired_at_{};
 };
