@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random programs of public calls; tests/README.md describes them.
-set(world world/heap.cpp world/scheduler.cpp world/sockets.cpp world/waits.cpp)
+set(world world/codecs.cpp world/heap.cpp world/scheduler.cpp world/sockets.cpp world/stalls.cpp world/waits.cpp)
 add_executable(random_programs
   ${world}
   consuming/group_program.cpp

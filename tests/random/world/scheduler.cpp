@@ -23,6 +23,7 @@ struct task {
   short events = 0;
   std::int64_t deadline = never;
   bool was_woken = false;
+  bool may_stall = false;
   pthread_t handle{};
   void* (*function)(void*) = nullptr;
   void* argument = nullptr;
@@ -38,6 +39,16 @@ std::uint64_t preempt_one_in = 0;  // 0: never
 std::int64_t clock_ns = 0;
 std::int64_t clock_limit_ns = never;
 void (*report_hang)() = nullptr;
+
+struct stall_plan {
+  int unlock_one_in = 0;  // 0: never
+  int codec_one_in = 0;
+  std::int64_t longest_ns = 0;
+  // Limited, so that every program ends undisturbed.
+  int short_ones_left = 1000;
+  int long_ones_left = 8;
+};
+stall_plan stalling;
 
 int draw_below(int count) {
   return static_cast<int>(draw() % static_cast<std::uint64_t>(count));
@@ -112,6 +123,21 @@ bool wait(const void* object, int descriptor, short events, std::int64_t deadlin
   return self->was_woken;
 }
 
+bool draws_stall(int one_in) {
+  return self && self->may_stall && one_in != 0 && draw_below(one_in) == 0;
+}
+
+void stall(int long_one_in, int short_ns_max) {
+  if (stalling.long_ones_left > 0 && draw_below(long_one_in) == 0) {
+    --stalling.long_ones_left;
+    wake(&stalling, INT_MAX);
+    stall_ns(stalling.longest_ns / 1000 * draw_below(1000));
+  } else if (stalling.short_ones_left > 0) {
+    --stalling.short_ones_left;
+    stall_ns(draw_below(short_ns_max));
+  }
+}
+
 struct thread_end {
   ~thread_end() {
     self->now = state::ended;
@@ -170,6 +196,31 @@ void maybe_preempt() {
   reschedule();
 }
 
+void allow_stalls(std::int64_t longest_ns) {
+  if (!is_inside()) return;
+  constexpr int unlock_rates[] = {0, 500, 100, 25};
+  constexpr int codec_rates[] = {1, 3, 10};
+  stalling.unlock_one_in = unlock_rates[draw_below(4)];
+  stalling.codec_one_in = codec_rates[draw_below(3)];
+  stalling.longest_ns = longest_ns;
+  self->may_stall = true;
+}
+
+void pass_until_stall(std::int64_t duration) {
+  if (!is_inside()) return pass_ns(duration);
+  wait_on(&stalling, clock_ns + duration);
+}
+
+void maybe_stall_after_unlock() {
+  if (draws_stall(stalling.unlock_one_in)) stall(20, 1'000'000);
+}
+
+void maybe_stall_in_codec() {
+  if (!draws_stall(stalling.codec_one_in)) return;
+  wake(&stalling, INT_MAX);
+  stall(5, 5'000'000);
+}
+
 bool wait_on(const void* object, std::int64_t deadline) {
   return wait(object, -1, 0, deadline);
 }
@@ -204,6 +255,7 @@ int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*fu
   task& added = tasks[at];
   added.function = function;
   added.argument = argument;
+  added.may_stall = self->may_stall;
   if (const int failure = KAFKA_REPLACED(pthread_create)(handle, attributes, run_task, &added)) return failure;
   for (int other = 0; other < tasks_used; ++other) {
     // A detached thread had this handle before.

@@ -31,6 +31,9 @@ constexpr std::int64_t never = INT64_MAX;
 
 /// Sometimes lets other threads run, and sometimes for a few milliseconds.
 void maybe_preempt();
+/// See allow_stalls.
+void maybe_stall_after_unlock();
+void maybe_stall_in_codec();
 /// Waits for wake(object). False if `deadline` comes first.
 bool wait_on(const void* object, std::int64_t deadline);
 /// Waits until poll(2) would report one of `events`, or until `deadline`.

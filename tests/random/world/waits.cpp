@@ -110,6 +110,7 @@ int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
   if (!is_inside()) return KAFKA_REPLACED(pthread_mutex_unlock)(mutex);
   const int result = unlock(mutex);
   maybe_preempt();
+  maybe_stall_after_unlock();
   return result;
 }
 

@@ -17,6 +17,17 @@ void enter(std::uint64_t seed, std::int64_t limit_ns, void (*on_hang)());
 /// Lets the other threads run for this time.
 void pass_ns(std::int64_t duration);
 
+/// From now on, the seed stalls the calling thread and the threads that descend from it, after an unlock or inside a
+/// codec. Most stalls are just long enough for the other threads to finish what they can do; a few last up to
+/// `longest_ns`. Start the brokers first, or they stall too.
+void allow_stalls(std::int64_t longest_ns);
+/// Like pass_ns, but ends early when the seed stalls another thread in a codec or for long.
+void pass_until_stall(std::int64_t duration);
+/// Like pass_ns, but counts as a stall: for a callback that takes long.
+void stall_ns(std::int64_t duration);
+/// For how long at least one thread was stalled since elapsed_ns() was `since`. A deadline may be missed by that much.
+[[nodiscard]] std::int64_t stalled_ns_since(std::int64_t since);
+
 /// The threads that have not ended, including the caller.
 [[nodiscard]] int thread_count();
 /// Bytes from operator new that were not deleted.
