@@ -21,8 +21,12 @@ add_executable(random_programs
   operations/polled_records.cpp
   producing/async_sender.cpp
   producing/blocking_sender.cpp
+  producing/callback_acts.cpp
   producing/producer_programs.cpp
+  producing/sending_threads.cpp
   producing/sent_records.cpp
+  producing/sent_records_callbacks.cpp
+  producing/sent_records_calls.cpp
   sharing/job_board.cpp
   sharing/share_program.cpp)
 set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 11

@@ -13,6 +13,8 @@ class blocking_sender final : public sender {
             way::try_send,      way::try_send_detached,  way::enqueue,       way::enqueue_detached};
   }
 
+  [[nodiscard]] bool is_shared() const override { return true; }
+
   void send(const std::vector<sent_record*>& records) override {
     if (records.front()->how == way::send_span) return send_span(records);
     for (sent_record* record : records) {
@@ -20,6 +22,8 @@ class blocking_sender final : public sender {
         judge_.returned(*record, send_one(*record));
       } catch (const error& refusal) {
         judge_.returned(*record, false, refusal);
+      } catch (const callback_exception&) {
+        judge_.returned(*record, false);
       }
     }
   }
@@ -28,6 +32,7 @@ class blocking_sender final : public sender {
   void flush(millis timeout) override { raise(producer_.flush(timeout)); }
   void purge(kafka::purge what) override { producer_.purge(what); }
   void close(millis timeout) override { raise(producer_.close(timeout)); }
+  void start_close(millis timeout) override { close(timeout); }
   [[nodiscard]] producer_metrics metrics() const override { return producer_.metrics(); }
   [[nodiscard]] uuid instance_id(millis timeout) override { return producer_.instance_id(timeout); }
 
@@ -53,6 +58,10 @@ class blocking_sender final : public sender {
       case way::send_and_wait: {
         error failure;
         const delivery written = producer_.send(content, failure);
+        if (record.thread == from_callback) {
+          judge_forbidden_call(failure);
+          raise(failure);
+        }
         judge_.settle(record, failure ? delivery_result(failure) : written);
         break;
       }
@@ -83,9 +92,9 @@ class blocking_sender final : public sender {
       std::size_t accepted = contents.size();
       chance(50) ? producer_.send(contents) : void(accepted = producer_.try_send(contents));
       for (std::size_t at = 0; at < records.size(); ++at) judge_.returned(*records[at], at < accepted);
-    } catch (const error& refusal) {
-      // It does not say which records it has accepted, so none of them counts as returned.
-      note({"the span is not accepted whole: ", refusal});
+    } catch (const std::exception& refusal) {
+      note({"the span is not accepted whole: ", refusal.what()});
+      for (sent_record* record : records) judge_.returned_in_doubt(*record);
     }
   }
 

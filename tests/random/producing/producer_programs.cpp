@@ -1,16 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Programs that send in every way, with and without transactions.
-#include <algorithm>
-#include <thread>
+#include <optional>
 
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 #include "random/frame/injection.hpp"
 #include "random/producing/sender.hpp"
+#include "random/producing/sending_threads.hpp"
 
 namespace kafka::test {
 namespace {
+
+/// False on the threads of the producer and of its context.
+thread_local bool is_sending_thread = false;
 
 producer_config any_producer(const program_cluster& cluster, bool is_transactional) {
   producer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .connection = cluster.any_connection()};
@@ -21,9 +24,9 @@ producer_config any_producer(const program_cluster& cluster, bool is_transaction
   out.delivery_timeout = one_of({1000ms, 3000ms, 12'000ms});
   out.in_flight_max = one_of({1, 2, 5, 5});
   out.retries = one_of({1, 3, out.retries, out.retries});
-  out.compression = one_of({compression::none, compression::none, compression::none, compression::snappy});
+  out.compression = one_of({compression::none, compression::snappy});
+  if (chance(15)) out.compression = one_of({compression::gzip, compression::lz4, compression::zstd});
   out.request_bytes_max = 8000;
-  out.log = log_as("producer");
   if (is_transactional) {
     out.transactional_id = "writer";
     out.transaction_timeout = one_of({4000ms, 60'000ms, 60'000ms});
@@ -42,24 +45,28 @@ producer_config any_producer(const program_cluster& cluster, bool is_transaction
 class producer_program {
  public:
   explicit producer_program(bool is_transactional)
-      : config_(any_producer(cluster_, is_transactional)), judge_(config_, chance(40)) {
+      : config_(any_producer(cluster_, is_transactional)), judge_(config_, chance(40), acts_) {
     note({is_async_ ? "an asynchronous" : "a blocking", " producer", config_.on_delivery ? " with on_delivery" : ""});
-    open();
-    const std::vector<way> all = sender_->ways();
-    for (int count = between(1, 4); count > 0; --count) ways_.push_back(any_in(all));
+    is_sending_thread = true;
+    // A client that stalls for long misses its timeouts, as if the brokers were slow.
+    if (longest_stall_ > short_stall) cluster_.expect_faults();
+    if (chance(75)) world::allow_stalls(std::chrono::nanoseconds(longest_stall_).count());
+    config_.log = [this, log = log_as("producer")](log_level level, std::string_view text) {
+      log(level, text);
+      acts_.act(producer_callback::log);
+    };
+    if (chance(30)) config_.observer = [this](const auto&) { acts_.act(producer_callback::batch_observer); };
   }
 
   void run_plain() {
+    open();
     if (!is_async_ && config_.max_block > slack && injects(bug::premature)) flush_without_waiting();
     const auto on_rejection = [this] { judge_.note_rejection(); };
     faults trouble(cluster_, {{api_key::produce, api_key::init_producer_id}, partitions_, {}, true, true, on_rejection},
                    15);
-    {
-      const std::vector<std::jthread> others = start_other_threads(-1);
-      for (int steps = between(3, 25); steps > 0; --steps) step(-1);
-    }
-    // Nobody would run the context of an asynchronous producer meanwhile.
-    if (!is_async_ && chance(40)) trouble.heal();
+    for (int steps = between(3, 25); steps > 0; --steps) step();
+    // Nobody would run the context of an unshared producer meanwhile.
+    if (sender_->is_shared() && chance(40)) trouble.heal();
     end_producer();
     trouble.heal();
     judge_.judge_outcomes();
@@ -67,6 +74,7 @@ class producer_program {
   }
 
   void run_transactions() {
+    open();
     if (chance(30)) cluster_.set_marker_delay(up_to(500ms));
     faults trouble(cluster_,
                    {{api_key::produce, api_key::end_txn, api_key::end_txn, api_key::init_producer_id,
@@ -94,57 +102,64 @@ class producer_program {
         .init_transactions();
     pass(1s);
     judge_.judge_log(cluster_, partitions_);
-    const std::vector<record> visible = committed_records(cluster_, partitions_);
-    // As if the producer had committed before the program decided to abort.
-    if (!visible.empty() && injects(bug::premature)) std::ranges::fill(ends_, transaction_end::aborted);
-    judge_.judge_transactions(ends_, visible);
+    judge_.judge_transactions(committed_records(cluster_, partitions_));
     judge_offsets();
   }
 
  private:
+  static constexpr millis short_stall = 5ms;
+
   void open() {
+    judge_.note_new_producer();
     watch_.emplace(cluster_, config_.connection);
+    if (request_observer& on_request = config_.connection.on_request) {
+      on_request = [this, watch = on_request](const request_observation& request) {
+        watch(request);
+        acts_.act(producer_callback::on_request);
+      };
+    }
     sender_ = (is_async_ ? make_async_sender : make_blocking_sender)(config_, judge_);
+    const std::vector<way> all = sender_->ways();
+    ways_.resize(static_cast<std::size_t>(between(1, 4)));
+    for (way& one : ways_) one = any_in(all);
+    acts_.allow_calls();
+    others_.emplace(sender_->is_shared() ? one_of({0, 1, 1, 2}) : 0, [this](int thread) {
+      is_sending_thread = true;
+      if (chance(2)) flush(up_to(1s));
+      return send_burst(thread, any_in(ways_));
+    });
   }
 
   /// A flush that succeeds while a record still waits for its topic.
   void flush_without_waiting() {
-    sender_->send({&judge_.add({.how = way::enqueue, .topic = "late"})});
+    sender_->send({&judge_.add({.how = way::enqueue, .topic = late_topic})});
     judge_.judge_flush([] { return error(); });
   }
 
   void end_producer() {
-    judge_.allow(client_errc::closed);
     if (chance(70)) {
-      const millis timeout = up_to(20s);
-      judge_.judge_flush([&] { return timed({"close in ", timeout}, timeout, [&] { sender_->close(timeout); }); });
-      if (!is_async_) judge_.judge_outcomes();
+      const millis timeout = chance(35) ? 0ms : up_to(20s);
+      others_->rush();
+      judge_.judge_close([&] { return timed({"close in ", timeout}, timeout, [&] { sender_->close(timeout); }); });
+      if (chance(20)) send_burst(0, any_in(ways_));
     }
+    others_.reset();
+    acts_.end_calls();
+    judge_.note_close();
     watch_->judge_metrics(sender_->metrics());
     timed({"the producer is destroyed"}, is_async_ ? slack : 0ms, [this] { sender_.reset(); });
     watch_.reset();
   }
 
-  std::vector<std::jthread> start_other_threads(int transaction) {
-    std::vector<std::jthread> out;
-    for (int thread = is_async_ ? 0 : one_of({0, 0, 1, 2}); thread > 0; --thread) {
-      out.emplace_back([this, thread, transaction] {
-        for (int bursts = between(1, 4); bursts > 0; --bursts) {
-          pass(up_to(1s));
-          send_burst(thread, transaction);
-        }
-      });
-    }
-    return out;
-  }
-
-  void send_burst(int thread, int transaction) {
-    sent_record model{.how = any_in(ways_), .thread = thread, .transaction = transaction};
-    model.topic = chance(missing_percent_) ? "late" : one_of({"a", "a", "b"});
+  /// Returns the number of records.
+  int send_burst(int thread, way how) {
+    sent_record model{.how = how, .thread = thread};
+    model.topic = chance(missing_percent_) ? late_topic : one_of({"a", "a", "b"});
     const bool may_block = !model.is_queued() && model.how != way::try_send && model.how != way::try_send_detached;
     const int size_max = one_of({20, 300, 2000});
     std::vector<sent_record*> burst;
-    for (int left = between(1, may_block ? 4 : one_of({1, 4, 25})); left > 0; --left) {
+    const int count = thread == from_callback ? 1 : between(1, may_block ? 4 : one_of({1, 4, 25}));
+    for (int left = count; left > 0; --left) {
       sent_record made = model;
       made.value.assign(static_cast<std::size_t>(chance(oversize_percent_) ? 9000 : between(1, size_max)), 'v');
       if (chance(50)) made.key = std::to_string(between(0, 5));
@@ -153,28 +168,69 @@ class producer_program {
       if (model.how != way::send_span) sender_->send(std::exchange(burst, {}));
     }
     if (!burst.empty()) sender_->send(burst);
+    return count;
   }
 
-  void step(int transaction) {
+  void flush(millis timeout) {
+    judge_.judge_flush([&] { return timed({"flush in ", timeout}, timeout, [&] { sender_->flush(timeout); }); });
+  }
+
+  void purge_some() {
+    const purge what = one_of({purge::queued, purge::in_flight, purge::all});
+    judge_.judge_purge(what, [&] { timed({"purge ", static_cast<int>(what)}, 0ms, [&] { sender_->purge(what); }); });
+  }
+
+  void call_from(producer_callback inside) {
+    // A sending thread may do the IO, too, but only these callbacks prove it.
+    const bool does_io = !is_sending_thread || inside == producer_callback::delivery ||
+                         inside == producer_callback::on_delivery || inside == producer_callback::batch_observer ||
+                         inside == producer_callback::on_request;
     const int choice = between(0, 99);
-    if (choice < 55) return send_burst(0, transaction);
+    if (choice < 55) {
+      const std::vector<way> ways = is_async_ || does_io ? sender_->ways() : std::vector{way::enqueue, way::try_send};
+      send_burst(from_callback, any_in(ways));
+    } else if (choice < 60) {
+      purge_some();
+    } else if (choice < 62) {
+      const millis timeout = is_async_ || does_io ? up_to(2s) : 0ms;
+      judge_.note_close();
+      timed({"close in ", timeout, " from a callback"}, 0ms, [&] { sender_->start_close(timeout); });
+    } else if (choice < 80 || is_async_) {
+      judge_.judge_memory([this] { return sender_->metrics(); });
+    } else {
+      does_io ? make_forbidden_call() : flush(0ms);
+    }
+  }
+
+  void make_forbidden_call() {
+    const int choice = between(0, 2);
+    judge_forbidden_call(timed({"forbidden call ", choice}, 0ms, [&] {
+      if (choice == 0) return sender_->flush(1min);
+      if (choice == 1) return void(sender_->instance_id(1min));
+      using enum transaction_call;
+      sender_->transact(one_of({init, begin, send_offsets, commit, abort}), 1min, {});
+    }));
+  }
+
+  void step() {
+    const int choice = between(0, 99);
+    if (choice < 55) return void(send_burst(0, any_in(ways_)));
     if (choice < 57) return watch_->ask_for_id(*sender_);
-    if (choice < 85) {
+    if (choice < 82) {
       sender_->idle(up_to(2s));
       watch_->judge_metrics(sender_->metrics());
       return judge_.judge_memory([this] { return sender_->metrics(); });
     }
-    if (choice < 94) {
-      const millis timeout = up_to(15s);
-      return judge_.judge_flush(
-          [&] { return timed({"flush in ", timeout}, timeout, [&] { sender_->flush(timeout); }); });
-    }
-    if (choice < 97) {
-      const purge what = one_of({purge::queued, purge::in_flight, purge::all});
-      judge_.allow(client_errc::cancelled);
-      timed({"purge ", static_cast<int>(what)}, 0ms, [&] { sender_->purge(what); });
-    } else if (!cluster_.topic_id("late")) {
-      add_topic("late");
+    if (choice < 93) {
+      others_->rush();
+      flush(chance(20) ? 0ms : up_to(15s));
+      if (chance(20)) flush(0ms);
+    } else if (choice < 97) {
+      others_->rush();
+      purge_some();
+    } else if (!cluster_.topic_id(late_topic)) {
+      judge_.note_late_topic();
+      add_topic(late_topic);
     }
   }
 
@@ -205,37 +261,36 @@ class producer_program {
 
   /// Whether the producer can go on.
   bool run_transaction() {
-    if (call(transaction_call::begin)) return false;
-    const int number = static_cast<int>(ends_.size());
-    ends_.push_back(transaction_end::aborted);
+    const int number = transactions_begun_++;
+    if (chance(30)) others_->rush();
+    if (judge_.judge_begin([this] { return call(transaction_call::begin); })) return false;
     note({"this is transaction ", number});
-    {
-      const std::vector<std::jthread> others = start_other_threads(number);
-      for (int steps = between(0, 6); steps > 0; --steps) step(number);
-    }
+    for (int steps = between(0, 6); steps > 0; --steps) step();
     error failure;
     if (chance(30)) {
       with_offsets_.push_back(number);
       failure = call(transaction_call::send_offsets, {{.partition = partitions_.front(), .offset = number}});
     }
     if (chance(5)) return false;  // the program dies
-    if (!failure && chance(80)) {
-      failure = call(transaction_call::commit);
-      if (!failure) {
-        ends_.back() = transaction_end::committed;
-        return true;
-      }
-      if (failure.severity() != error_class::abortable && failure.outcome() == write_outcome::unknown)
-        ends_.back() = transaction_end::unknown;
+    if (!failure && chance(70)) {
+      failure = end_transaction(transaction_call::commit);
+      if (!failure) return true;
     }
-    return (!failure || failure.severity() == error_class::abortable) && !call(transaction_call::abort);
+    return (!failure || failure.severity() == error_class::abortable) && !end_transaction(transaction_call::abort);
+  }
+
+  error end_transaction(transaction_call how) {
+    others_->rush();
+    error failure = judge_.judge_end(how == transaction_call::commit, [&] { return call(how); });
+    if (chance(10)) send_burst(0, any_in(ways_));
+    return failure;
   }
 
   /// A transaction commits its own number as the offset.
-  void judge_offsets() const {
+  void judge_offsets() {
     const std::int64_t found = cluster_.committed_offset(offsets_group, "a", 0).value_or(-1);
     for (const int number : with_offsets_) {
-      const transaction_end end = ends_[static_cast<std::size_t>(number)];
+      const transaction_end end = judge_.end_of(number);
       if (end == transaction_end::committed && found < number)
         broken("torn-transaction", {"transaction ", number, " is committed without its offset"});
       if (end == transaction_end::aborted && found == number)
@@ -260,15 +315,18 @@ class producer_program {
   program_cluster cluster_{options_};
   std::vector<topic_partition> partitions_ = first_topics();
   producer_config config_;
+  millis longest_stall_ = one_of({short_stall, 300ms, 2000ms});
+  callback_acts acts_{longest_stall_, [this](producer_callback inside) { call_from(inside); }};
   sent_records judge_;
   bool is_async_ = chance(40);
   int missing_percent_ = one_of({0, 0, 15});
   int oversize_percent_ = one_of({0, 0, 3});
   std::vector<way> ways_;
-  std::vector<transaction_end> ends_;
+  int transactions_begun_ = 0;
   std::vector<int> with_offsets_;
   std::optional<client_watch> watch_;
   std::unique_ptr<sender> sender_;
+  std::optional<sending_threads> others_;
 };
 
 }  // namespace

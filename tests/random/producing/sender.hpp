@@ -13,11 +13,14 @@ namespace kafka::test {
 enum class transaction_call : std::uint8_t { init, begin, send_offsets, commit, abort };
 
 /// A blocking or an asynchronous producer. Calls return when their operation has completed, and throw its error.
+/// Callbacks may send, purge, start a close and read the metrics.
 class sender {
  public:
   virtual ~sender() = default;
 
   [[nodiscard]] virtual std::vector<way> ways() const = 0;
+  /// Whether several threads may use it.
+  [[nodiscard]] virtual bool is_shared() const = 0;
   /// All records are sent in the same way.
   virtual void send(const std::vector<sent_record*>& records) = 0;
   /// Lets time pass, in which the producer works.
@@ -25,6 +28,8 @@ class sender {
   virtual void flush(millis timeout) = 0;
   virtual void purge(kafka::purge what) = 0;
   virtual void close(millis timeout) = 0;
+  /// For callbacks: does not wait for the producer's thread or strand while it runs there.
+  virtual void start_close(millis timeout) = 0;
   virtual void transact(transaction_call call, millis timeout, const std::vector<group_offset>& offsets) = 0;
   [[nodiscard]] virtual producer_metrics metrics() const = 0;
   [[nodiscard]] virtual uuid instance_id(millis timeout) = 0;
@@ -33,9 +38,8 @@ class sender {
 /// The group whose offsets transactions commit.
 constexpr const char* offsets_group = "outbox";
 
-/// Several threads may send.
 [[nodiscard]] std::unique_ptr<sender> make_blocking_sender(const producer_config& config, sent_records& judge);
-/// For one thread, which also runs the context. Cancels some of its sends.
+/// Its context is run by the calling thread, or by several threads of its own. Cancels some of its sends.
 [[nodiscard]] std::unique_ptr<sender> make_async_sender(const producer_config& config, sent_records& judge);
 
 }  // namespace kafka::test

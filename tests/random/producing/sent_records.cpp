@@ -3,8 +3,6 @@
 
 #include <algorithm>
 #include <map>
-#include <set>
-#include <stdexcept>
 
 #include "random/frame/faults.hpp"
 #include "random/frame/injection.hpp"
@@ -32,44 +30,6 @@ bool sent_record::is_detached() const {
          how == way::enqueue_detached;
 }
 
-sent_records::sent_records(producer_config& config, bool by_batch) : config_(config), by_batch_(by_batch) {
-  if (has_hook_) {
-    note({"with on_send"});
-    config.on_send = [this](const message& sent, header_list& added) { return on_send(sent, added); };
-  }
-  if (!by_batch) return;
-  config.on_delivery = [this](const delivery_batch& batch) {
-    std::int64_t offset = batch.base_offset();
-    for (const std::uint64_t number : batch.opaques()) {
-      std::unique_lock lock(mutex_);
-      sent_record& record = records_.at(number);
-      lock.unlock();
-      if (record.is_detached())
-        settle(record, batch ? delivery_result(delivery{batch.partition(), offset}) : batch.error());
-      if (offset >= 0) ++offset;
-    }
-  };
-}
-
-record_observer sent_records::on_send(const message& sent, header_list& added) {
-  const std::lock_guard lock(mutex_);
-  sent_record& record = records_.at(static_cast<std::size_t>(sent.opaque));
-  if (++record.hook_calls > 1) broken("second-hook", {record.name()});
-  if (record.has_returned || record.caller != std::this_thread::get_id())
-    broken("false-hook", {"on_send is not called inside the call for ", record.name()});
-  added.add("span", std::to_string(record.number));
-  record.has_hook_thrown = chance(throwing_percent_);
-  if (record.has_hook_thrown) throw std::runtime_error("as planned");
-  record.has_observer = chance(80);
-  if (!record.has_observer) return nullptr;
-  return [this, &record](const record_observation& outcome) {
-    const std::lock_guard observing(mutex_);
-    if (record.observed) broken("second-outcome", {"the observer of ", record.name()});
-    record.observed = outcome.failure ? delivery_result(*outcome.failure) : delivery{outcome.partition, outcome.offset};
-    if (chance(throwing_percent_)) throw std::runtime_error("as planned");
-  };
-}
-
 void sent_records::judge_hook(const sent_record& record) const {
   if (record.has_returned && !record.is_refused && record.hook_calls == 0) broken("no-hook", {record.name()});
   if (record.has_observer && !record.observed) broken("open-span", {record.name()});
@@ -86,21 +46,30 @@ sent_record& sent_records::add(sent_record made) {
   made.number = static_cast<int>(records_.size());
   made.value.insert(0, std::to_string(made.number));
   made.called = now();
-  note({"thread ", made.thread, ": ", made.name()});
+  made.call = {};
+  note({made.thread == from_callback ? "a callback" : joined({"thread ", made.thread}), ": ", made.name()});
   return records_.emplace_back(std::move(made));
 }
 
 void sent_records::returned(sent_record& record, bool is_accepted, const error& refusal) {
   const std::lock_guard lock(mutex_);
+  record.call.end();
   record.has_returned = true;
+  record.may_follow_close = !closes_.empty();
   record.is_refused = !is_accepted || refusal;
   if (record.is_refused) note({"record ", record.number, " is not accepted: ", refusal ? refusal.what() : "false"});
   if (refusal) judge_failure(record, refusal);
   millis limit = 0ms;
   if (record.how == way::send_and_wait) limit = config_.max_block + config_.delivery_timeout;
   if (record.how == way::send_with_callback || record.how == way::send_detached) limit = config_.max_block;
-  if (record.how != way::send_span && now() - record.called > limit + slack)
+  if (record.thread == from_callback) limit = 0ms;
+  if (record.how != way::send_span && is_past_limit(record.called, limit))
     broken("late-return", {"the call for ", record.name(), " took ", now() - record.called, ", not ", limit});
+}
+
+void sent_records::returned_in_doubt(sent_record& record) {
+  const std::lock_guard lock(mutex_);
+  record.call.end();
 }
 
 void sent_records::cancel(sent_record& record) {
@@ -121,19 +90,14 @@ void sent_records::settle(sent_record& record, const delivery_result& result) {
     note({"record ", record.number, is_unknown ? " may be written: " : " is not written: ", result.error()});
     judge_failure(record, result.error());
   }
+  if (is_past_limit(record.due, 0ms))
+    broken("missed-record", {record.name(), " has outlived a purge or its transaction by ", now() - record.due});
+  if (result && std::ranges::any_of(closes_, [&](const call_span& close) { return close.precedes(record.call); }))
+    broken("sent-after-close", {record.name()});
   // The records of a batch fail together, when the time of the newest one is over.
   const millis limit = config_.max_block + config_.linger + config_.delivery_timeout;
-  if (record.how != way::send_span && now() - record.called > limit + slack)
+  if (record.how != way::send_span && is_past_limit(record.called, limit))
     broken("late-outcome", {record.name(), " has its outcome after ", now() - record.called});
-}
-
-delivery_callback sent_records::callback_for(sent_record& record) {
-  return [this, &record](const delivery_result& result) { settle(record, result); };
-}
-
-void sent_records::allow(client_errc code) {
-  const std::lock_guard lock(mutex_);
-  allowed_.push_back(code);
 }
 
 bool sent_records::expects_outcome(const sent_record& record) const {
@@ -145,8 +109,12 @@ bool sent_records::expects_outcome(const sent_record& record) const {
 void sent_records::judge_failure(const sent_record& record, const error& failure) const {
   if (failure == client_errc::authentication_failed)
     return broken("false-verdict", {record.name(), " fails on a cluster without logins: ", failure});
+  if (record.is_cancelled) return;
+  if (failure == client_errc::cancelled) return judge_discarded(record, failure);
+  if (failure == client_errc::would_deadlock && record.thread != from_callback)
+    return broken("false-verdict", {record.name(), " was not sent by a callback: ", failure});
   // In a transaction, one failure ends other records, too.
-  if (record.transaction >= 0 || record.is_cancelled) return;
+  if (is_transactional()) return;
   const millis age = now() - record.called + 2ms;
   const bool may_have_waited = record.is_queued() || record.is_refused || record.how == way::send_and_wait;
   if (failure == client_errc::timed_out) {
@@ -155,7 +123,8 @@ void sent_records::judge_failure(const sent_record& record, const error& failure
     return;
   }
   if (age >= config_.delivery_timeout || record.is_refused || is_injected_rejection(failure)) return;
-  if (std::ranges::any_of(allowed_, [&](client_errc code) { return failure == code; })) return;
+  if (failure == client_errc::closed && !closes_.empty()) return;
+  if (failure == client_errc::handler_failed && record.has_partitioner_thrown) return;
   if (may_have_waited && (failure == client_errc::buffer_full || failure == client_errc::record_too_large)) return;
   if (may_have_waited && failure == broker_errc::unknown_topic_or_partition) return;
   // After a gap in the sequence numbers, a batch that may be written cannot be sent again.
@@ -175,29 +144,8 @@ void sent_records::judge_failure(const sent_record& record, const error& failure
   }
 }
 
-void sent_records::judge_flush(const std::function<error()>& flush) {
-  std::unique_lock lock(mutex_);
-  std::vector<const sent_record*> before;
-  for (const sent_record& record : records_) {
-    if (record.has_returned && !record.is_refused) before.push_back(&record);
-  }
-  lock.unlock();
-  const error failure = flush();
-  lock.lock();
-  const std::size_t first_new = std::exchange(unflushed_, records_.size());
-  if (failure) return;
-  for (const sent_record* record : before) {
-    // The handler of an async_send may run after that of the flush.
-    if (expects_outcome(*record) && !record->outcome && record->how != way::async_send)
-      broken("flush-too-early", {record->name(), " has no outcome yet"});
-    if (record->is_detached() && !by_batch_ && record->transaction < 0 &&
-        static_cast<std::size_t>(record->number) >= first_new)
-      confirmed_.push_back(record->number);
-  }
-}
-
 void sent_records::judge_memory(const std::function<producer_metrics()>& metrics) {
-  const millis settled = now() - slack;
+  const millis settled = settled_time();
   const producer_metrics seen = metrics();
   const std::lock_guard lock(mutex_);
   if (seen.buffer_bytes_used > config_.buffer_memory)
@@ -206,7 +154,9 @@ void sent_records::judge_memory(const std::function<producer_metrics()>& metrics
   for (const sent_record& record : records_) {
     const bool is_still_sent =
         record.is_cancelled && record.outcome && record.outcome->error().outcome() == write_outcome::unknown;
-    open += !record.outcome || record.decided >= settled || is_still_sent;
+    // A snapshot counts a record twice if it moves into its batch meanwhile.
+    const bool may_move = record.is_queued() && record.called + config_.max_block >= settled;
+    if (!record.outcome || record.decided >= settled || is_still_sent) open += may_move ? 2 : 1;
     if (!expects_outcome(record) || record.outcome || record.called >= settled) continue;
     if (record.how == way::async_send) continue;  // any number may have started before an outage
     held_bytes += record.value.size();
@@ -233,7 +183,7 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
   const bool is_idempotent = config_.idempotence != idempotence::off;
   const auto takes_bug = [&](const fake_record& found) {
     const sent_record& record = records_.at(static_cast<std::size_t>(number_in(*found.value)));
-    return is_idempotent && record.transaction < 0 && record.outcome && *record.outcome;
+    return is_idempotent && !is_transactional() && record.outcome && *record.outcome;
   };
   std::multimap<int, delivery> places;
   for (const topic_partition& one : partitions) {
@@ -243,12 +193,12 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
       const sent_record& record = records_.at(static_cast<std::size_t>(number_in(*found.value)));
       places.emplace(record.number, delivery{one.partition, found.offset});
       if (found.value != record.value || found.key != record.key || one.topic != record.topic ||
-          record.partition.value_or(one.partition) != one.partition)
+          record.partition.value_or(has_partitioner_ ? record.chosen_partition : one.partition) != one.partition)
         broken("changed-record", {record.name(), " is at offset ", found.offset, " of ", to_string(one)});
       decltype(found.headers) added;
       if (has_hook_ && !record.has_hook_thrown) added = {{"span", std::to_string(record.number)}};
       if (found.headers != added) broken("changed-record", {record.name(), " has other headers than on_send added"});
-      if (!is_idempotent || !record.outcome || !*record.outcome) continue;
+      if (!is_idempotent || record.thread == from_callback || !record.outcome || !*record.outcome) continue;
       // Other calls may overtake a record that is queued.
       if (const int later = (record.is_queued() ? last_queued : last)[record.thread]; later > record.number)
         broken("reordered", {record.name(), " is after record ", later, " in ", to_string(one)});
@@ -261,6 +211,7 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
     if (is_idempotent && std::distance(first, end) > 1) broken("duplicate", {record.name()});
     const bool is_denied = record.is_refused || (record.outcome && !*record.outcome &&
                                                  record.outcome->error().outcome() == write_outcome::not_written);
+    if (record.is_purged && first != end) broken("missed-record", {record.name(), " is written after a purge"});
     if (is_denied && first != end) broken("false-outcome", {record.name(), " is in the log, but was not to be"});
     if (!record.outcome || !*record.outcome) continue;
     const delivery& told = record.outcome->delivery();
@@ -272,33 +223,6 @@ void sent_records::judge_log(const fake_cluster& cluster, const std::vector<topi
   }
   for (const int number : confirmed_) {
     if (!places.contains(number)) broken("silent-loss", {"record ", number, " is missing, and its flush succeeded"});
-  }
-}
-
-void sent_records::judge_transactions(const std::vector<transaction_end>& ends, const std::vector<record>& visible) {
-  const std::lock_guard lock(mutex_);
-  std::set<int> seen, seen_transactions;
-  const auto takes_bug = [&](const record& found) {
-    const sent_record& sent = records_.at(static_cast<std::size_t>(number_in(*found.value)));
-    return sent.has_returned && !sent.is_cancelled &&
-           ends.at(static_cast<std::size_t>(sent.transaction)) == transaction_end::committed;
-  };
-  for (const record& found : with_injection(visible, takes_bug)) {
-    const sent_record& sent = records_.at(static_cast<std::size_t>(number_in(*found.value)));
-    if (!seen.insert(sent.number).second) broken("duplicate", {sent.name(), " is visible twice"});
-    seen_transactions.insert(sent.transaction);
-  }
-  for (const sent_record& record : records_) {
-    const transaction_end end = ends.at(static_cast<std::size_t>(record.transaction));
-    if (end == transaction_end::aborted && seen.contains(record.number))
-      broken("aborted-visible", {record.name(), " of transaction ", record.transaction});
-    // The program knows of these before it commits, and takes them for no part of the transaction.
-    const bool has_failed = record.outcome && !*record.outcome;
-    if (has_failed && (record.how == way::send_and_wait || record.is_cancelled)) continue;
-    if (record.is_refused || !record.has_returned) continue;
-    const bool is_committed = end == transaction_end::committed || seen_transactions.contains(record.transaction);
-    if (is_committed && !seen.contains(record.number))
-      broken("torn-transaction", {"transaction ", record.transaction, " is committed without ", record.name()});
   }
 }
 
