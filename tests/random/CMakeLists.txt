@@ -40,7 +40,9 @@ target_link_options(random_programs PRIVATE ${kafka_fast_linker})
 kafka_trust_strings(random_programs)
 
 add_test(NAME random/programs COMMAND random_programs --jobs 2)
-set_tests_properties(random/programs PROPERTIES LABELS random PROCESSORS 2 TIMEOUT 900)
+add_test(NAME random/programs_with_parallel_threads COMMAND random_programs --parallel)
+set_tests_properties(random/programs random/programs_with_parallel_threads
+  PROPERTIES LABELS random PROCESSORS 2 TIMEOUT 900)
 
 # The arguments are what the family's checker must report for each injected bug.
 function(kafka_test_random_checker family lost repeated premature)
@@ -51,6 +53,9 @@ function(kafka_test_random_checker family lost repeated premature)
     set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900
       ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=$<IF:$<BOOL:${KAFKA_SANITIZE}>,1,4>")
   endforeach()
+  set(name random/${family}_checker_reports_a_repeated_record_with_parallel_threads)
+  add_test(NAME ${name} COMMAND random_programs --parallel --inject repeated ${repeated} ${family})
+  set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900 ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=1")
 endfunction()
 kafka_test_random_checker(producer false-outcome duplicate flush-too-early)
 kafka_test_random_checker(transaction torn-transaction duplicate aborted-visible)

@@ -25,10 +25,11 @@ namespace kafka::test {
 namespace {
 
 constexpr const char* usage =
-    R"(usage: random_programs [--jobs N] [--calls | --summary] [--inject BUG KINDS] [FAMILY...]
+    R"(usage: random_programs [--parallel] [--jobs N] [--calls | --summary] [--inject BUG KINDS] [FAMILY...]
 Runs KAFKA_SIM_SEEDS seeds from KAFKA_SIM_FIRST on, or without KAFKA_SIM_SEEDS as many as fit in KAFKA_RANDOM_SECONDS.
 The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds that once failed run too.
---jobs N   how many seeds run at a time; by default one for each processor
+--parallel runs the threads of a seed at the same time, so that a failure may need several runs to appear again
+--jobs N   how many seeds run at a time; by default one for each processor, or one with --parallel
 --calls    prints the calls of every seed, not only those of the first seed that breaks each promise
 --summary  prints no calls
 --inject   tests the checkers: each program gets a bug (lost, repeated or premature), and must break exactly the promises
@@ -36,6 +37,7 @@ The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds 
 families:)";
 
 constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 1400;
+constexpr std::uint64_t usual_parallel_seeds = is_sanitized ? 70 : 490;
 /// How many seeds --inject may try for each one that counts.
 constexpr std::uint64_t attempts_per_injection = 200;
 
@@ -46,7 +48,8 @@ std::uint64_t setting(const char* name, std::uint64_t otherwise) {
 
 struct options {
   std::vector<const family*> chosen;
-  std::size_t jobs = std::max(1U, std::thread::hardware_concurrency());
+  bool is_parallel = false;
+  std::size_t jobs = 0;
   bool prints_all = false;
   bool prints_none = false;
   /// The KINDS of --inject.
@@ -121,7 +124,8 @@ class runner {
   bool run() {
     const std::uint64_t first = setting("KAFKA_SIM_FIRST", 1);
     const std::chrono::seconds time(std::getenv("KAFKA_SIM_SEEDS") ? 0 : setting("KAFKA_RANDOM_SECONDS", 0));
-    const std::uint64_t count = time.count() > 0 ? UINT64_MAX : setting("KAFKA_SIM_SEEDS", usual_seeds);
+    const std::uint64_t usual = options_.is_parallel ? usual_parallel_seeds : usual_seeds;
+    const std::uint64_t count = time.count() > 0 ? UINT64_MAX : setting("KAFKA_SIM_SEEDS", usual);
     if (planned_bug() != bug::none) return run_with_bug(first, setting("KAFKA_SIM_SEEDS", 1));
     if (!std::getenv("KAFKA_SIM_FIRST") && !std::getenv("KAFKA_SIM_SEEDS")) start_failed_seeds();
     const auto end = std::chrono::steady_clock::now() + time;
@@ -173,8 +177,8 @@ class runner {
       // The same descriptors are free in every run of a seed.
       ::close(next.output);
       for (const auto& [other, its] : running_) ::close(its.output);
-      use_one_processor(next.slot);
-      run_seed(*next.of, seed);
+      if (!options_.is_parallel) use_one_processor(next.slot);
+      run_seed(*next.of, seed, options_.is_parallel ? world::threading::parallel : world::threading::serial);
     }
     running_[child] = next;
   }
@@ -207,7 +211,8 @@ class runner {
     for (const auto& [kind, words] : verdicts)
       std::printf("%s, seed %s: %s\n", name.c_str(), seed.c_str(), words.c_str());
     if (options_.prints_none || planned_bug() != bug::none) return;
-    std::printf("again: KAFKA_SIM_FIRST=%s KAFKA_SIM_SEEDS=1 %s %s\n", seed.c_str(), program_.c_str(), name.c_str());
+    std::printf("again: KAFKA_SIM_FIRST=%s KAFKA_SIM_SEEDS=1 %s%s %s\n", seed.c_str(), program_.c_str(),
+                options_.is_parallel ? " --parallel" : "", name.c_str());
   }
 
   void summarize() {
@@ -238,6 +243,9 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
       into.chosen.push_back(named);
     } else if (arguments[at] == "--jobs" && at + 1 < arguments.size()) {
       into.jobs = std::strtoul(arguments[++at].data(), nullptr, 10);
+      if (into.jobs == 0) return false;
+    } else if (arguments[at] == "--parallel") {
+      into.is_parallel = true;
     } else if (arguments[at] == "--inject" && at + 2 < arguments.size()) {
       const std::map<std::string_view, bug> bugs{
           {"lost", bug::lost}, {"repeated", bug::repeated}, {"premature", bug::premature}};
@@ -255,7 +263,8 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
   if (into.chosen.empty()) {
     for (const family& one : families) into.chosen.push_back(&one);
   }
-  return into.jobs > 0;
+  if (into.jobs == 0) into.jobs = into.is_parallel ? 1 : std::max(1U, std::thread::hardware_concurrency());
+  return true;
 }
 
 }  // namespace

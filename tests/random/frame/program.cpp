@@ -80,7 +80,8 @@ error timed(line call, millis limit, const std::function<void()>& body) {
     failure = thrown;
     note({name, " -> ", failure});
   }
-  if (now() - began > limit + slack) broken("late-return", {name, " took ", now() - began, ", not ", limit});
+  const std::chrono::nanoseconds stalled(world::stalled_ns_since(std::chrono::nanoseconds(began).count()));
+  if (now() - began > limit + slack + stalled) broken("late-return", {name, " took ", now() - began, ", not ", limit});
   return failure;
 }
 

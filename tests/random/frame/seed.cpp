@@ -58,12 +58,12 @@ void tune_allocator() {
 
 }  // namespace
 
-void run_seed(const family& of, std::uint64_t seed) {
+void run_seed(const family& of, std::uint64_t seed, world::threading how) {
   const rlimit processor_time{processor_seconds_max, processor_seconds_max + 1};
   ::setrlimit(RLIMIT_CPU, &processor_time);
   ::alarm(real_seconds_max);
-  tune_allocator();
-  world::enter(seed, virtual_time_max.count(), [] {
+  if (how == world::threading::serial) tune_allocator();
+  world::enter(seed, how, virtual_time_max.count(), [] {
     broken("hang", {"the program does not end"});
     ::_exit(0);
   });

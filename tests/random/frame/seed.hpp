@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "random/families.hpp"
+#include "random/world/world.hpp"
 
 namespace kafka::test {
 
@@ -15,6 +16,6 @@ constexpr bool is_sanitized = false;
 
 /// Runs one program in virtual time, checks that nothing remains of it, and ends the process. Calls and broken promises
 /// go to standard output.
-[[noreturn]] void run_seed(const family& of, std::uint64_t seed);
+[[noreturn]] void run_seed(const family& of, std::uint64_t seed, world::threading how);
 
 }  // namespace kafka::test

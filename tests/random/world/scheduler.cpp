@@ -50,6 +50,73 @@ struct stall_plan {
 };
 stall_plan stalling;
 
+// --- parallel threads: every ready task runs
+
+bool runs_in_parallel = false;
+/// How far the clock may advance while a ready thread waits for a processor.
+constexpr std::int64_t drift_ns_max = 2'000'000;
+std::int64_t drift_end_ns = drift_ns_max;
+
+/// For all objects with the same hash.
+struct wait_bucket {
+  unsigned wakes = 0;
+  int waiters = 0;
+};
+constexpr std::uintptr_t bucket_count = 4093;
+wait_bucket buckets[bucket_count];
+
+wait_bucket& bucket_of(const void* object) {
+  return buckets[reinterpret_cast<std::uintptr_t>(object) % bucket_count];
+}
+
+/// Guards the tasks. Unlike a mutex, it is invisible to the thread sanitizer.
+class tasks_lock {
+ public:
+  tasks_lock() {
+    if (!runs_in_parallel || __atomic_exchange_n(&word, held, __ATOMIC_ACQUIRE) == vacant) return;
+    while (__atomic_exchange_n(&word, contended, __ATOMIC_ACQUIRE) != vacant)
+      KAFKA_REPLACED(syscall)(SYS_futex, &word, FUTEX_WAIT_PRIVATE, contended, nullptr);
+  }
+  tasks_lock(const tasks_lock&) = delete;
+  tasks_lock& operator=(const tasks_lock&) = delete;
+  ~tasks_lock() {
+    if (runs_in_parallel && __atomic_exchange_n(&word, vacant, __ATOMIC_RELEASE) == contended)
+      KAFKA_REPLACED(syscall)(SYS_futex, &word, FUTEX_WAKE_PRIVATE, 1);
+    errno = callers_errno_;
+  }
+
+ private:
+  static constexpr int vacant = 0, held = 1, contended = 2;
+  static inline int word = vacant;
+  int callers_errno_ = errno;
+};
+
+std::int64_t advance_clock(std::int64_t by) {
+  return __atomic_add_fetch(&clock_ns, by, __ATOMIC_RELAXED);
+}
+
+bool may_drift() {
+  return elapsed_ns() < __atomic_load_n(&drift_end_ns, __ATOMIC_RELAXED);
+}
+
+int count_tasks(state wanted) {
+  int count = 0;
+  for (int at = 0; at < tasks_used; ++at) count += tasks[at].now == wanted;
+  return count;
+}
+
+// --- turns
+
+void hand_over(task& next) {
+  __atomic_store_n(&next.may_run, 1, __ATOMIC_RELEASE);
+  if (&next != self) KAFKA_REPLACED(syscall)(SYS_futex, &next.may_run, FUTEX_WAKE_PRIVATE, 1);
+}
+
+void make_ready(task& one) {
+  one.now = state::ready;
+  if (runs_in_parallel) hand_over(one);
+}
+
 int draw_below(int count) {
   return static_cast<int>(draw() % static_cast<std::uint64_t>(count));
 }
@@ -65,12 +132,12 @@ void poll_descriptors() {
   timespec no_wait{0, 0};
   KAFKA_REPLACED(syscall)(SYS_ppoll, watched, tasks_used, &no_wait, nullptr, 0);
   for (int at = 0; at < tasks_used; ++at) {
-    if (watched[at].revents != 0) tasks[at].now = state::ready;
+    if (watched[at].revents != 0) make_ready(tasks[at]);
   }
 }
 
 task& choose_next() {
-  for (bool polls = draw_below(4) == 0;; polls = true) {
+  for (bool polls = runs_in_parallel || draw_below(4) == 0;; polls = true) {
     if (polls) poll_descriptors();
     for (;;) {
       task* ready[tasks_max];
@@ -78,7 +145,7 @@ task& choose_next() {
       std::int64_t earliest = never;
       for (int at = 0; at < tasks_used; ++at) {
         task& one = tasks[at];
-        if (one.now == state::waiting && one.deadline <= clock_ns) one.now = state::ready;
+        if (one.now == state::waiting && one.deadline <= elapsed_ns()) make_ready(one);
         if (one.now == state::waiting && one.deadline < earliest) earliest = one.deadline;
         if (one.now == state::ready) ready[count++] = &one;
       }
@@ -88,39 +155,60 @@ task& choose_next() {
         self = nullptr;
         report_hang();
       }
-      clock_ns = earliest;
+      advance_clock(earliest - elapsed_ns());
+      __atomic_store_n(&drift_end_ns, earliest + drift_ns_max, __ATOMIC_RELAXED);
     }
   }
 }
 
-void hand_over(task& next) {
-  __atomic_store_n(&next.may_run, 1, __ATOMIC_RELEASE);
-  KAFKA_REPLACED(syscall)(SYS_futex, &next.may_run, FUTEX_WAKE_PRIVATE, 1);
-}
-
 void await_turn(task& own) {
+  const int callers_errno = errno;
   while (__atomic_exchange_n(&own.may_run, 0, __ATOMIC_ACQUIRE) == 0)
     KAFKA_REPLACED(syscall)(SYS_futex, &own.may_run, FUTEX_WAIT_PRIVATE, 0, nullptr);
-}
-
-void reschedule() {
-  const int callers_errno = errno;
-  if (task& next = choose_next(); &next != self) {
-    hand_over(next);
-    await_turn(*self);
-  }
   errno = callers_errno;
 }
 
-bool wait(const void* object, int descriptor, short events, std::int64_t deadline) {
-  self->now = state::waiting;
-  self->object = object;
-  self->descriptor = descriptor;
-  self->events = events;
-  self->deadline = deadline;
-  self->was_woken = false;
-  reschedule();
+/// With the lock: starts the next task, which may be the caller. In parallel, starts all whose wait is over.
+void start_next() {
+  task& next = choose_next();
+  if (!runs_in_parallel) hand_over(next);
+}
+
+bool wait(const void* object, int descriptor, short events, std::int64_t deadline, unsigned ticket = 0) {
+  {
+    const tasks_lock lock;
+    if (object && ticket != ticket_for(object)) return true;
+    self->now = state::waiting;
+    self->object = object;
+    self->descriptor = descriptor;
+    self->events = events;
+    self->deadline = deadline;
+    self->was_woken = false;
+    start_next();
+  }
+  await_turn(*self);
   return self->was_woken;
+}
+
+/// With the lock.
+int wake_tasks(const void* object, int most) {
+  int woken = 0;
+  const int first = most == 1 ? draw_below(tasks_used) : 0;
+  for (int at = 0; at < tasks_used && woken < most; ++at) {
+    task& one = tasks[(first + at) % tasks_used];
+    if (one.now != state::waiting || one.object != object) continue;
+    one.was_woken = true;
+    make_ready(one);
+    ++woken;
+  }
+  return woken;
+}
+
+/// Lets threads whose input has arrived, or whose time has almost come, run together with the caller.
+void start_company() {
+  const tasks_lock lock;
+  if (may_drift()) advance_clock(draw_below(200'000));
+  start_next();
 }
 
 bool draws_stall(int one_in) {
@@ -128,23 +216,37 @@ bool draws_stall(int one_in) {
 }
 
 void stall(int long_one_in, int short_ns_max) {
-  if (stalling.long_ones_left > 0 && draw_below(long_one_in) == 0) {
-    --stalling.long_ones_left;
+  if (__atomic_load_n(&stalling.long_ones_left, __ATOMIC_RELAXED) > 0 && draw_below(long_one_in) == 0) {
+    __atomic_fetch_sub(&stalling.long_ones_left, 1, __ATOMIC_RELAXED);
     wake(&stalling, INT_MAX);
     stall_ns(stalling.longest_ns / 1000 * draw_below(1000));
-  } else if (stalling.short_ones_left > 0) {
-    --stalling.short_ones_left;
+  } else if (__atomic_fetch_sub(&stalling.short_ones_left, 1, __ATOMIC_RELAXED) > 0) {
     stall_ns(draw_below(short_ns_max));
   }
 }
 
+task* find_other_task(pthread_t handle) {
+  const tasks_lock lock;
+  for (int at = 0; at < tasks_used; ++at) {
+    if (tasks[at].now != state::unused && tasks[at].handle == handle && &tasks[at] != self) return &tasks[at];
+  }
+  return nullptr;
+}
+
+bool frees_if_ended(task& one) {
+  const tasks_lock lock;
+  if (one.now == state::ended) one.now = state::unused;
+  return one.now == state::unused;
+}
+
 struct thread_end {
   ~thread_end() {
+    const tasks_lock lock;
     self->now = state::ended;
-    wake(self, INT_MAX);
-    task& next = choose_next();
+    __atomic_fetch_add(&bucket_of(self).wakes, 1, __ATOMIC_SEQ_CST);
+    wake_tasks(self, INT_MAX);
     self = nullptr;
-    hand_over(next);
+    start_next();
   }
 };
 
@@ -159,7 +261,8 @@ void* run_task(void* started) {
 
 }  // namespace
 
-void enter(std::uint64_t seed, std::int64_t limit_ns, void (*on_hang)()) {
+void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_hang)()) {
+  runs_in_parallel = how == threading::parallel;
   random_state = ~seed;
   constexpr std::uint64_t rates[] = {0, 400, 100, 20};
   preempt_one_in = rates[draw_below(4)];
@@ -169,31 +272,41 @@ void enter(std::uint64_t seed, std::int64_t limit_ns, void (*on_hang)()) {
   self->now = state::ready;
 }
 
+bool is_parallel() {
+  return runs_in_parallel;
+}
+
 bool is_inside() {
   return self != nullptr;
 }
 
 std::int64_t elapsed_ns() {
-  return clock_ns;
+  return __atomic_load_n(&clock_ns, __ATOMIC_RELAXED);
 }
 
 std::int64_t read_clock() {
-  return clock_ns += 1000;
+  if (!runs_in_parallel || may_drift()) return advance_clock(1000);
+  const tasks_lock lock;
+  return advance_clock(count_tasks(state::ready) == 1 ? 1000 : 1);
 }
 
 std::uint64_t draw() {
-  random_state = random_state * 6364136223846793005U + 1442695040888963407U;
-  return random_state >> 32U;
+  for (std::uint64_t before = __atomic_load_n(&random_state, __ATOMIC_RELAXED);;) {
+    const std::uint64_t next = before * 6364136223846793005U + 1442695040888963407U;
+    if (__atomic_compare_exchange_n(&random_state, &before, next, true, __ATOMIC_RELAXED, __ATOMIC_RELAXED))
+      return next >> 32U;
+  }
 }
 
 void pass_ns(std::int64_t duration) {
-  wait(nullptr, -1, 0, clock_ns + duration);
+  wait(nullptr, -1, 0, elapsed_ns() + duration);
 }
 
 void maybe_preempt() {
+  if (runs_in_parallel && draw_below(16) == 0) start_company();
   if (preempt_one_in == 0 || draw() % preempt_one_in != 0) return;
   if (draw_below(16) == 0) return pass_ns(draw_below(2'000'000));
-  reschedule();
+  pass_ns(0);
 }
 
 void allow_stalls(std::int64_t longest_ns) {
@@ -208,7 +321,7 @@ void allow_stalls(std::int64_t longest_ns) {
 
 void pass_until_stall(std::int64_t duration) {
   if (!is_inside()) return pass_ns(duration);
-  wait_on(&stalling, clock_ns + duration);
+  wait_on(&stalling, ticket_for(&stalling), elapsed_ns() + duration);
 }
 
 void maybe_stall_after_unlock() {
@@ -221,8 +334,15 @@ void maybe_stall_in_codec() {
   stall(5, 5'000'000);
 }
 
-bool wait_on(const void* object, std::int64_t deadline) {
-  return wait(object, -1, 0, deadline);
+unsigned ticket_for(const void* object) {
+  return __atomic_load_n(&bucket_of(object).wakes, __ATOMIC_SEQ_CST);
+}
+
+bool wait_on(const void* object, unsigned ticket, std::int64_t deadline) {
+  __atomic_fetch_add(&bucket_of(object).waiters, 1, __ATOMIC_SEQ_CST);
+  const bool was_woken = wait(object, -1, 0, deadline, ticket);
+  __atomic_fetch_sub(&bucket_of(object).waiters, 1, __ATOMIC_SEQ_CST);
+  return was_woken;
 }
 
 void wait_on_descriptor(int descriptor, short events, std::int64_t deadline) {
@@ -230,25 +350,22 @@ void wait_on_descriptor(int descriptor, short events, std::int64_t deadline) {
 }
 
 int wake(const void* object, int most) {
-  int woken = 0;
-  const int first = most == 1 ? draw_below(tasks_used) : 0;
-  for (int at = 0; at < tasks_used && woken < most; ++at) {
-    task& one = tasks[(first + at) % tasks_used];
-    if (one.now != state::waiting || one.object != object) continue;
-    one.now = state::ready;
-    one.was_woken = true;
-    ++woken;
+  // Addresses differ from run to run, so a serial run must not depend on the buckets.
+  if (runs_in_parallel) {
+    __atomic_fetch_add(&bucket_of(object).wakes, 1, __ATOMIC_SEQ_CST);
+    if (__atomic_load_n(&bucket_of(object).waiters, __ATOMIC_SEQ_CST) == 0) return 0;
   }
-  return woken;
+  const tasks_lock lock;
+  return wake_tasks(object, most);
 }
 
 int thread_count() {
-  int count = 0;
-  for (int at = 0; at < tasks_used; ++at) count += tasks[at].now == state::ready || tasks[at].now == state::waiting;
-  return count;
+  const tasks_lock lock;
+  return count_tasks(state::ready) + count_tasks(state::waiting);
 }
 
 int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*function)(void*), void* argument) {
+  const tasks_lock lock;
   int at = 0;
   while (at < tasks_used && tasks[at].now != state::unused) ++at;
   if (at == tasks_max) return EAGAIN;
@@ -262,19 +379,15 @@ int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*fu
     if (tasks[other].now == state::ended && tasks[other].handle == *handle) tasks[other].now = state::unused;
   }
   added.handle = *handle;
-  added.now = state::ready;
+  make_ready(added);
   if (at == tasks_used) ++tasks_used;
   return 0;
 }
 
 void wait_for_thread(pthread_t handle) {
-  for (int at = 0; at < tasks_used; ++at) {
-    task& one = tasks[at];
-    if (one.now == state::unused || one.handle != handle || &one == self) continue;
-    while (one.now != state::ended) wait_on(&one, never);
-    one.now = state::unused;
-    return;
-  }
+  task* const one = find_other_task(handle);
+  if (!one) return;
+  for (unsigned ticket = ticket_for(one); !frees_if_ended(*one); ticket = ticket_for(one)) wait_on(one, ticket, never);
 }
 
 }  // namespace kafka::test::world

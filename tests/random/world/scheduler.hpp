@@ -34,8 +34,10 @@ void maybe_preempt();
 /// See allow_stalls.
 void maybe_stall_after_unlock();
 void maybe_stall_in_codec();
-/// Waits for wake(object). False if `deadline` comes first.
-bool wait_on(const void* object, std::int64_t deadline);
+/// Take this before checking the condition of a wait, so that a wake() from a parallel thread cannot be missed.
+[[nodiscard]] unsigned ticket_for(const void* object);
+/// Waits for a wake(object) after `ticket` was taken, and may end without one. False if `deadline` comes first.
+bool wait_on(const void* object, unsigned ticket, std::int64_t deadline);
 /// Waits until poll(2) would report one of `events`, or until `deadline`.
 void wait_on_descriptor(int descriptor, short events, std::int64_t deadline);
 /// Returns how many threads it woke.

@@ -58,7 +58,8 @@ int socket(int family, int type, int protocol) noexcept {
 int bind(int descriptor, const sockaddr* address, socklen_t size) noexcept {
   if (!is_inside()) return KAFKA_REPLACED(bind)(descriptor, address, size);
   const unsigned port = port_of(address);
-  return with_local_name(KAFKA_REPLACED(bind), descriptor, port != 0 ? port : next_port++);
+  return with_local_name(KAFKA_REPLACED(bind), descriptor,
+                         port != 0 ? port : __atomic_fetch_add(&next_port, 1, __ATOMIC_RELAXED));
 }
 
 int connect(int descriptor, const sockaddr* address, socklen_t size) {

@@ -41,8 +41,9 @@ std::int64_t deadline_in(int milliseconds) {
 /// The real mutex is locked, too, so that the thread sanitizer sees what it orders.
 int lock(pthread_mutex_t* mutex) {
   for (;;) {
+    const unsigned ticket = ticket_for(mutex);
     if (const int result = pthread_mutex_trylock(mutex); result != EBUSY) return result;
-    wait_on(mutex, never);
+    wait_on(mutex, ticket, never);
   }
 }
 
@@ -53,8 +54,9 @@ int unlock(pthread_mutex_t* mutex) {
 }
 
 int wait_for_signal(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* until) {
+  const unsigned ticket = ticket_for(condition);
   unlock(mutex);
-  const bool signalled = wait_on(condition, deadline_at(until));
+  const bool signalled = wait_on(condition, ticket, deadline_at(until));
   lock(mutex);
   return signalled ? 0 : ETIMEDOUT;
 }
@@ -65,8 +67,9 @@ long futex(const int* word, int operation, int value, const timespec* time) {
   if (command == FUTEX_WAKE || command == FUTEX_WAKE_BITSET) return wake(word, value);
   const bool is_relative = command == FUTEX_WAIT && time;
   const std::int64_t deadline = is_relative ? elapsed_ns() + time->tv_sec * second + time->tv_nsec : deadline_at(time);
+  const unsigned ticket = ticket_for(word);
   const bool has_changed = __atomic_load_n(word, __ATOMIC_RELAXED) != value;
-  if (!has_changed && wait_on(word, deadline)) return 0;
+  if (!has_changed && wait_on(word, ticket, deadline)) return 0;
   errno = has_changed ? EAGAIN : ETIMEDOUT;
   return -1;
 }

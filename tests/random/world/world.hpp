@@ -7,10 +7,16 @@
 
 namespace kafka::test::world {
 
-/// From now on, one thread of this process runs at a time, and `seed` decides which. The clocks jump when all threads
-/// wait. `on_hang` is called if they would wait beyond `limit_ns`, and must end the process. Call this once, while the
+enum class threading : std::uint8_t {
+  serial,    ///< One thread runs at a time, and the seed decides which.
+  parallel,  ///< All threads that do not wait run at once, as the system schedules them. A seed is not repeatable.
+};
+
+/// From now on, the clocks jump when all threads wait, so the machine's load cannot make anything
+/// late. `on_hang` is called if they would wait beyond `limit_ns`, and must end the process. Call this once, while the
 /// process has one thread.
-void enter(std::uint64_t seed, std::int64_t limit_ns, void (*on_hang)());
+void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_hang)());
+[[nodiscard]] bool is_parallel();
 
 /// Nanoseconds since enter().
 [[nodiscard]] std::int64_t elapsed_ns();
