@@ -175,9 +175,12 @@ class producer_program {
     judge_.judge_flush([&] { return timed({"flush in ", timeout}, timeout, [&] { sender_->flush(timeout); }); });
   }
 
-  void purge_some() {
+  /// Looking at the brokers takes time, and only the main thread may do it.
+  void purge_some(bool looks_at_brokers) {
     const purge what = one_of({purge::queued, purge::in_flight, purge::all});
-    judge_.judge_purge(what, [&] { timed({"purge ", static_cast<int>(what)}, 0ms, [&] { sender_->purge(what); }); });
+    const call_span span = judge_.judge_purge(
+        what, [&] { timed({"purge ", static_cast<int>(what)}, 0ms, [&] { sender_->purge(what); }); });
+    if (looks_at_brokers && what == purge::all) judge_.judge_rest_of_purge(span, cluster_, partitions_);
   }
 
   void call_from(producer_callback inside) {
@@ -190,7 +193,7 @@ class producer_program {
       const std::vector<way> ways = is_async_ || does_io ? sender_->ways() : std::vector{way::enqueue, way::try_send};
       send_burst(from_callback, any_in(ways));
     } else if (choice < 60) {
-      purge_some();
+      purge_some(false);
     } else if (choice < 62) {
       const millis timeout = is_async_ || does_io ? up_to(2s) : 0ms;
       judge_.note_close();
@@ -227,7 +230,7 @@ class producer_program {
       if (chance(20)) flush(0ms);
     } else if (choice < 97) {
       others_->rush();
-      purge_some();
+      purge_some(chance(70));
     } else if (!cluster_.topic_id(late_topic)) {
       judge_.note_late_topic();
       add_topic(late_topic);

@@ -174,6 +174,8 @@ void sent_records::judge_outcomes() {
   for (const sent_record& record : records_) {
     if (expects_outcome(record) && !record.outcome) broken("no-outcome", {record.name()});
     if (record.is_refused && record.outcome) broken("second-outcome", {record.name(), " was not accepted"});
+    if (record.must_fail && record.outcome && *record.outcome)
+      broken("missed-record", {record.name(), " is delivered after a purge"});
     if (has_hook_) judge_hook(record);
   }
 }

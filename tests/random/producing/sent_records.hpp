@@ -62,6 +62,8 @@ struct sent_record {
   std::int64_t flushed = INT64_MAX;
   /// It was certainly still queued during a purge.
   bool is_purged = false;
+  /// No broker had it when a purge of all records had returned.
+  bool must_fail = false;
   // With a partitioner.
   std::int32_t chosen_partition = -1;
   bool has_partitioner_thrown = false;
@@ -109,11 +111,14 @@ class sent_records {
 
   // Each of these runs a call, and checks which records it covers.
   void judge_flush(const std::function<error()>& flush);
-  void judge_purge(purge what, const std::function<void()>& run);
+  call_span judge_purge(purge what, const std::function<void()>& run);
   void judge_close(const std::function<error()>& close);
   error judge_begin(const std::function<error()>& begin);
   error judge_end(bool commits, const std::function<error()>& end);
 
+  /// After a purge of all records: those that the brokers do not have yet must not be acknowledged any more.
+  void judge_rest_of_purge(const call_span& call, const fake_cluster& cluster,
+                           const std::vector<topic_partition>& partitions);
   void judge_memory(const std::function<producer_metrics()>& metrics);
   /// After the producer has ended.
   void judge_outcomes();

@@ -62,19 +62,32 @@ void sent_records::expect_outcomes_soon(const call_span& call) {
   }
 }
 
-void sent_records::judge_purge(purge what, const std::function<void()>& run) {
+call_span sent_records::judge_purge(purge what, const std::function<void()>& run) {
   call_span& call = begin_call(discards_);
   run();
   const std::lock_guard lock(mutex_);
   call.end();
   if (what == purge::all) expect_outcomes_soon(call);
-  if (what == purge::in_flight) return;
+  if (what == purge::in_flight) return call;
   for (sent_record& record : records_) {
     // A record whose topic does not exist cannot have been sent.
     if (record.was_accepted_before(call) && record.topic == late_topic && !has_late_topic_) {
       record.due = std::min(record.due, now());
       record.is_purged = true;
     }
+  }
+  return call;
+}
+
+void sent_records::judge_rest_of_purge(const call_span& call, const fake_cluster& cluster,
+                                       const std::vector<topic_partition>& partitions) {
+  std::set<int> written;
+  for (const topic_partition& one : partitions) {
+    for (const fake_record& found : cluster.records(one.topic, one.partition)) written.insert(number_in(*found.value));
+  }
+  const std::lock_guard lock(mutex_);
+  for (sent_record& record : records_) {
+    if (record.was_accepted_before(call) && !written.contains(record.number)) record.must_fail = true;
   }
 }
 
