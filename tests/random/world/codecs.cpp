@@ -19,8 +19,6 @@ extern "C" {
   return KAFKA_REPLACED(inflate)(stream, flush);
 }
 
-// NOLINTBEGIN(readability-identifier-naming,bugprone-reserved-identifier): the codecs define these names
-
 [[gnu::weak]] size_t LZ4F_compressEnd(void* context, void* out, size_t room, const void* options) {
   maybe_stall_in_codec();
   return KAFKA_REPLACED(LZ4F_compressEnd)(context, out, room, options);
@@ -53,7 +51,5 @@ extern "C" {
   maybe_stall_in_codec();
   return KAFKA_REPLACED(_ZN6snappy13RawUncompressEPKcmPc)(in, size, out);
 }
-
-// NOLINTEND(readability-identifier-naming,bugprone-reserved-identifier)
 
 }  // extern "C"
