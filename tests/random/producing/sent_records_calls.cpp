@@ -129,6 +129,8 @@ void sent_records::judge_close(const std::function<error()>& close) {
       broken("close-too-early", {"the callback of ", record.name(), " has not returned"});
     } else if (is_only && !failure && record.call.began > producer_made_ && record.call.precedes(call) &&
                record.outcome->error() == client_errc::closed) {
+      // Close ends a blocked send, and that failure ends the other records of its transaction.
+      if (record.outcome->error().severity() == error_class::abortable) continue;
       broken("close-too-early", {"close succeeds without waiting for ", record.name()});
     }
   }
