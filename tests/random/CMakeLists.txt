@@ -3,6 +3,10 @@
 set(world world/codecs.cpp world/heap.cpp world/scheduler.cpp world/sockets.cpp world/stalls.cpp world/waits.cpp)
 add_executable(random_programs
   ${world}
+  consuming/async_member.cpp
+  consuming/blocking_member.cpp
+  consuming/callback_calls.cpp
+  consuming/group_member.cpp
   consuming/group_program.cpp
   consuming/handled_records.cpp
   consuming/history.cpp

@@ -5,213 +5,98 @@
 #include <stop_token>
 #include <thread>
 
-#include <kafka/consumer.hpp>
-
-#include "random/consuming/handled_records.hpp"
+#include "random/consuming/group_member.hpp"
 #include "random/families.hpp"
-#include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 #include "random/frame/injection.hpp"
 
 namespace kafka::test {
 namespace {
 
-enum class loop : std::uint8_t { poll, poll_and_commit, run, run_batches, run_parallel };
+member_habits any_habits(const history& written) {
+  // Seeks would excuse an injected bug.
+  const int percent = planned_bug() == bug::none ? one_of({0, 20, 20, 60}) : 0;
+  const auto has = [percent](const char* habit, int factor = 1) {
+    const bool out = chance(percent * factor);
+    if (out) note({"members ", habit});
+    return out;
+  };
+  // After a truncation, an offset may be that of another record.
+  return {.commits_in_handler = has("commit in handlers"),
+          .commits_in_listener = has("commit in listeners"),
+          .retries = !written.truncates() && has("retry"),
+          .rewinds = !written.truncates() && has("rewind"),
+          .pauses = has("pause"),
+          .keeps_alive = has("call keep_alive"),
+          .alternates = has("alternate", 2),
+          .has_slow_callbacks = has("have slow callbacks"),
+          .has_throwing_callbacks = has("have callbacks that throw"),
+          .ends_in_callback = has("end in callbacks"),
+          .makes_forbidden_calls = has("make forbidden calls")};
+}
 
-struct handler_failure {};
+/// A member and its thread.
+struct running_member {
+  explicit running_member(std::unique_ptr<group_member> made)
+      : member(std::move(made)), thread([this](const std::stop_token& stop) { member->live(stop); }) {}
+  [[nodiscard]] bool has_ended() const { return member->has_ended(); }
 
-/// What the members of a program have in common.
-struct group_plan {
-  bool has_new_protocol = chance(50);
-  std::string assignors = one_of({"range", "roundrobin", "cooperative-sticky"});
-  /// With thousands of records, run_parallel gets further ahead than a commit's metadata can describe.
-  bool is_large = chance(2);
-  /// How long the handler takes for the busy key, and for the others.
-  millis busy_time = is_large ? 0ms : one_of({0ms, 30ms, 90ms, 600ms});
-  millis other_time = is_large ? 0ms : one_of({0ms, 0ms, 0ms, 20ms});
-  /// How many of the members fail, or end after a few polls.
-  int failing_percent = is_large ? 80 : one_of({20, 50, 90});
-  /// The number of a record that an injected bug hides from all handlers.
-  std::optional<int> lost_record;
-};
-
-/// Runs on a thread of its own from its construction on.
-class member {
- public:
-  /// A reliable member neither fails nor dies.
-  member(int number, const program_cluster& cluster, const history& written, handled_records& judge,
-         const group_plan& plan, bool is_reliable)
-      : number_(number),
-        cluster_(cluster),
-        history_(written),
-        judge_(judge),
-        plan_(plan),
-        config_(any_consumer(cluster, joined({"member ", number}))),
-        calls_until_failure_(is_reliable || !chance(plan.failing_percent) ? -1 : between(0, 20)),
-        closes_(is_reliable || chance(80)),
-        stalls_(is_reliable ? 0 : one_of({0, 1, 1, 2})) {
-    configure();
-    if (!is_reliable) config_.max_poll_interval = one_of({8000ms, 60'000ms, 60'000ms});
-    thread_ = std::jthread([this](const std::stop_token& stop) { live(stop); });
-  }
-
-  void stop() {
-    if (thread_.request_stop()) note({"member ", number_, " is stopped"});
-  }
-  [[nodiscard]] bool has_ended() const { return has_ended_; }
-  /// The other loops commit when they have handled the records of a poll, however long that takes.
-  [[nodiscard]] bool commits_by_time() const { return loop_ == loop::run_parallel; }
-  [[nodiscard]] bool is_ending() const { return has_failed_ || thread_.get_stop_token().stop_requested(); }
-
- private:
-  [[nodiscard]] bool polls() const { return loop_ == loop::poll || loop_ == loop::poll_and_commit; }
-
-  void configure() {
-    config_.group_id = handled_records::group;
-    if (plan_.has_new_protocol) {
-      config_.group_protocol = group_protocol::consumer;
-    } else {
-      config_.session_timeout = 6s;
-      config_.heartbeat_interval = 1s;
-      config_.assignors = plan_.assignors;
-    }
-    if (plan_.is_large) {
-      config_.poll_records_max = 500;
-      config_.prefetch_bytes_max = 64 << 20;
-    }
-
-    config_.auto_commit = loop_ != loop::poll_and_commit;
-    config_.auto_commit_interval = one_of({300ms, 2000ms});
-    const auto release = [this](const std::vector<topic_partition>& gone) { judge_.released(number_, gone); };
-    config_.on_rebalance = {
-        .on_assigned = [this](const std::vector<topic_partition>& came) { judge_.assigned(number_, polls(), came); },
-        .on_revoked = release,
-        .on_lost = release};
-  }
-
-  void live(const std::stop_token& stop) {
-    constexpr const char* names[] = {"poll", "poll and commit", "run", "run_batches", "run_parallel"};
-    note({"member ", number_, " starts with ", names[static_cast<int>(loop_)]});
-    {
-      client_watch watch(cluster_, config_.connection);
-      consumer client(config_);
-      client.subscribe({history::topic});
-      try {
-        polls() ? poll_until(stop, client, watch) : run_until(stop, client);
-      } catch (const handler_failure&) {
-        note({"the handler of member ", number_, " has thrown"});
-      } catch (const error& failure) {
-        broken("loop-ends", {"member ", number_, ": ", failure});
-      }
-      watch.judge_metrics(client.metrics());
-      if (closes_) timed({"member ", number_, " closes"}, 10s, [&] { raise(client.close(10s)); });
-      watch.judge_metrics(client.metrics());
-    }
-    note({"member ", number_, " is destroyed"});
-    judge_.released(number_, history_.partitions());
-    has_ended_ = true;
-  }
-
-  void handle(const record_view& record) {
-    if (number_in(record.value()) == plan_.lost_record) return;
-    judge_.handle(number_, record, [&] {
-      const bool fails = (!fails_at_busy_key_ || record.key() == "busy") && calls_until_failure_-- == 0;
-      // While one record stalls, the other threads of run_parallel get far ahead.
-      const bool stalls = loop_ == loop::run_parallel && (fails || (chance(5) && stalls_-- > 0));
-      pass(stalls ? up_to(4s) : record.key() == "busy" ? plan_.busy_time : plan_.other_time);
-      if (!fails) return;
-      has_failed_ = true;
-      throw handler_failure();
-    });
-    if (!cluster_.expects_faults() && injects(bug::repeated)) judge_.handle(number_, record, [] {});
-  }
-
-  void report(const error& problem) const {
-    note({"member ", number_, " reports: ", problem});
-    if (problem == client_errc::authentication_failed) broken("false-verdict", {problem});
-  }
-
-  void run_until(const std::stop_token& stop, consumer& client) {
-    const auto on_error = [this](const error& problem) { report(problem); };
-    const auto each = [this](const record_view& record) { handle(record); };
-    if (loop_ == loop::run) return client.run(each, stop, on_error);
-    if (loop_ == loop::run_parallel) return client.run_parallel(one_of<std::size_t>({2, 4}), each, stop, on_error);
-    client.run_batches(
-        [this](const records& batch) {
-          for (const record_view& record : batch) handle(record);
-        },
-        stop, on_error);
-  }
-
-  void poll_until(const std::stop_token& stop, consumer& client, client_watch& watch) {
-    // Some members end after a few polls, in the middle of what there is to read.
-    for (int left = calls_until_failure_ < 0 ? -1 : between(1, 3); !stop.stop_requested() && left != 0;) {
-      error problem;
-      const records found = client.poll(1s, stop, problem);
-      if (problem) report(problem);
-      if (chance(20)) watch.judge_metrics(client.metrics());
-      calls_until_failure_ = -1;
-      for (const record_view& record : found) handle(record);
-      left -= !found.empty();
-      if (loop_ != loop::poll_and_commit || (found.empty() && !has_failed_commit_)) continue;
-      has_failed_commit_ = static_cast<bool>(timed({"member ", number_, " commits"}, 5s, [&] {
-        found.empty() || has_failed_commit_ || chance(50) ? client.commit(5s) : client.commit(found, 5s);
-      }));
-    }
-  }
-
-  int number_;
-  const program_cluster& cluster_;
-  const history& history_;
-  handled_records& judge_;
-  const group_plan& plan_;
-  consumer_config config_;
-  // A handover between different loops is where progress gets lost.
-  loop loop_ = chance(number_ % 2 == 1 ? 70 : 10) ? loop::run_parallel : static_cast<loop>(between(0, 4));
-  bool fails_at_busy_key_ = plan_.is_large || chance(30);
-  std::atomic<int> calls_until_failure_;
-  bool closes_;
-  std::atomic<int> stalls_;
-  bool has_failed_commit_ = false;
-  std::atomic<bool> has_failed_ = false;
-  std::atomic<bool> has_ended_ = false;
-  std::jthread thread_;
+  std::unique_ptr<group_member> member;
+  std::jthread thread;
 };
 
 class group_program {
  public:
   void run() {
     note({plan_.has_new_protocol ? "the consumer protocol" : plan_.assignors, "; the busy key takes ", plan_.busy_time,
-          ", others ", plan_.other_time});
+          ", others ", plan_.other_time, plan_.has_static_members ? "; static members" : "",
+          plan_.resets_to_latest ? "; latest" : ""});
     if (plan_.is_large) history_.append(0, 4000);
     const int records_max = limits_metadata() ? 400 : 80;
     for (const topic_partition& one : history_.partitions())
       history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
-    inject_at_first_record();
-    faults trouble(cluster_, {requests(), history_.partitions(), {handled_records::group}}, 45);
-    if (trouble.is_calm() && limits_metadata()) watch_one_member();
-    const std::ptrdiff_t members_max = one_of({1, 1, 2, 3});
-    for (int steps = between(4, 16); steps > 0; --steps) {
-      if (members_.size() < 5 && std::ranges::count(members_, false, &member::has_ended) < members_max)
-        add_member(false);
-      pass(up_to(2s));
-      // A loop that ends or gives up partitions commits when its handlers have returned.
-      if (trouble.is_calm() && members_.size() == 1 && members_.front().commits_by_time() &&
-          !members_.front().is_ending())
-        judge_.judge_commit_lag();
-      if (chance(50)) history_.change();
-      if (chance(20)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
+    if (plan_.resets_to_latest) {
+      for (const topic_partition& one : history_.partitions()) commit_for(cluster_, handled_records::group, {one, 0});
     }
-    for (member& one : members_) one.stop();
+    inject_at_first_record();
+    faults trouble(cluster_,
+                   {.requests = requests(),
+                    .partitions = history_.partitions(),
+                    .coordinated = {handled_records::group},
+                    .outages = {api_key::offset_commit},
+                    .expels_with = plan_.has_new_protocol ? api_key::consumer_group_heartbeat : api_key::heartbeat},
+                   45);
+    if (trouble.is_calm() && limits_metadata()) watch_one_member();
+    for (int steps = between(4, 16); steps > 0; --steps) step();
+    for (running_member& one : members_) one.thread.request_stop();
     trouble.heal();
-    if (!pass_until([this] { return std::ranges::all_of(members_, &member::has_ended); }, 2min, 300ms))
-      broken("no-progress", {"a member does not stop"});
-    finish();
+    await_members();
+    if (finish() && chance(6)) fail_all_commits();
     members_.clear();
   }
 
  private:
+  void step() {
+    if (members_.size() < 5 && std::ranges::count(members_, false, &running_member::has_ended) < members_max_)
+      add_member(false);
+    pass(up_to(2s));
+    running_member& one = *std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1));
+    // A loop that ends or gives up partitions commits when its handlers have returned.
+    if (!cluster_.expects_faults() && members_.size() == 1 && !plan_.grows && one.member->commits_by_time() &&
+        !one.thread.get_stop_token().stop_requested())
+      judge_.judge_commit_lag();
+    if (chance(50)) history_.change();
+    if (plan_.grows && chance(15)) history_.grow();
+    if (chance(40)) one.member->interrupt();
+    if (chance(20) && one.thread.request_stop()) note({"the member in slot ", one.member->slot(), " is stopped"});
+  }
+
+  void await_members() {
+    if (!pass_until([this] { return std::ranges::all_of(members_, &running_member::has_ended); }, 2min, 300ms))
+      broken("no-progress", {"a member does not stop"});
+  }
+
   static fake_cluster_options any_limits() {
     fake_cluster_options out = any_cluster();
     if (!chance(15)) return out;
@@ -236,6 +121,7 @@ class group_program {
     if (injects(bug::lost)) plan_.lost_record = number_in(*log.front().value);
     if (!injects(bug::premature)) return;
     // The second commit keeps the record from being lost, too.
+    judge_.goes_back(0, 0, log.front().offset);
     for (const std::int64_t offset : {log.front().offset + 1, log.front().offset})
       commit_for(cluster_, handled_records::group, {history_.partitions().front(), offset});
   }
@@ -245,16 +131,21 @@ class group_program {
     add_member(true);
     for (int left = 10; left > 0; --left) {
       pass(500ms);
-      if (members_.back().commits_by_time()) judge_.judge_commit_lag();
+      if (members_.back().member->commits_by_time()) judge_.judge_commit_lag();
     }
   }
 
   void add_member(bool is_reliable) {
-    members_.emplace_back(static_cast<int>(members_.size()) + 1, cluster_, history_, judge_, plan_, is_reliable);
+    member_role role{.number = static_cast<int>(members_.size()) + 1, .is_reliable = is_reliable};
+    const auto has_slot = [&](const running_member& one) {
+      return !one.has_ended() && one.member->slot() == role.slot;
+    };
+    while (std::ranges::any_of(members_, has_slot)) ++role.slot;
+    members_.emplace_back(chance(async_percent_) ? make_async_member(plan_, role) : make_blocking_member(plan_, role));
   }
 
-  /// One more member reads what is left.
-  void finish() {
+  /// One more member reads what is left. Returns whether it reached the end.
+  bool finish() {
     for (const topic_partition& one : history_.partitions()) {
       // The end must be beyond all offsets that were committed before a truncation, to tell when it is reached.
       const auto committed = cluster_.committed_offset(handled_records::group, one.topic, one.partition).value_or(0);
@@ -262,21 +153,69 @@ class group_program {
       history_.append(one.partition, static_cast<int>(missing) + between(1, history_.truncates() ? 40 : 3));
     }
     add_member(true);
-    const auto is_committed = [this](const topic_partition& one) {
-      return cluster_.committed_offset(handled_records::group, one.topic, one.partition) ==
-             cluster_.end_offset(one.topic, one.partition);
-    };
-    if (!pass_until([&] { return std::ranges::all_of(history_.partitions(), is_committed); }, 5min, 700ms))
-      return broken("no-progress", {"the group does not reach the end on a healthy cluster"});
+    // The sessions of crashed members must expire first.
+    if (!reaches_end(1min)) return false;
+    if (plan_.grows && chance(30)) {
+      history_.grow();
+      // With faults, a request may still wait for its timeout.
+      if (!reaches_end(group_plan::metadata_max_age + (cluster_.expects_faults() ? 20s : 3s))) return false;
+    }
     judge_.judge_end();
+    return true;
+  }
+
+  bool reaches_end(millis assignment_time_max) {
+    if (!pass_until([this] { return judge_.has_owners_for_all(); }, assignment_time_max, 300ms)) {
+      broken("unassigned-partition", {"a partition has no owner after ", assignment_time_max});
+      return false;
+    }
+    if (pass_until([this] { return history_.is_committed_by(handled_records::group); }, 5min, 700ms)) return true;
+    broken("no-progress", {"the group does not reach the end on a healthy cluster"});
+    return false;
+  }
+
+  /// Nothing else fails, so whatever the last member reports is about its commits.
+  void fail_all_commits() {
+    const group_member& last = *members_.back().member;
+    const int reports = last.reports();
+    const broker_errc code = one_of({broker_errc::coordinator_not_available, broker_errc::coordinator_load_in_progress,
+                                     broker_errc::request_timed_out});
+    note({"fault: all commits fail with ", error(code)});
+    cluster_.expect_faults();
+    const auto outage =
+        cluster_.control(api_key::offset_commit, [code](fake_request& request) { return request.fail(code); });
+    const auto is_reported = [&] { return last.reports() > reports; };
+    for (int left = 20; left > 0; --left) {
+      history_.append(0, 1);
+      pass(150ms + plan_.busy_time);
+    }
+    // The default session_timeout is 45 s.
+    if (!pass_until(is_reported, plan_.has_new_protocol ? 60s : 30s, 500ms))
+      broken("unreported-commits", {"all commits fail, and the member reports nothing"});
+    const bool recovers = chance(50);
+    if (recovers) {
+      const std::uint64_t before = last.successful_commits();
+      const millis began = now();
+      cluster_.remove_control(outage);
+      reaches_end(1min);
+      // Besides those that waited, there is one for each auto_commit_interval.
+      const auto commits = static_cast<std::int64_t>(last.successful_commits() - before);
+      if (commits > 8 + (now() - began) / 300ms) broken("accumulated-commits", {commits, " complete after the outage"});
+    }
+    members_.back().thread.request_stop();
+    await_members();
+    if (!recovers && last.commits_on_close() && !last.has_failed_to_close())
+      broken("unreported-by-close", {"close succeeds although its commit has failed"});
   }
 
   fake_cluster_options options_ = any_limits();
   program_cluster cluster_{options_};
   history history_{cluster_, options_.nodes, true};
   handled_records judge_{cluster_, history_};
-  group_plan plan_;
-  std::list<member> members_;
+  group_plan plan_{.cluster = cluster_, .written = history_, .judge = judge_, .habits = any_habits(history_)};
+  std::ptrdiff_t members_max_ = one_of({1, 1, 2, 2, 3});
+  int async_percent_ = one_of({0, 0, 20, 60});
+  std::list<running_member> members_;
 };
 
 }  // namespace

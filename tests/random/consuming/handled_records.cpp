@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "random/consuming/handled_records.hpp"
 
+#include <algorithm>
+
 #include "random/frame/faults.hpp"
 
 // The cluster's thread takes mutex_, so nobody calls the cluster while holding it.
@@ -49,6 +51,43 @@ void handled_records::released(int member, const std::vector<topic_partition>& p
   }
 }
 
+int handled_records::ownership_of(int member, std::int32_t partition) {
+  const std::lock_guard lock(mutex_);
+  const std::map<int, ownership>& owners = partitions_[partition].owners;
+  return owners.contains(member) ? owners.at(member).serial : 0;
+}
+
+bool handled_records::has_owners_for_all() {
+  const std::lock_guard lock(mutex_);
+  return std::ranges::none_of(history_.partitions(),
+                              [this](const topic_partition& one) { return partitions_[one.partition].owners.empty(); });
+}
+
+void handled_records::goes_back(int member, std::int32_t partition, std::int64_t offset) {
+  const std::lock_guard lock(mutex_);
+  partition_state& state = partitions_[partition];
+  state.lowest_seek = std::min(state.lowest_seek, offset);
+  if (state.owners.contains(member)) state.owners[member].has_gone_back = true;
+}
+
+void handled_records::forget_handled(int member) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [partition, state] : partitions_) {
+    if (state.owners.contains(member)) state.handled.clear();
+  }
+}
+
+void handled_records::excuse_key_order(std::int32_t partition) {
+  const std::lock_guard lock(mutex_);
+  partitions_[partition].keeps_key_order = false;
+}
+
+std::optional<std::int64_t> handled_records::first_unprocessed(std::int32_t partition) {
+  const std::vector<fake_record> log = history_.visible(partition);
+  const std::lock_guard lock(mutex_);
+  return first_open(log);
+}
+
 void handled_records::handle(int member, const record_view& record, const std::function<void()>& work) {
   const int number = number_in(record.value());
   const std::string key = record.key().str();
@@ -70,8 +109,9 @@ void handled_records::handle(int member, const record_view& record, const std::f
   lock.lock();
   state.busy.erase({under.serial, key});
   processed_.insert(number);
-  // Only a new assignment or a truncation takes a member back.
-  if (!state.handled.emplace(under.serial, number).second && under.serial != 0 && !history_.truncates())
+  // Only a new assignment, a seek or a truncation takes a member back.
+  const bool may_repeat = under.serial == 0 || under.has_gone_back || !state.keeps_key_order || history_.truncates();
+  if (!state.handled.emplace(under.serial, number).second && !may_repeat)
     broken("repeated-record", {"member ", member, " handles record ", number, " twice in one assignment"});
   note({"member ", member, " has handled record ", number, ", key ", key, ", at ", record.partition(), "/",
         record.offset()});
@@ -96,11 +136,19 @@ void handled_records::judge_commit(const std::string& request) {
     note({"OffsetCommit of ", *partition, "/", offset, ", epoch ", epoch, has_text ? ", with metadata" : ""});
     // After a truncation, the offset may be one of the old log.
     if (history_.truncates()) continue;
-    const std::vector<fake_record> log = history_.visible(*partition);
-    const std::lock_guard lock(mutex_);
-    if (const auto open = first_open(log); open && *open < offset)
+    judge_fall(*partition);
+    if (const auto open = first_unprocessed(*partition); open && *open < offset)
       broken("commit-beyond", {"offset ", offset, " of partition ", *partition, ", but ", *open, " is not processed"});
   }
+}
+
+void handled_records::judge_fall(std::int32_t partition) {
+  const std::int64_t offset = cluster_.committed_offset(group, history::topic, partition).value_or(-1);
+  const std::lock_guard lock(mutex_);
+  partition_state& state = partitions_[partition];
+  const std::int64_t before = std::exchange(state.committed, offset);
+  if (offset < before && offset < state.lowest_seek)
+    broken("commit-falls", {"partition ", partition, " went from ", before, " to ", offset, " without a seek"});
 }
 
 void handled_records::judge_commit_lag() {
@@ -133,6 +181,7 @@ void handled_records::judge_end() {
              {"the lag is 0, but offset ", *open, " of partition ", one.partition, " was never processed"});
       continue;
     }
+    if (!partitions_[one.partition].keeps_key_order) continue;
     for (const fake_record& found : log) {
       const last_value& last = partitions_[one.partition].table[*found.key];
       if (last.number >= number_in(*found.value) || last.is_excused) continue;

@@ -27,6 +27,17 @@ class handled_records {
   /// `polls`: the member gets all records from the committed offset on, whatever was processed beyond it.
   void assigned(int member, bool polls, const std::vector<topic_partition>& partitions);
   void released(int member, const std::vector<topic_partition>& partitions);
+  /// A number that differs for each assignment of the partition. 0: the member does not own it.
+  [[nodiscard]] int ownership_of(int member, std::int32_t partition);
+  [[nodiscard]] bool has_owners_for_all();
+
+  /// Call this before a seek, or before a batch fails: records may come again, and commits may fall to `offset`.
+  void goes_back(int member, std::int32_t partition, std::int64_t offset);
+  /// The records that the member has processed so far may come once more.
+  void forget_handled(int member);
+  /// For seeks after which the application itself may overwrite a key with an older value.
+  void excuse_key_order(std::int32_t partition);
+  [[nodiscard]] std::optional<std::int64_t> first_unprocessed(std::int32_t partition);
 
   /// Runs `work` as the handler of the record, which counts as processed unless `work` throws.
   void handle(int member, const record_view& record, const std::function<void()>& work);
@@ -42,6 +53,7 @@ class handled_records {
     int serial = 0;
     bool polls = false;
     std::optional<std::int64_t> committed_before = {};
+    bool has_gone_back = false;
   };
   struct last_value {
     int number = -1;
@@ -52,6 +64,11 @@ class handled_records {
   };
   struct partition_state {
     int ownerships = 0;
+    /// The group's offset when it was last checked.
+    std::int64_t committed = -1;
+    /// The lowest offset that a member went back to.
+    std::int64_t lowest_seek = INT64_MAX;
+    bool keeps_key_order = true;
     std::map<int, ownership> owners;
     std::map<std::string, last_value> table;
     /// Keys whose handlers run now, with the serial of their ownership.
@@ -65,6 +82,8 @@ class handled_records {
   };
 
   void judge_commit(const std::string& request);
+  /// Judges the effect of the previous commit, because the coordinator may have rejected it.
+  void judge_fall(std::int32_t partition);
   /// The offset of the first of these records that is not processed.
   [[nodiscard]] std::optional<std::int64_t> first_open(const std::vector<fake_record>& log) const;
 

@@ -2,6 +2,7 @@
 #include "random/consuming/history.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 
 #include <kafka/consumer.hpp>
 
@@ -12,9 +13,17 @@ namespace kafka::test {
 history::history(program_cluster& cluster, int nodes, bool may_truncate)
     : cluster_(cluster),
       nodes_(nodes),
-      partitions_(create_partitions(cluster, topic, one_of({1, 1, 2, 3}))),
       truncates_(may_truncate && chance(30) && planned_bug() == bug::none),
-      has_transactions_(!truncates_ && chance(25)) {}
+      has_transactions_(!truncates_ && chance(25)) {
+  (void)create_partitions(cluster, topic, partition_count_);
+}
+
+std::vector<topic_partition> history::partitions() const {
+  std::vector<topic_partition> out;
+  out.reserve(partitions_max);
+  for (int partition = 0; partition < partition_count_; ++partition) out.push_back({topic, partition});
+  return out;
+}
 
 std::string history::any_key() const {
   return chance(busy_percent_) ? "busy" : std::to_string(between(1, keys_));
@@ -32,7 +41,7 @@ void history::append(std::int32_t partition, int count) {
 }
 
 void history::change() {
-  const std::int32_t partition = any_in(partitions_).partition;
+  const std::int32_t partition = any_partition().partition;
   if (compacts_ && chance(25)) {
     note({"partition ", partition, " is compacted"});
     return cluster_.compact(topic, partition);
@@ -44,6 +53,20 @@ void history::change() {
     note({"an unclean election of node ", node, " cuts partition ", partition, " at ", end});
   }
   append(partition, between(1, one_of({3, 40})));
+}
+
+void history::grow() {
+  const int before = partition_count_;
+  const int count = std::min(before + one_of({1, 1, 2}), partitions_max);
+  if (count == before) return;
+  try {
+    cluster_.add_partitions(topic, count);
+  } catch (const std::invalid_argument&) {
+    return;  // a node is stopped
+  }
+  partition_count_ = count;
+  note({"the topic grows from ", before, " to ", count, " partitions"});
+  for (int partition = before; partition < count; ++partition) append(partition, between(1, 5));
 }
 
 void history::write_transactions() {
@@ -58,11 +81,11 @@ void history::write_transactions() {
     for (int left = between(1, 15); left > 0; --left) {
       if (const std::lock_guard lock(mutex_); !commits) aborted_.insert(written_);
       const std::string key = any_key(), value = std::to_string(written_++);
-      writer.send({.topic = topic, .key = key, .value = value, .partition = any_in(partitions_).partition}, detached);
+      writer.send({.topic = topic, .key = key, .value = value, .partition = any_partition().partition}, detached);
     }
     raise(writer.flush());
     note({"records ", first, " to ", written_ - 1, commits ? " are committed" : " are aborted"});
-    if (chance(30)) append(any_in(partitions_).partition, 2);
+    if (chance(30)) append(any_partition().partition, 2);
     commits ? writer.commit() : writer.abort();
   }
 }
@@ -77,6 +100,19 @@ std::vector<fake_record> history::visible(std::int32_t partition) const {
   if (has_transactions_)
     std::erase_if(out, [this](const fake_record& one) { return is_aborted(number_in(*one.value)); });
   return out;
+}
+
+std::optional<std::int64_t> history::first_from(std::int32_t partition, std::int64_t offset) const {
+  for (const fake_record& one : visible(partition)) {
+    if (one.offset >= offset) return one.offset;
+  }
+  return std::nullopt;
+}
+
+bool history::is_committed_by(const std::string& group) const {
+  return std::ranges::all_of(partitions(), [&](const topic_partition& one) {
+    return cluster_.committed_offset(group, topic, one.partition) == cluster_.end_offset(topic, one.partition);
+  });
 }
 
 void commit_for(const program_cluster& cluster, const std::string& group, const group_offset& offset) {

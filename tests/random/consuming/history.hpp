@@ -22,11 +22,13 @@ namespace kafka::test {
 class history {
  public:
   static constexpr const char* topic = "events";
+  static constexpr int partitions_max = 5;
 
   /// With `may_truncate`, some histories have unclean elections. Others have transactions.
   history(program_cluster& cluster, int nodes, bool may_truncate);
 
-  [[nodiscard]] const std::vector<topic_partition>& partitions() const { return partitions_; }
+  [[nodiscard]] std::vector<topic_partition> partitions() const;
+  [[nodiscard]] topic_partition any_partition() const { return {topic, between(0, partition_count_ - 1)}; }
   [[nodiscard]] bool truncates() const { return truncates_; }
   [[nodiscard]] bool has_transactions() const { return has_transactions_; }
 
@@ -34,19 +36,25 @@ class history {
   void append(std::int32_t partition, int count);
   /// Appends, compacts or truncates.
   void change();
+  /// Adds partitions with a few records, unless there are partitions_max or a node is stopped.
+  void grow();
   /// Writes a few transactions and aborts some. The cluster must be healthy.
   void write_transactions();
 
   [[nodiscard]] bool is_aborted(int number) const;
   /// The records that a read_committed consumer would get now.
   [[nodiscard]] std::vector<fake_record> visible(std::int32_t partition) const;
+  /// The offset of the first visible record from `offset` on.
+  [[nodiscard]] std::optional<std::int64_t> first_from(std::int32_t partition, std::int64_t offset) const;
+  /// Whether the group has committed the end of every partition.
+  [[nodiscard]] bool is_committed_by(const std::string& group) const;
 
  private:
   [[nodiscard]] std::string any_key() const;
 
   program_cluster& cluster_;
   int nodes_;
-  std::vector<topic_partition> partitions_;
+  std::atomic<int> partition_count_ = one_of({1, 1, 2, 3});
   bool truncates_;
   bool has_transactions_;
   // Compaction and truncation could remove the record of an injected bug.

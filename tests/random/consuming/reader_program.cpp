@@ -75,7 +75,7 @@ class reader_program {
 
   /// What handlers may do, too.
   void steer() {
-    const std::int32_t partition = any_in(history_.partitions()).partition;
+    const std::int32_t partition = history_.any_partition().partition;
     const auto found = assigned_.find(partition);
     if (found == assigned_.end() || chance(10)) return assign();
     if (chance(50)) {
@@ -191,7 +191,7 @@ class reader_program {
 
   /// The look-up of the committed offset must wait for the commit.
   void commit_and_assign() {
-    const std::int32_t partition = any_in(history_.partitions()).partition;
+    const std::int32_t partition = history_.any_partition().partition;
     const std::int64_t offset = between(0, static_cast<int>(cluster_.end_offset(history::topic, partition)));
     note({"commit_async ", offset, " for ", partition, ", and assign it at the committed offset"});
     const auto outcome = std::make_shared<std::atomic<int>>(0);

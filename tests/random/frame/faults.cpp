@@ -78,7 +78,26 @@ void faults::heal() {
   note({"the faults end"});
 }
 
+void faults::begin_outage() {
+  const api_key key = any_in(plan_.outages);
+  const millis end = now() + up_to(15s);
+  note({"fault: ", to_string(key), " fails until ", end});
+  controls_.push_back(cluster_.control(key, [end, code = passing_error(key)](fake_request& request) {
+    return now() < end ? request.fail(code) : request.pass();
+  }));
+}
+
+void faults::expel_member(api_key heartbeat) {
+  const auto expel = [](fake_request& request) {
+    note({"fault: the coordinator does not know ", request.client_id()});
+    return request.fail(broker_errc::unknown_member_id);
+  };
+  controls_.push_back(cluster_.control(heartbeat, expel, 1));
+}
+
 void faults::disturb() {
+  if (!plan_.outages.empty() && chance(6)) return begin_outage();
+  if (plan_.expels_with && chance(10)) return expel_member(*plan_.expels_with);
   const int node = between(1, nodes_);
   const topic_partition& where = any_in(plan_.partitions);
   switch (between(0, 9)) {

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <string>
 #include <thread>
 #include <vector>
@@ -26,6 +27,10 @@ struct fault_plan {
   bool rejects_records = false;
   /// Called on the cluster's thread before it rejects a batch in that way.
   std::function<void()> on_rejection = {};
+  /// Requests that may keep failing for longer than a session timeout.
+  std::vector<api_key> outages = {};
+  /// The heartbeat request, if the coordinator may respond that it does not know the member.
+  std::optional<api_key> expels_with = {};
 };
 
 [[nodiscard]] bool is_injected_rejection(const error& failure);
@@ -43,6 +48,8 @@ class faults {
  private:
   void disturb();
   void disturb_requests();
+  void begin_outage();
+  void expel_member(api_key heartbeat);
 
   fake_cluster& cluster_;
   int nodes_;
