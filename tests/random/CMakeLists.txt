@@ -6,6 +6,7 @@ add_executable(random_programs
   consuming/async_member.cpp
   consuming/blocking_member.cpp
   consuming/callback_calls.cpp
+  consuming/expected_positions.cpp
   consuming/group_member.cpp
   consuming/group_program.cpp
   consuming/handled_records.cpp

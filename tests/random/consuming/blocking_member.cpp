@@ -97,10 +97,20 @@ class blocking_member final : public group_member {
       act_in_callback("on_error");
       if (habits_.has_throwing_callbacks && chance(50)) throw callback_failure();
     };
-    const auto each = [this](const record_view& record) { handle(record); };
+    const auto maybe_commit = [this](int percent) {
+      if (habits_.commits_in_handler && chance(percent)) commit("the handler of " + name_);
+    };
+    const auto each = [&](const record_view& record) {
+      handle(record);
+      maybe_commit(10);
+    };
+    const auto all = [&](const records& batch) {
+      handle_batch(batch);
+      maybe_commit(40);
+    };
     if (loop_ == loop::run) return client_->run(each, stop, on_error);
     if (loop_ == loop::run_parallel) return client_->run_parallel(one_of<std::size_t>({2, 4}), each, stop, on_error);
-    client_->run_batches([this](const records& batch) { handle_batch(batch); }, stop, on_error);
+    client_->run_batches(all, stop, on_error);
   }
 
   void poll_until(const std::stop_token& stop, client_watch& watch) {
@@ -160,7 +170,8 @@ class blocking_member final : public group_member {
 
   void act_in_handler() {
     const std::string caller = "the handler of " + name_;
-    act(caller, habits_.commits_in_handler);
+    // In run and run_batches, a commit includes what the handler is working on.
+    act(caller, habits_.commits_in_handler && loop_ == loop::run_parallel);
     if (habits_.keeps_alive) keep_alive(caller);
     if (habits_.makes_forbidden_calls && loop_ != loop::poll && chance(30)) make_forbidden_call(*client_, caller);
   }

@@ -47,7 +47,7 @@ struct group_plan {
   bool is_large = chance(2);
   /// How long the handler takes for the busy key, and for the others.
   millis busy_time = is_large ? 0ms : one_of({0ms, 30ms, 90ms, 600ms});
-  millis other_time = is_large ? 0ms : one_of({0ms, 0ms, 0ms, 20ms});
+  millis other_time = is_large ? 0ms : one_of({0ms, 0ms, 0ms, 20ms, 120ms});
   /// How many of the members fail, or end after a few polls.
   int failing_percent = is_large ? 80 : one_of({20, 50, 90});
   bool has_static_members = chance(25);

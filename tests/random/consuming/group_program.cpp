@@ -23,7 +23,7 @@ member_habits any_habits(const history& written) {
   };
   // After a truncation, an offset may be that of another record.
   return {.commits_in_handler = has("commit in handlers"),
-          .commits_in_listener = has("commit in listeners"),
+          .commits_in_listener = has("commit in listeners", 2),
           .retries = !written.truncates() && has("retry"),
           .rewinds = !written.truncates() && has("rewind"),
           .pauses = has("pause"),
@@ -56,6 +56,7 @@ class group_program {
     for (const topic_partition& one : history_.partitions())
       history_.append(one.partition, between(0, records_max / static_cast<int>(history_.partitions().size())));
     if (history_.has_transactions()) history_.write_transactions();
+    maybe_allow_short_stalls();
     if (plan_.resets_to_latest) {
       for (const topic_partition& one : history_.partitions()) commit_for(cluster_, handled_records::group, {one, 0});
     }
@@ -187,7 +188,7 @@ class group_program {
     const auto is_reported = [&] { return last.reports() > reports; };
     for (int left = 20; left > 0; --left) {
       history_.append(0, 1);
-      pass(150ms + plan_.busy_time);
+      pass(150ms + std::max(plan_.busy_time, plan_.other_time));
     }
     // The default session_timeout is 45 s.
     if (!pass_until(is_reported, plan_.has_new_protocol ? 60s : 30s, 500ms))

@@ -98,6 +98,7 @@ class processor_program {
   void run() {
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, between(0, 25));
     if (history_.has_transactions()) history_.write_transactions();
+    maybe_allow_short_stalls();
     if (resets_to_latest_) {
       for (const topic_partition& one : history_.partitions()) commit_for(cluster_, group, {one, 0});
     }

@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-// One consumer that assigns its partitions itself. The judge knows which record must come next in each.
+// One consumer that assigns its partitions itself, and alternates between poll and the loops.
 #include <algorithm>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <stop_token>
 #include <thread>
 
 #include <kafka/consumer.hpp>
 
-#include "random/consuming/history.hpp"
+#include "random/consuming/callback_calls.hpp"
+#include "random/consuming/expected_positions.hpp"
 #include "random/families.hpp"
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
@@ -24,10 +26,15 @@ class reader_program {
   void run() {
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, between(1, 40));
     if (history_.has_transactions()) history_.write_transactions();
+    maybe_allow_short_stalls();
     config_.group_id = group;
-    config_.auto_commit = false;
+    config_.auto_commit = chance(40);
+    config_.auto_commit_interval = one_of({300ms, 5000ms});
     config_.commit_first_position = false;
+    if (grows_) config_.connection.metadata_max_age = 3s;
+    if (makes_forbidden_calls_) io_calls_.add_to(config_.connection);
     consumer_.emplace(config_);
+    if (makes_forbidden_calls_) io_calls_.set_client(&*consumer_);
     faults trouble(cluster_,
                    {{api_key::fetch, api_key::list_offsets, api_key::offset_commit, api_key::offset_fetch,
                      api_key::offset_for_leader_epoch},
@@ -37,39 +44,30 @@ class reader_program {
     assign();
     for (int steps = between(5, 40); steps > 0; --steps) step();
     trouble.heal();
-    read_to_the_end();
+    read_to_the_end(1min);
+    if (grows_) read_added_partitions();
+    io_calls_.set_client(nullptr);
     if (chance(50)) timed({"close"}, 5s, [this] { raise(consumer_->close(5s)); });
     timed({"the consumer is destroyed"}, 0ms, [this] { consumer_.reset(); });
   }
 
  private:
-  struct reading {
-    /// No record before this offset may come, and none from here on may be left out.
-    std::int64_t next = 0;
-    bool is_paused = false;
-  };
+  using reading = expected_positions::reading;
 
   static topic_partition named(std::int32_t partition) { return {history::topic, partition}; }
-
-  /// The first record from `offset` on that the partition still has.
-  std::optional<std::int64_t> first_from(std::int32_t partition, std::int64_t offset) const {
-    for (const fake_record& one : history_.visible(partition)) {
-      if (one.offset >= offset) return one.offset;
-    }
-    return std::nullopt;
-  }
 
   void step() {
     if (chance(20)) watch_.judge_metrics(consumer_->metrics());
     const int choice = between(0, 99);
     if (choice < 30) return poll(up_to(1500ms));
-    if (choice < 55) return steer();
-    if (choice < 68) return history_.change();
-    if (choice < 73) return pass(up_to(1s));
-    if (choice < 75) return watch_.ask_for_id(*consumer_);
-    if (choice < 82) return commit();
-    if (choice < 87) return commit_and_assign();
-    if (choice < 94) return run_loop();
+    if (choice < 50) return steer();
+    if (choice < 63) return history_.change();
+    if (choice < 68) return pass(up_to(1s));
+    if (choice < 70) return consumer_->keep_alive();
+    if (choice < 72) return watch_.ask_for_id(*consumer_);
+    if (choice < 79) return commit();
+    if (choice < 84) return commit_and_assign();
+    if (choice < 95) return run_loop();
     interrupt_poll();
   }
 
@@ -89,6 +87,7 @@ class reader_program {
   }
 
   position any_position(std::int32_t partition, reading& into) {
+    into.processed.clear();
     into.next = chance(20) ? 0 : between(0, static_cast<int>(cluster_.end_offset(history::topic, partition)));
     return into.next == 0 ? position::oldest() : position::at(into.next);
   }
@@ -105,37 +104,25 @@ class reader_program {
     consumer_->resume(history_.partitions());
   }
 
-  void receive(const record_view& record) {
-    const auto found = assigned_.find(record.partition());
-    const std::string name = joined({"offset ", record.offset(), " of partition ", record.partition()});
-    if (found == assigned_.end() || found->second.is_paused) return broken("unwanted-record", {name});
-    const std::int64_t next = std::exchange(found->second.next, record.offset() + 1);
-    if (history_.is_aborted(number_in(record.value()))) broken("aborted-visible", {name});
-    if (record.offset() < next) broken("repeated-record", {name, " comes at position ", next});
-    if (record.offset() > next && first_from(record.partition(), next).value_or(record.offset()) < record.offset())
-      broken("skipped-record", {name, " comes at position ", next});
-  }
-
-  /// A position may be after markers and removed records, but not after a record that has not come.
-  void judge_position(const char* what, std::int32_t partition, std::int64_t offset, std::int64_t next) const {
-    if (offset < next || (offset > next && first_from(partition, next).value_or(offset) < offset))
-      broken("wrong-position", {what, " of partition ", partition, " is ", offset, ", not ", next});
-  }
-
   void poll(millis timeout, millis limit = never) {
     records found;
     error problem;
     timed({"poll for ", timeout}, std::min(timeout, limit), [&] { found = consumer_->poll(timeout, problem); });
     report(problem);
     if (found.size() > config_.poll_records_max) broken("memory", {"a poll returns ", found.size(), " records"});
-    bool loses = found.size() > 1 && assigned_.size() == 1 && injects(bug::lost);
+    bool loses =
+        found.size() > 1 && assigned_.size() == 1 && assigned_.begin()->second.processed.empty() && injects(bug::lost);
     for (const record_view& record : found) {
-      if (!std::exchange(loses, false)) receive(record);
-      if (injects(bug::repeated)) receive(record);
+      if (!std::exchange(loses, false)) judge_.receive(record);
+      if (injects(bug::repeated)) judge_.receive(record);
     }
+    judge_positions();
+  }
+
+  void judge_positions() {
     for (const auto& [partition, state] : assigned_) {
-      if (const auto at = consumer_->position_of(named(partition)))
-        judge_position("position_of", partition, *at, state.next);
+      const auto at = consumer_->position_of(named(partition));
+      if (at) judge_.judge_position("position_of", partition, *at);
     }
   }
 
@@ -161,31 +148,80 @@ class reader_program {
       pass(duration);
       stop.request_stop();
     });
-    int steerings = between(0, 3);
-    const auto handle = [&](const record_view& record) {
-      receive(record);
-      if (chance(10) && steerings-- > 0) steer();
+    actions_left_ = between(0, 4);
+    const auto on_error = [this](const error& problem) {
+      report(problem);
+      act("on_error");
+      maybe_throw(30);
     };
-    timed({"run for ", duration}, never, [&] { consumer_->run(handle, stop.get_token(), report); });
+    const auto each = [this](const record_view& record) {
+      maybe_throw(2);
+      judge_.receive(record);
+      if (chance(10)) act("the handler");
+    };
+    const auto all = [this](const records& batch) {
+      maybe_throw(10);
+      for (const record_view& record : batch) judge_.receive(record);
+      if (chance(40)) act("the handler");
+    };
+    const int choice = between(0, 3);
+    try {
+      note({choice == 0 ? "run_parallel" : choice == 1 ? "run_batches" : "run", " for ", duration});
+      if (choice == 0) run_parallel(stop.get_token());
+      if (choice == 1) consumer_->run_batches(all, stop.get_token(), on_error);
+      if (choice > 1) consumer_->run(each, stop.get_token(), on_error);
+    } catch (const callback_failure&) {
+      note({"a callback has thrown"});
+    }
+    judge_positions();
   }
 
-  /// The partitions whose positions are known, and so part of a commit.
-  std::map<std::int32_t, std::int64_t> positions() const {
-    std::map<std::int32_t, std::int64_t> out;
-    for (const auto& [partition, state] : assigned_) {
-      if (consumer_->position_of(named(partition))) out[partition] = state.next;
-    }
-    return out;
+  /// Its callbacks do not steer, because the judge could not tell which records had started before.
+  void run_parallel(const std::stop_token& stop) {
+    std::mutex mutex;
+    const auto each = [&](const record_view& record) {
+      if (chance(10)) pass(up_to(300ms));
+      if (makes_forbidden_calls_ && chance(5)) make_forbidden_call(*consumer_, "a worker");
+      maybe_throw(3);
+      const std::lock_guard lock(mutex);
+      judge_.receive_in_any_order(record);
+    };
+    consumer_->run_parallel(3, each, stop, report);
+  }
+
+  static void maybe_throw(int percent) {
+    if (chance(percent)) throw callback_failure();
+  }
+
+  void act(const char* callback) {
+    if (actions_left_-- <= 0) return;
+    note({callback, " makes calls"});
+    make_query(*consumer_, history_.any_partition());
+    if (makes_forbidden_calls_) make_forbidden_call(*consumer_, callback);
+    if (chance(70)) steer();
+    if (chance(30)) pass(up_to(1s));
+    if (chance(20)) consumer_->keep_alive();
+    if (chance(20)) consumer_->commit_async(io_calls_.commit_callback());
+    if (chance(30)) commit();
   }
 
   void commit() {
+    // Only known positions are part of a commit.
+    std::vector<std::int32_t> known;
+    for (const auto& [partition, state] : assigned_) {
+      if (consumer_->position_of(named(partition))) known.push_back(partition);
+    }
     const millis timeout = up_to(5s);
-    const auto expected = positions();
     if (timed({"commit in ", timeout}, timeout, [&] { consumer_->commit(timeout); })) return;
-    for (const auto& [partition, next] : expected) {
+    if (chance(30)) {
+      note({"keep_alive"});
+      consumer_->keep_alive();
+      pass(50ms);
+    }
+    for (const std::int32_t partition : known) {
       auto offset = cluster_.committed_offset(group, history::topic, partition);
-      if (const auto unread = first_from(partition, next); unread && injects(bug::premature)) offset = *unread + 1;
-      judge_position("the committed offset", partition, offset.value_or(-1), next);
+      if (const auto unread = judge_.first_due(partition); unread && injects(bug::premature)) offset = *unread + 1;
+      judge_.judge_position("the committed offset", partition, offset.value_or(-1));
     }
   }
 
@@ -205,11 +241,23 @@ class reader_program {
     for (const millis end = now() + 1min; !consumer_->position_of(named(partition)) && now() < end;) poll(500ms);
   }
 
-  void read_to_the_end() {
+  /// They are read from the beginning, although the others are read from the end.
+  void read_added_partitions() {
+    note({"assign_topics at the end"});
+    consumer_->assign_topics({history::topic}, position::newest());
+    for (const topic_partition& one : history_.partitions())
+      assigned_[one.partition] = {cluster_.end_offset(one.topic, one.partition)};
+    for (const millis end = now() + 1min; !consumer_->position_of(named(0)) && now() < end;) poll(500ms);
+    history_.grow();
+    for (const topic_partition& one : history_.partitions()) assigned_.try_emplace(one.partition);
+    read_to_the_end(config_.connection.metadata_max_age + (cluster_.expects_faults() ? 1min : 3s));
+  }
+
+  void read_to_the_end(millis limit) {
     consumer_->resume(history_.partitions());
     for (auto& [partition, state] : assigned_) state.is_paused = false;
-    const auto has_more = [this](const auto& one) { return first_from(one.first, one.second.next).has_value(); };
-    for (const millis end = now() + 1min; std::ranges::any_of(assigned_, has_more); poll(1s)) {
+    const auto has_more = [this](const auto& one) { return judge_.first_due(one.first).has_value(); };
+    for (const millis end = now() + limit; std::ranges::any_of(assigned_, has_more); poll(1s)) {
       if (now() > end) return broken("no-progress", {"records do not come from a healthy cluster"});
     }
   }
@@ -218,7 +266,13 @@ class reader_program {
   program_cluster cluster_{options_};
   history history_{cluster_, options_.nodes, false};
   consumer_config config_ = any_consumer(cluster_, "reader");
-  std::map<std::int32_t, reading> assigned_;
+  expected_positions judge_{history_};
+  std::map<std::int32_t, reading>& assigned_ = judge_.assigned();
+  bool grows_ = chance(15);
+  bool makes_forbidden_calls_ = chance(25);
+  /// How many callbacks of the current loop may still make calls.
+  int actions_left_ = 0;
+  io_thread_calls io_calls_;
   client_watch watch_{cluster_, config_.connection};
   std::optional<consumer> consumer_;
 };

@@ -7,6 +7,8 @@
 
 #include <kafka/consumer.hpp>
 
+#include "random/world/world.hpp"
+
 namespace kafka::test {
 namespace {
 
@@ -44,6 +46,10 @@ fake_cluster_options any_cluster() {
                         {"group.consumer.heartbeat.interval.ms", "1000"}};
   note({"a cluster of ", out.nodes});
   return out;
+}
+
+void maybe_allow_short_stalls() {
+  if (chance(50)) world::allow_stalls(std::chrono::nanoseconds(30ms).count());
 }
 
 bool is_injected_rejection(const error& failure) {

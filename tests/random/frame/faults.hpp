@@ -15,6 +15,9 @@ namespace kafka::test {
 /// One to three nodes that all have a replica of each partition. Topics are not created automatically.
 [[nodiscard]] fake_cluster_options any_cluster();
 
+/// In some programs, this thread and those that it starts from now on stall, too briefly for any timeout to expire.
+void maybe_allow_short_stalls();
+
 /// What may go wrong in a program.
 struct fault_plan {
   std::vector<api_key> requests = {};
