@@ -75,6 +75,7 @@ class async_member final : public group_member {
   // --- on the strand
 
   void poll() {
+    is_interrupted_ = false;
     if (must_subscribe_.exchange(false)) client_->subscribe({history::topic});
     const auto on_records = [this](boost::system::error_code, const records& found) {
       if (poll_failure_ != client_errc::cancelled) report(poll_failure_);
@@ -129,14 +130,21 @@ class async_member final : public group_member {
       client_->pause({plan_.written.any_partition()});
       post(&async_member::resume);
     }
-    if (habits_.makes_forbidden_calls && chance(50)) poll_twice();
-    if (chance(10)) client_->wakeup();
+    if (habits_.makes_forbidden_calls && !is_interrupted_ && chance(50)) poll_twice();
+    if (chance(10)) wake_up();
     pass(up_to(200ms));
   }
 
   void resume() { client_->resume(plan_.written.partitions()); }
 
+  void wake_up() {
+    is_interrupted_ = true;
+    note({name_, " calls wakeup"});
+    client_->wakeup();
+  }
+
   void cancel() {
+    is_interrupted_ = true;
     note({name_, " cancels its poll"});
     cancel_.emit(boost::asio::cancellation_type::terminal);
   }
@@ -170,6 +178,8 @@ class async_member final : public group_member {
   boost::asio::any_io_executor strand_ = boost::asio::make_strand(context_);
   boost::asio::cancellation_signal cancel_;
   error poll_failure_;
+  /// The poll was cancelled or woken up, so it no longer waits and another one may start.
+  bool is_interrupted_ = false;
   std::map<std::int32_t, pending_seek> seeks_;
   int polls_left_ = role_.is_reliable || !chance(plan_.failing_percent) ? -1 : between(1, 4);
   /// Operations and posted steps.

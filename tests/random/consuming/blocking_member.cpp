@@ -70,7 +70,7 @@ class blocking_member final : public group_member {
     } catch (const callback_failure&) {
       note({"a callback of ", name_, " has thrown"});
     } catch (const error& failure) {
-      if (is_fenced_by(failure)) return report(failure);
+      if (is_instance_conflict(plan_.cluster, failure)) return report(failure);
       if (failure != client_errc::closed || !is_closed_) broken("loop-ends", {name_, ": ", failure});
       is_ending_ = true;
     }

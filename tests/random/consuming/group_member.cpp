@@ -119,13 +119,9 @@ void group_member::report(const error& problem) {
   note({name_, " reports: ", problem});
   ++reports_;
   if (problem == client_errc::authentication_failed) broken("false-verdict", {problem});
-  if (!is_fenced_by(problem)) return;
+  if (!is_instance_conflict(plan_.cluster, problem)) return;
   pass(1s);
   must_subscribe_ = true;
-}
-
-bool group_member::is_fenced_by(const error& problem) const {
-  return plan_.has_static_members && problem == broker_errc::unreleased_instance_id;
 }
 
 }  // namespace kafka::test

@@ -80,7 +80,7 @@ class group_member {
   [[nodiscard]] virtual bool commits_by_time() const { return false; }
 
   [[nodiscard]] int slot() const { return role_.slot; }
-  [[nodiscard]] bool commits_on_close() const { return config_.auto_commit; }
+  [[nodiscard]] const consumer_config& config() const { return config_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   [[nodiscard]] bool has_failed_to_close() const { return has_failed_to_close_; }
   /// How many errors its polls, loops and commits have reported.
@@ -104,8 +104,6 @@ class group_member {
   bool retries(const record_view& record, bool is_parallel = false);
   void rewind();
   void report(const error& problem);
-  /// Whether the group has rejected the instance id, because its previous user is still a member.
-  [[nodiscard]] bool is_fenced_by(const error& problem) const;
 
   const group_plan& plan_;
   const member_role role_;

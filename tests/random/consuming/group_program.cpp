@@ -190,8 +190,7 @@ class group_program {
       history_.append(0, 1);
       pass(150ms + std::max(plan_.busy_time, plan_.other_time));
     }
-    // The default session_timeout is 45 s.
-    if (!pass_until(is_reported, plan_.has_new_protocol ? 60s : 30s, 500ms))
+    if (!pass_until(is_reported, last.config().session_timeout + 20s, 500ms))
       broken("unreported-commits", {"all commits fail, and the member reports nothing"});
     const bool recovers = chance(50);
     if (recovers) {
@@ -199,13 +198,14 @@ class group_program {
       const millis began = now();
       cluster_.remove_control(outage);
       reaches_end(1min);
-      // Besides those that waited, there is one for each auto_commit_interval.
+      // An automatic commit may wait for session_timeout. The number of the others must not depend on the records.
+      const auto automatic = (last.config().session_timeout + now() - began) / last.config().auto_commit_interval;
       const auto commits = static_cast<std::int64_t>(last.successful_commits() - before);
-      if (commits > 8 + (now() - began) / 300ms) broken("accumulated-commits", {commits, " complete after the outage"});
+      if (commits > 8 + automatic) broken("accumulated-commits", {commits, " complete after the outage"});
     }
     members_.back().thread.request_stop();
     await_members();
-    if (!recovers && last.commits_on_close() && !last.has_failed_to_close())
+    if (!recovers && last.config().auto_commit && !last.has_failed_to_close())
       broken("unreported-by-close", {"close succeeds although its commit has failed"});
   }
 

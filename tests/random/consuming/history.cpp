@@ -121,6 +121,11 @@ void commit_for(const program_cluster& cluster, const std::string& group, const 
   consumer(config).commit(std::span(&offset, 1));
 }
 
+bool is_instance_conflict(const program_cluster& cluster, const error& problem) {
+  return problem == broker_errc::unreleased_instance_id ||
+         (problem == broker_errc::fenced_instance_id && cluster.expects_faults());
+}
+
 consumer_config any_consumer(const program_cluster& cluster, const std::string& name) {
   consumer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .client_id = name};
   out.connection = cluster.any_connection();

@@ -69,6 +69,10 @@ class history {
 /// Commits an offset for a group that has no members. The cluster must be healthy.
 void commit_for(const program_cluster& cluster, const std::string& group, const group_offset& offset);
 
+/// Whether the group rejects a static member through no fault of the client: its predecessor's session has not expired,
+/// or the broker has applied a JoinGroup request after its connection was closed.
+[[nodiscard]] bool is_instance_conflict(const program_cluster& cluster, const error& problem);
+
 /// Random settings for fetching.
 [[nodiscard]] consumer_config any_consumer(const program_cluster& cluster, const std::string& name);
 

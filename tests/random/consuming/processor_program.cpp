@@ -29,8 +29,6 @@ class copier {
   error live(const std::stop_token& stop) {
     error failure;
     while (!stop.stop_requested() && !failure) failure = run(stop);
-    if (failure && !may_fail_ && failure != broker_errc::unreleased_instance_id)
-      broken("loop-ends", {name_, " on a healthy cluster: ", failure});
     delays_ = 0;
     if (!may_fail_ || chance(70)) timed({name_, " closes"}, 5s, [this] { raise(processor_.close(5s)); });
     return failure;
@@ -159,9 +157,13 @@ class processor_program {
     config.producer.log = log_as(name);
     config.batch_records_max = one_of<std::size_t>({5, 1000});
     config.batch_time_max = one_of({100ms, 100ms, 3000ms});
-    thread = std::jthread([config, may_fail](const std::stop_token& stop) {
-      // The group rejects an instance id until the session of its previous user has expired.
-      while (copier(config, may_fail).live(stop) == broker_errc::unreleased_instance_id) pass(2s);
+    thread = std::jthread([this, config, may_fail, name](const std::stop_token& stop) {
+      error failure = copier(config, may_fail).live(stop);
+      while (is_instance_conflict(cluster_, failure)) {
+        pass(2s);
+        failure = copier(config, may_fail).live(stop);
+      }
+      if (failure && !may_fail) broken("loop-ends", {name, " on a healthy cluster: ", failure});
     });
   }
 
