@@ -2,6 +2,9 @@
 #include "random/frame/client_watch.hpp"
 
 #include <stdexcept>
+#include <utility>
+
+#include "random/world/world.hpp"
 
 namespace kafka::test {
 
@@ -11,10 +14,12 @@ client_watch::client_watch(const program_cluster& cluster, connection_config& co
   if (chance(50)) return;
   std::map<int, int> ports;
   for (int node = 1; node <= cluster.nodes(); ++node) ports[node] = cluster.advertised_port(node);
-  config.on_request = [ports, is_destroyed = is_destroyed_,
-                       pushes = pushes_metrics_](const request_observation& request) {
+  config.on_request = [ports, may_overlap = world::is_parallel(), is_destroyed = is_destroyed_,
+                       pushes = pushes_metrics_](const request_observation& request) mutable {
     const std::string_view name = to_string(request.api);
-    if (*is_destroyed) broken("hook-after-destruction", {"on_request for ", name});
+    // The destructor of an asynchronous client does not wait for a call that another thread has begun.
+    if (*is_destroyed && !std::exchange(may_overlap, false))
+      broken("hook-after-destruction", {"on_request for ", name});
     if (request.failure && request.response_bytes > 0) broken("false-request", {name, " fails with a response"});
     const auto known = ports.find(request.broker.node_id);
     if (request.broker.host.empty() || (known != ports.end() && request.broker.port != known->second))
