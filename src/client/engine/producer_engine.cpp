@@ -37,8 +37,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
       on_result_(std::move(notes.on_result)),
       hook_log_(config_.on_send ? std::make_shared<const log_handler>(config_.log) : nullptr),
       table_(std::make_shared<const route_table>()),
-      uses_transactions_(!config_.transactional_id.empty() && !config_.transactions_optional),
-      may_append_(!uses_transactions_) {}
+      admission_(records_, !config_.transactional_id.empty() && !config_.transactions_optional) {}
 
 std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running,
                                                        note_options notes) {
@@ -245,7 +244,7 @@ engine_status producer_engine::without_route(const message& record, const topic_
     failure = std::move(impossible);
   } else if (route && is_refusal(route->failure) && route->failure_as_of >= since) {
     failure = route->failure;
-  } else if (transaction_failed_.load(std::memory_order_acquire)) {
+  } else if (admission_.has_failed()) {
     failure = transaction_failure();
   } else if (error refused = refusal_since(since)) {
     failure = std::move(refused);
@@ -277,7 +276,7 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
 
 error producer_engine::why_refused(const accumulator::append_result& refused, const message& record) const {
   if (refused.status == accumulator::append_status::closed) return producer_closed();
-  if (refused.status == accumulator::append_status::paused) return why_not_admitted();
+  if (refused.status == accumulator::append_status::paused) return admission_.rejection();
   if (refused.status == accumulator::append_status::impossible_time) {
     return {client_errc::invalid_argument,
             "timestamp " + std::to_string(record.timestamp) + " of a record for topic " + std::string(record.topic) +
@@ -295,15 +294,10 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
   return {client_errc::record_too_large, std::move(cause)};
 }
 
-error producer_engine::why_not_admitted() const {
-  if (closing_) return producer_closed();
-  return {client_errc::invalid_state, "a transactional producer can send only inside a transaction"};
-}
-
 producer_engine::taken producer_engine::try_append(std::span<const message> records, delivery_callback* done,
                                                    bool urgent, error& failure, steady_time since) {
-  if (may_append_.load(std::memory_order_acquire)) return append_admitted(records, done, urgent, failure, since);
-  failure = why_not_admitted();
+  if (admission_.is_open()) return append_admitted(records, done, urgent, failure, since);
+  failure = admission_.rejection();
   return {engine_status::failed, 0};
 }
 
@@ -442,16 +436,15 @@ error producer_engine::refusal_since(steady_time since) const {
 void producer_engine::keep_transaction_failure(error why) {
   {
     const std::lock_guard lock(mutex_);
-    transaction_failure_ = std::move(why);
-    transaction_failed_.store(true, std::memory_order_release);
-    discard_waiting(transaction_failure_);
+    admission_.fail(std::move(why));
+    discard_waiting(admission_.failure());
   }
   report_change();
 }
 
 error producer_engine::transaction_failure() const {
   const std::lock_guard lock(mutex_);
-  return transaction_failure_;
+  return admission_.failure();
 }
 
 void producer_engine::keep_failure(const error& failure) {

@@ -25,6 +25,7 @@
 #include "client/engine/drop_log.hpp"
 #include "client/engine/hooked_record.hpp"
 #include "client/engine/outage_watch.hpp"
+#include "client/engine/transaction_admission.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
@@ -246,8 +247,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// try_append for records whose call has been admitted.
   taken append_admitted(std::span<const message> records, delivery_callback* done, bool urgent, error& failure,
                         steady_time since);
-  /// Why calls may not send records now. With or without the lock.
-  [[nodiscard]] error why_not_admitted() const;
   /// The error for a record whose topic or partition did not appear in time.
   [[nodiscard]] error topic_timed_out(const message& record) const;
 
@@ -323,8 +322,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] bool choose_transactions();
   void on_begin_result(const error& failure);
   void on_end_result(const error& failure);
-  /// With the lock.
-  void admit_records();
 
   /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
   /// outdated table.
@@ -377,20 +374,11 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::vector<blocked_sender*> blocked_;  // oldest first
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;
-  error transaction_failure_;
-  /// The thread whose begin has not completed. Records that it sends meanwhile are meant for that transaction.
-  std::thread::id beginner_;
-  int running_ends_ = 0;  // calls of commit and abort
-  bool uses_transactions_;
-  bool has_rejected_ = false;  // the core was told of a rejected record of this transaction
+  transaction_admission admission_;
 
   // Changed with the lock held.
   std::atomic<std::uint64_t> version_{0};
-  /// Whether calls may send records: not after close, and only between begin and the end of a transaction.
-  std::atomic<bool> may_append_;
-  std::atomic<bool> closing_{false};
   std::atomic<bool> over_{false};
-  std::atomic<bool> transaction_failed_{false};
   /// Set whenever waiting_, deferred_ or drops_ has something; the strand clears it.
   std::atomic<bool> has_waiting_{false};
 
@@ -401,9 +389,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::atomic<std::size_t> refused_size_{0};
 };
 
-[[nodiscard]] inline error producer_closed() {
-  return {client_errc::closed, "the producer was closed"};
-}
 [[nodiscard]] inline error buffer_timed_out() {
   return {client_errc::buffer_full, "buffer.memory was exhausted for longer than max.block.ms"};
 }

@@ -52,9 +52,10 @@ operation_id producer_engine::await_room(result_callback done) {
   const bool misses_topic = remembered().misses_topic;
   const bool may_fit = !misses_topic && records_.may_have_room();
   lock_type lock(mutex_);
-  const auto is_due = [this, seen, may_fit] { return may_fit || closing_ || changes_ != seen; };
+  const auto is_due = [this, seen, may_fit] { return may_fit || admission_.is_closing() || changes_ != seen; };
   const auto then = [this, id, missing = misses_topic ? last_missing_ : topic_partition()](bool has_changed) {
-    if (closing_ || has_changed) return finish_call(id, closing_ ? producer_closed() : error());
+    if (admission_.is_closing() || has_changed)
+      return finish_call(id, admission_.is_closing() ? producer_closed() : error());
     message record{.topic = missing.topic};
     if (missing.partition >= 0) record.partition = missing.partition;
     const error why = missing.topic.empty() ? buffer_timed_out() : topic_timed_out(record);
@@ -94,35 +95,22 @@ void producer_engine::purge(kafka::purge what) {
 // --- transactions
 
 bool producer_engine::choose_transactions() {
-  if (uses_transactions_ || config_.transactional_id.empty()) return true;
-  if (records_.appended() > 0 || oldest_turn() < next_turn_) return false;
-  uses_transactions_ = true;
-  may_append_ = false;
-  return true;
-}
-
-void producer_engine::admit_records() {
-  if (running_ends_ > 0 || closing_) return;
-  records_.resume();
-  may_append_ = true;
+  if (admission_.uses_transactions() || config_.transactional_id.empty()) return true;
+  return oldest_turn() == next_turn_ && admission_.require_transactions();
 }
 
 void producer_engine::on_begin_result(const error& failure) {
   const std::lock_guard lock(mutex_);
-  beginner_ = {};
-  if (failure) return;
-  transaction_failed_ = false;
-  admit_records();
+  admission_.on_begin_result(!failure);
 }
 
 void producer_engine::on_end_result(const error& failure) {
   const std::lock_guard lock(mutex_);
-  --running_ends_;
   // The outcome of its records is decided, so the next transaction's flush must not report their failures.
   if (!failure) kept_failure_ = {};
   // Only the core reports these two, on the strand.
   const bool had_no_effect = failure == client_errc::cancelled || failure == client_errc::invalid_state;
-  if (had_no_effect && leaves_open_) admit_records();
+  admission_.on_end_result(had_no_effect && leaves_open_);
 }
 
 operation_id producer_engine::transact(transaction_call::any call, steady_time deadline, result_callback done,
@@ -134,23 +122,19 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
     return 0;
   }
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
-  const auto* const end = uses_transactions_ ? std::get_if<transaction_call::end>(&call) : nullptr;
+  const auto* const end = admission_.uses_transactions() ? std::get_if<transaction_call::end>(&call) : nullptr;
   const operation_id id = calls_.add([this, begins, ends = end != nullptr, done = std::move(done)](error failure) {
     if (begins) on_begin_result(failure);
     if (ends) on_end_result(failure);
     done(std::move(failure));
   });
-  if (begins) {
-    has_rejected_ = false;
-    beginner_ = std::this_thread::get_id();
-  }
+  if (begins) admission_.on_begin_call();
   if (end == nullptr) {
     lock.unlock();
     post_call(id, event::transaction_asked{id, std::move(call), deadline, stop});
     return id;
   }
-  ++running_ends_;
-  may_append_ = false;  // records sent from here on cannot belong to the transaction that ends
+  admission_.on_end_call();
   if (!end->commit) discard_waiting({client_errc::cancelled, "the transaction was aborted"});
   // An abort continues after a cancellation, which removes only what is deferred under the call's own id.
   const operation_id deferred_as = end->commit ? id : next_operation_id();
@@ -175,8 +159,7 @@ void producer_engine::cancel_transaction_call(operation_id id) {
 
 void producer_engine::close(steady_time deadline, result_callback done) {
   lock_type lock(mutex_);
-  may_append_ = false;
-  if (closing_.exchange(true)) {
+  if (!admission_.close()) {
     // The first close may have more time than this one, and still sends records.
     const auto then = [this, done = std::move(done)](bool /*is_due*/) {
       if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
@@ -197,8 +180,7 @@ void producer_engine::close(steady_time deadline, result_callback done) {
 void producer_engine::stop_accepting() {
   {
     const std::lock_guard lock(mutex_);
-    closing_ = true;
-    may_append_ = false;
+    admission_.close();
     records_.close();
     discard_waiting(producer_closed());
     if (!deferred_.empty()) runtime_->wake();

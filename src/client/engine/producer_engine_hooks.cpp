@@ -51,8 +51,8 @@ bool producer_engine::append_hooked(std::span<const message> records, delivery_c
 }
 
 engine_status producer_engine::check_before_hook(const message& record, error& failure) {
-  if (!may_append_.load(std::memory_order_acquire)) {
-    failure = why_not_admitted();
+  if (!admission_.is_open()) {
+    failure = admission_.rejection();
     return engine_status::failed;
   }
   const topic_route* const route = route_to(record.topic);

@@ -84,8 +84,8 @@ bool producer_engine::submit(declared_topic& topic, const message& record, const
   if (!to) [[unlikely]] {
     want(topic.name_, std::chrono::steady_clock::now());  // there may be more partitions by now
     failure = unknown_partition(topic, queues->size());
-  } else if (!may_append_.load(std::memory_order_acquire)) [[unlikely]] {
-    failure = why_not_admitted();
+  } else if (!admission_.is_open()) [[unlikely]] {
+    failure = admission_.rejection();
   } else if (records_.append_if_open(*to, record, note)) [[likely]] {
     return true;
   } else if (const auto result = records_.append(*to, record, note); result.count == 0) {
@@ -100,7 +100,9 @@ const declared_topic::queue_list* producer_engine::add_to_waiting_run(declared_t
   if (topic.known_ && !runtime_->inside())
     changed_.wait_for(lock, drain_wait_max, [&] { return topic.open_ || !topic.known_; });
   if (const declared_topic::queue_list* const queues = topic.open_) return queues;
-  failure = !may_append_ ? why_not_admitted() : transaction_failed_ ? transaction_failure_ : topic.failure_;
+  failure = !admission_.is_open()     ? admission_.rejection()
+            : admission_.has_failed() ? admission_.failure()
+                                      : topic.failure_;
   const steady_time now = std::chrono::steady_clock::now();
   if (topic.failure_ && topic.look_up_at_ <= now) {
     topic.look_up_at_ = now + look_up_time;

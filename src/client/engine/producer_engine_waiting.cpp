@@ -45,8 +45,8 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
     return false;
   }
   const std::lock_guard lock(mutex_);
-  if (!may_append_ || transaction_failed_) {
-    failure = may_append_ ? transaction_failure_ : why_not_admitted();
+  if (!admission_.is_open() || admission_.has_failed()) {
+    failure = admission_.is_open() ? admission_.failure() : admission_.rejection();
     return false;
   }
   sender.turn = next_turn_++;
@@ -57,7 +57,7 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
 void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
   const std::lock_guard lock(mutex_);
   // The caller learns of the failure too late to prevent a commit that already waits for this record.
-  if (why && !may_append_) fail_transaction(why);
+  if (why && !admission_.is_open()) fail_transaction(why);
   std::erase(blocked_, &sender);
   if (!deferred_.empty()) runtime_->wake();
 }
@@ -140,8 +140,8 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
 
 std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_callback&& done, waiting_limit limit) {
   error failure;
-  if (!may_append_.load(std::memory_order_acquire)) {
-    failure = why_not_admitted();
+  if (!admission_.is_open()) {
+    failure = admission_.rejection();
   } else if (!must_wait(record.topic) && append_enqueued(record, done, never, failure) == engine_status::accepted) {
     return 0;
   }
@@ -151,7 +151,7 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);
-  if (copy && may_append_ && !transaction_failed_) {
+  if (copy && admission_.is_open() && !admission_.has_failed()) {
     failure = check_limit(record.topic, limit);
     if (!failure) {
       copy->since = std::chrono::steady_clock::now();
@@ -163,13 +163,13 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
   }
   metrics_.count_unbatched_failures(record.topic, 1);
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
-  if (!may_append_) {
-    if (!failure) failure = why_not_admitted();
-    if (std::this_thread::get_id() == beginner_) fail_transaction(failure);
+  if (!admission_.is_open()) {
+    if (!failure) failure = admission_.rejection();
+    if (admission_.is_beginning_here()) fail_transaction(failure);
     report_failed(std::move(callback), failure);
     return 0;
   }
-  if (!failure) failure = transaction_failure_;
+  if (!failure) failure = admission_.failure();
   fail_records(std::move(callback), failure);
   return 0;
 }
@@ -206,9 +206,7 @@ bool producer_engine::withdraw(std::uint64_t turn) {
 
 void producer_engine::fail_transaction(const error& why) {
   // Posted with the lock held, so that the core has it before any commit that follows.
-  if (uses_transactions_ && !std::exchange(has_rejected_, true)) {
-    runtime_->post(event::record_rejected{why});
-  }
+  if (admission_.on_lost_record()) runtime_->post(event::record_rejected{why});
 }
 
 void producer_engine::fail_records(std::vector<delivery_callback> callbacks, const error& why) {
@@ -318,7 +316,7 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
 std::string producer_engine::take_drop_line(steady_time now) {
   const steady_time due = drops_.due_at();
   if (due == never) return {};
-  if (due <= now || closing_) return drops_.take_line(now);
+  if (due <= now || admission_.is_closing()) return drops_.take_line(now);
   runtime_->wake_at(due);
   return {};
 }

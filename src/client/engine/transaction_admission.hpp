@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <thread>
+
+#include <kafka/error.hpp>
+
+#include "client/produce/accumulator.hpp"
+
+namespace kafka::client {
+
+[[nodiscard]] inline error producer_closed() {
+  return {client_errc::closed, "the producer was closed"};
+}
+
+/// Decides whether a producer accepts records: not after close, and with transactions only between a successful begin
+/// and the call that ends the transaction.
+class transaction_admission {
+ public:
+  transaction_admission(accumulator& records, bool uses_transactions);
+
+  // --- thread-safe
+
+  [[nodiscard]] bool is_open() const noexcept { return is_open_.load(std::memory_order_acquire); }
+  [[nodiscard]] bool is_closing() const noexcept { return is_closing_; }
+  /// Whether the transaction can only be aborted, or the producer has failed fatally.
+  [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
+  /// The error for a record that is not admitted.
+  [[nodiscard]] error rejection() const;
+
+  // --- with the engine's lock
+
+  [[nodiscard]] bool uses_transactions() const noexcept { return uses_transactions_; }
+  /// See producer_config::transactions_optional. False if a record was appended without a transaction.
+  [[nodiscard]] bool require_transactions();
+  void on_begin_call();
+  /// Whether this thread has called a begin that has not completed. Its records are meant for that transaction.
+  [[nodiscard]] bool is_beginning_here() const noexcept { return beginner_ == std::this_thread::get_id(); }
+  void on_begin_result(bool has_begun);
+  /// A commit or an abort was called.
+  void on_end_call();
+  void on_end_result(bool stays_open);
+  void fail(error why);
+  /// Valid while has_failed().
+  [[nodiscard]] const error& failure() const noexcept { return failure_; }
+  /// An accepted record will not be written. True if the core must be notified, which is once per transaction.
+  [[nodiscard]] bool on_lost_record();
+  /// False if it was called before.
+  bool close();
+
+ private:
+  void open();
+
+  accumulator& records_;
+  error failure_;
+  std::thread::id beginner_;
+  int running_ends_ = 0;
+  bool uses_transactions_;
+  bool has_lost_record_ = false;
+  std::atomic<bool> is_open_;
+  std::atomic<bool> is_closing_{false};
+  std::atomic<bool> has_failed_{false};
+};
+
+}  // namespace kafka::client
