@@ -23,6 +23,7 @@ kafka_sources(asio_kafka_fast GROUP client
   engine/producer_engine.cpp
   engine/producer_engine_topics.cpp
   engine/producer_engine_waiting.cpp
+  engine/topic_routes.cpp
   engine/transaction_admission.cpp
   engine/unpacking.cpp
   engine/waiting_records.cpp

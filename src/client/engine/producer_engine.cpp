@@ -7,7 +7,6 @@
 
 #include <kafka/partitioner.hpp>
 
-#include "base/thread_kept.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka::client {
@@ -21,13 +20,10 @@ constexpr auto missing_max = std::chrono::seconds(3);
 /// Buffers beyond this go back to the system after a burst.
 constexpr std::size_t idle_bytes_max = std::size_t{64} << 20U;
 
-std::atomic<std::uint64_t> next_identity{1};
-
 }  // namespace
 
 producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime> running, note_options notes)
     : config_(std::move(config)),
-      identity_(next_identity.fetch_add(1, std::memory_order_relaxed)),
       runtime_(std::move(running)),
       pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
       records_(config_, pool_,
@@ -36,7 +32,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
                notes.rules),
       on_result_(std::move(notes.on_result)),
       hook_log_(config_.on_send ? std::make_shared<const log_handler>(config_.log) : nullptr),
-      table_(std::make_shared<const route_table>()),
+      routes_(config_, records_, mutex_),
       admission_(records_, !config_.transactional_id.empty() && !config_.transactions_optional) {}
 
 std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running,
@@ -82,76 +78,11 @@ void producer_engine::take(actions& step) {
   if (has_waiting_) advance_waiting(has_delivered);
 }
 
-std::shared_ptr<const producer_engine::topic_route> producer_engine::make_route(const cluster_view& view,
-                                                                                const topic_view& topic) {
-  auto route = std::make_shared<topic_route>();
-  route->failure = topic.failure;
-  route->failure_as_of = topic.failure_as_of;
-  route->reported = topic;
-  route->racks = view.racks;
-  std::vector<std::int32_t> available;
-  std::vector<std::int32_t> all;
-  for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
-    all.push_back(static_cast<std::int32_t>(index));
-    route->queues.push_back(&records_.queue_of(topic.name, all.back()));
-    route->queues.back()->set_has_leader(topic.partitions[index].leader >= 0);
-    if (topic.partitions[index].leader >= 0) available.push_back(all.back());
-  }
-  if (!all.empty()) {
-    route->chooser = std::make_unique<partition_chooser>(
-        config_, static_cast<std::int32_t>(all.size()), available.empty() ? all : available,
-        [queues = route->queues](std::int32_t at) { return queues[static_cast<std::size_t>(at)]->backlog(); },
-        random_seed(), partitions_in_rack(config_, view, topic), [] { return std::chrono::steady_clock::now(); });
-  }
-  return route;
-}
-
-const producer_engine::route_table::routes::value_type* producer_engine::route_table::find(
-    std::string_view topic) const {
-  const std::shared_ptr<const routes>& part = parts_[part_of(topic)];
-  if (!part) return nullptr;
-  const auto found = part->find(topic);
-  return found == part->end() ? nullptr : &*found;
-}
-
-void producer_engine::route_table::set(const std::string& topic, std::shared_ptr<const topic_route> route) {
-  std::shared_ptr<const routes>& part = parts_[part_of(topic)];
-  auto changed = part ? std::make_shared<routes>(*part) : std::make_shared<routes>();
-  if (route) {
-    changed->insert_or_assign(topic, std::move(route));
-  } else {
-    changed->erase(topic);
-  }
-  part = std::move(changed);
-}
-
 void producer_engine::publish(const action::publish_view& reported) {
-  const cluster_view& view = *reported.view;
-  // Only this function replaces the table, so that it may be read here without the lock.
-  const auto route_of = [&](const std::string& name, const topic_view& topic) {
-    const auto* known = table_->find(name);
-    const bool is_same = known && known->second->reported == topic && known->second->racks == view.racks;
-    return is_same ? known->second : make_route(view, topic);
-  };
-  std::shared_ptr<route_table> table;
-  if (reported.changed) {
-    table = std::make_shared<route_table>(*table_, view.version);
-    for (const std::string& name : *reported.changed) {
-      const topic_view* topic = view.find(name);
-      table->set(name, topic ? route_of(name, *topic) : nullptr);
-    }
-  } else {
-    table = std::make_shared<route_table>(view.version);
-    for (const auto& [name, topic] : view.topics) table->set(name, route_of(name, topic));
-  }
+  std::shared_ptr<const route_table> table = routes_.make_table(*reported.view, reported.changed);
   {
     const std::lock_guard lock(mutex_);
-    std::erase_if(missing_, [&](const auto& one) {
-      const auto* known = table->find(one.first.topic);
-      const auto index = static_cast<std::size_t>(std::max(one.first.partition, 0));
-      return !known || index < known->second->queues.size();
-    });
-    table_ = std::move(table);
+    routes_.publish(std::move(table));
     if (reported.changed) {
       for (const std::string& name : *reported.changed) {
         if (const auto found = declared_.find(name); found != declared_.end()) follow_route(found->second);
@@ -160,7 +91,6 @@ void producer_engine::publish(const action::publish_view& reported) {
       for (auto& [name, topic] : declared_) follow_route(topic);
     }
     waiting_.retry_missing();
-    version_.store(view.version, std::memory_order_release);
   }
   changed_.notify_all();
   report_change();
@@ -184,29 +114,6 @@ void producer_engine::on_change(std::function<void()> again) {
   }
   // Either report_change() sees this, or the caller then sees what came before report_change().
   has_listeners_.exchange(true, std::memory_order_acq_rel);
-}
-
-producer_engine::last_send& producer_engine::last_sent() {
-  return thread_kept<last_send>::get();
-}
-
-producer_engine::last_send& producer_engine::remembered() const {
-  last_send& last = last_sent();
-  if (last.identity != identity_ || last.table->version() != version_.load(std::memory_order_acquire)) {
-    const std::lock_guard lock(mutex_);
-    last = {identity_, table_, {}, nullptr, false};
-  }
-  return last;
-}
-
-const producer_engine::topic_route* producer_engine::route_to(std::string_view topic) const {
-  last_send& last = remembered();
-  if (last.route && last.topic == topic) return last.route;
-  const auto* found = last.table->find(topic);
-  if (!found) return nullptr;
-  last.topic = found->first;
-  last.route = found->second.get();
-  return last.route;
 }
 
 error producer_engine::no_partition(const topic_route& route, const message& record, std::int32_t partition) const {
@@ -249,7 +156,7 @@ engine_status producer_engine::without_route(const message& record, const topic_
   } else if (error refused = refusal_since(since)) {
     failure = std::move(refused);
   } else {
-    last_sent().misses_topic = true;
+    topic_routes::set_misses_topic(true);
     return engine_status::needs_topic;
   }
   return engine_status::failed;
@@ -258,7 +165,7 @@ engine_status producer_engine::without_route(const message& record, const topic_
 producer_engine::destination producer_engine::find_destination(std::span<const message> records, steady_time since,
                                                                engine_status& status, error& failure) const {
   const std::string_view topic = records.front().topic;
-  const topic_route* route = route_to(topic);
+  const topic_route* route = routes_.route_to(topic);
   const auto look_up = [&]() -> destination {
     status = without_route(records.front(), route, since, failure);
     return {};
@@ -335,25 +242,24 @@ std::size_t producer_engine::try_send(std::span<const message> records, delivery
   if (now.status == engine_status::needs_topic) {
     {
       const std::lock_guard lock(mutex_);
-      last_missing_ = {std::string(next.topic), next.partition.value_or(-1)};
+      routes_.set_last_missing({std::string(next.topic), next.partition.value_or(-1)});
     }
     if (now.count == 0) failure = why_missing(next);
   }
-  if (now.status == engine_status::needs_room) last_sent().misses_topic = false;
+  if (now.status == engine_status::needs_room) topic_routes::set_misses_topic(false);
   if (failure && now.count == 0) throw failure;
   return now.count;
 }
 
 error producer_engine::why_missing(const message& record) {
-  const topic_route* route = route_to(record.topic);
+  const topic_route* route = routes_.route_to(record.topic);
   const bool has_partitions = route && !route->queues.empty();
   if (!route || (!has_partitions && !(route->failure == broker_errc::unknown_topic_or_partition))) return {};
   const steady_time now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
-  const auto [at, is_new] = missing_.try_emplace({std::string(record.topic), record.partition.value_or(-1)});
-  missing_partition& missing = at->second;
-  if (is_new || missing.known_partitions != route->queues.size()) missing = {now, route->queues.size()};
-  if (now - missing.since < missing_max) return {};
+  if (routes_.missing_for({std::string(record.topic), record.partition.value_or(-1)}, route->queues.size(), now) <
+      missing_max)
+    return {};
   return has_partitions ? no_partition(*route, record, record.partition.value_or(-1)) : route->failure;
 }
 
@@ -362,7 +268,7 @@ void producer_engine::want(std::string_view topic, steady_time until) {
 }
 
 error producer_engine::topic_timed_out(const message& record) const {
-  const topic_route* route = route_to(record.topic);
+  const topic_route* route = routes_.route_to(record.topic);
   // The topic may have become known since the wait ended.
   if (route && !route->queues.empty() && record.partition &&
       std::cmp_greater_equal(*record.partition, route->queues.size())) {
@@ -421,11 +327,6 @@ void producer_engine::on_last_failure(const action::report_last_failure& reporte
   }
   changed_.notify_all();
   report_change();
-}
-
-const topic_view* producer_engine::view_of(std::string_view topic) const {
-  const topic_route* const route = route_to(topic);
-  return route ? &route->reported : nullptr;
 }
 
 error producer_engine::refusal_since(steady_time since) const {

@@ -25,10 +25,10 @@
 #include "client/engine/drop_log.hpp"
 #include "client/engine/hooked_record.hpp"
 #include "client/engine/outage_watch.hpp"
+#include "client/engine/topic_routes.hpp"
 #include "client/engine/transaction_admission.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
-#include "client/produce/partition_chooser.hpp"
 #include "client/produce/produce_metrics.hpp"
 #include "client/runtime/runtime.hpp"
 
@@ -104,24 +104,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Calls `again` once: on the strand when the view changes or memory is released, or on the thread that ends the
   /// sending of records. All of that may have happened before this call, so the caller must try once more after it.
   void on_change(std::function<void()> again);
-  /// Where the records of one topic go.
-  struct topic_route {
-    std::vector<accumulator::queue*> queues;
-    error failure;
-    steady_time failure_as_of{};
-    /// Null if there are no partitions.
-    std::unique_ptr<partition_chooser> chooser;
-    /// What it was made from. A later view that says the same takes the route over.
-    topic_view reported;
-    std::shared_ptr<const std::map<std::int32_t, std::string>> racks;
-  };
-  /// What the client knows of the topic; null: nothing. Valid until this thread uses a producer again.
-  [[nodiscard]] const topic_view* view_of(std::string_view topic) const;
-  [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
   /// Why brokers refuse this client, if that was found out at `since` or later.
   [[nodiscard]] error refusal_since(steady_time since) const;
-  /// Increases with each published version of the cluster view.
-  [[nodiscard]] std::uint64_t view_version() const noexcept { return version_.load(std::memory_order_acquire); }
 
   // --- with note_options (producer_engine_topics.cpp)
 
@@ -174,47 +158,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   producer_engine(producer_config config, std::shared_ptr<runtime> running, note_options notes);
 
  private:
-  /// The routes of all topics. Never changed once the sending threads can see it: the next table shares what stayed the
-  /// same, which is why the topics are spread over many small maps.
-  class route_table {
-   public:
-    using routes = std::map<std::string, std::shared_ptr<const topic_route>, std::less<>>;
-
-    explicit route_table(std::uint64_t version = 0) : version_(version) {}
-    route_table(const route_table& before, std::uint64_t version) : version_(version), parts_(before.parts_) {}
-
-    [[nodiscard]] std::uint64_t version() const noexcept { return version_; }
-    /// Null if the topic is not known. The name and the route live as long as the table.
-    [[nodiscard]] const routes::value_type* find(std::string_view topic) const;
-    /// A null route removes the topic.
-    void set(const std::string& topic, std::shared_ptr<const topic_route> route);
-
-   private:
-    static constexpr std::size_t parts = 256;
-    [[nodiscard]] static std::size_t part_of(std::string_view topic) noexcept {
-      return std::hash<std::string_view>()(topic) % parts;
-    }
-
-    std::uint64_t version_;
-    std::array<std::shared_ptr<const routes>, parts> parts_;
-  };
-  /// What a thread remembers of its last send. So sending takes no lock that all threads share, and the topic is not
-  /// looked up for each record.
-  struct last_send {
-    std::uint64_t identity = 0;
-    std::shared_ptr<const route_table> table;
-    std::string_view topic;
-    const topic_route* route = nullptr;
-    /// The record that this thread tried to send last needs a newer table.
-    bool misses_topic = false;
-  };
-  /// A partition that try_send was asked for and brokers do not have: since when, and how many partitions there are
-  /// instead.
-  struct missing_partition {
-    steady_time since{};
-    std::size_t known_partitions = 0;
-  };
-
   /// A thread that waits inside append().
   struct blocked_sender {
     std::uint64_t turn = 0;
@@ -233,7 +176,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   void start(const core_config& settings);
   void publish(const action::publish_view& reported);
-  [[nodiscard]] std::shared_ptr<const topic_route> make_route(const cluster_view& view, const topic_view& topic);
   void complete(completed_batch& done);
   void call_waiters(completed_batch& done);
   /// Makes the next flush report the failure of a record for which nobody else waits.
@@ -323,10 +265,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void on_begin_result(const error& failure);
   void on_end_result(const error& failure);
 
-  /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
-  /// outdated table.
-  [[nodiscard]] static last_send& last_sent();
-  [[nodiscard]] last_send& remembered() const;
   struct destination {
     /// Null: the status and the failure say why not.
     accumulator::queue* queue = nullptr;
@@ -346,7 +284,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] error why_refused(const accumulator::append_result& refused, const message& record) const;
 
   const producer_config config_;
-  const std::uint64_t identity_;
   std::shared_ptr<runtime> runtime_;
   buffer_pool pool_;
   accumulator records_;
@@ -358,11 +295,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   mutable std::mutex mutex_;
   std::condition_variable changed_;
-  std::shared_ptr<const route_table> table_;
+  topic_routes routes_;
   std::map<std::string, declared_topic, std::less<>> declared_;
   std::vector<std::function<void()>> listeners_;
-  std::map<topic_partition, missing_partition> missing_;
-  topic_partition last_missing_;  // what try_send was asked for last, of all that is not known
   error kept_failure_;
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
@@ -377,7 +312,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   transaction_admission admission_;
 
   // Changed with the lock held.
-  std::atomic<std::uint64_t> version_{0};
   std::atomic<bool> over_{false};
   /// Set whenever waiting_, deferred_ or drops_ has something; the strand clears it.
   std::atomic<bool> has_waiting_{false};

@@ -49,11 +49,11 @@ void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time
 operation_id producer_engine::await_room(result_callback done) {
   const operation_id id = calls_.add(std::move(done));
   const std::uint64_t seen = changes_;
-  const bool misses_topic = remembered().misses_topic;
+  const bool misses_topic = routes_.misses_topic();
   const bool may_fit = !misses_topic && records_.may_have_room();
   lock_type lock(mutex_);
   const auto is_due = [this, seen, may_fit] { return may_fit || admission_.is_closing() || changes_ != seen; };
-  const auto then = [this, id, missing = misses_topic ? last_missing_ : topic_partition()](bool has_changed) {
+  const auto then = [this, id, missing = misses_topic ? routes_.last_missing() : topic_partition()](bool has_changed) {
     if (admission_.is_closing() || has_changed)
       return finish_call(id, admission_.is_closing() ? producer_closed() : error());
     message record{.topic = missing.topic};

@@ -29,7 +29,7 @@ bool producer_engine::append_hooked(std::span<const message> records, delivery_c
   bool is_blocked = false;
   const auto send = [&](hooked_record& hooked) {
     const std::span<const message> one(&hooked.record, 1);
-    const std::uint64_t seen = view_version();
+    const std::uint64_t seen = routes_.version();
     const taken first = is_blocked ? append_admitted(one, &hooked.done, false, failure, never)
                                    : try_append(one, &hooked.done, false, failure);
     if (first.status == engine_status::accepted || first.status == engine_status::failed) return;
@@ -55,7 +55,7 @@ engine_status producer_engine::check_before_hook(const message& record, error& f
     failure = admission_.rejection();
     return engine_status::failed;
   }
-  const topic_route* const route = route_to(record.topic);
+  const topic_route* const route = routes_.route_to(record.topic);
   if (!route || std::cmp_less_equal(route->queues.size(), record.partition.value_or(0))) {
     return without_route(record, route, steady_time::min(), failure);
   }

@@ -56,8 +56,7 @@ declared_topic& producer_engine::declare(const std::string& name, const topic_se
 }
 
 void producer_engine::follow_route(declared_topic& topic) {
-  const auto* const found = table_->find(topic.name_);
-  const topic_route* const route = found ? found->second.get() : nullptr;
+  const topic_route* const route = routes_.current(topic.name_);
   const bool has_failed = route && route->reported.is_hopeless(records_.rules().missing_topic_max);
   topic.failure_ = has_failed ? route->failure : error();
   const declared_topic::queue_list* known = nullptr;
@@ -184,8 +183,8 @@ void producer_engine::fail_run(waiting_record& run, const error& why) {
 }
 
 error producer_engine::run_timed_out(const waiting_record& run) const {
-  const auto* const known = table_->find(run.topic->name_);
-  const error& last = known && known->second->failure ? known->second->failure : unreachable_;
+  const topic_route* const known = routes_.current(run.topic->name_);
+  const error& last = known && known->failure ? known->failure : unreachable_;
   return {client_errc::timed_out, "topic " + run.topic->name_ +
                                       " was not found in the metadata within delivery.timeout.ms" +
                                       (last ? ": " + last.message() : std::string())};

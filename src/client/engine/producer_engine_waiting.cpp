@@ -22,7 +22,7 @@ std::vector<delivery_callback> only(delivery_callback done) {
 // --- blocked senders
 
 bool producer_engine::append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure) {
-  const std::uint64_t seen = view_version();
+  const std::uint64_t seen = routes_.version();
   const taken first = try_append(records, done, urgent, failure);
   if (first.status == engine_status::accepted) return true;
   if (first.status == engine_status::failed) return false;
@@ -88,7 +88,7 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
       failure = last.status == engine_status::needs_topic ? topic_timed_out(records.front()) : buffer_timed_out();
       return false;
     }
-    seen = view_version();
+    seen = routes_.version();
     last = append_admitted(records, done, urgent, failure, since);
   }
   return last.status == engine_status::accepted;
@@ -98,7 +98,7 @@ bool producer_engine::wait_for_view(const blocked_sender& sender, std::uint64_t 
                                     steady_time until) {
   std::unique_lock lock(mutex_);
   return changed_.wait_until(lock, until, [&] {
-    return view_version() != seen || sender.is_interrupted || (refused_at_ && *refused_at_ >= since);
+    return routes_.version() != seen || sender.is_interrupted || (refused_at_ && *refused_at_ >= since);
   });
 }
 
