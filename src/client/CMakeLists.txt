@@ -17,6 +17,7 @@ kafka_sources(asio_kafka_fast GROUP client
   core_events.cpp
   engine/consumer_engine.cpp
   engine/consumer_reader.cpp
+  engine/declared_topics.cpp
   engine/fetched_queue.cpp
   engine/partition_table.cpp
   engine/poll_waiter.cpp

@@ -35,17 +35,26 @@ class declared_topic {
     const queue_list* const all = known_.load(std::memory_order_acquire);
     return all ? queue_in(*all, partition) : nullptr;
   }
+  /// Null while the topic is not known, or has failed. Thread-safe.
+  [[nodiscard]] const queue_list* known_queues() const noexcept { return known_.load(std::memory_order_acquire); }
+  /// The same, and also null while records wait, so that none overtakes them.
+  [[nodiscard]] const queue_list* open_queues() const noexcept { return open_.load(std::memory_order_acquire); }
+  /// Null if the record's partition does not exist. May call the partitioner.
+  [[nodiscard]] accumulator::queue* queue_for(const message& record, const record_note& note,
+                                              const queue_list& all) const {
+    return queue_in(all, record.partition ? *record.partition : choose_(record, note, all));
+  }
+  /// The error for such a record.
+  [[nodiscard]] error unknown_partition(const queue_list& all) const;
+  /// With the engine's lock.
+  [[nodiscard]] const error& failure() const noexcept { return failure_; }
 
  private:
-  friend class producer_engine;
+  friend class declared_topics;
 
   [[nodiscard]] static accumulator::queue* queue_in(const queue_list& all, std::int32_t partition) noexcept {
     const auto index = static_cast<std::size_t>(partition);
     return index < all.size() ? all[index] : nullptr;
-  }
-  [[nodiscard]] accumulator::queue* queue_for(const message& record, const record_note& note,
-                                              const queue_list& all) const {
-    return queue_in(all, record.partition ? *record.partition : choose_(record, note, all));
   }
 
   const std::string name_;
@@ -53,9 +62,7 @@ class declared_topic {
   const partitioner choose_;
 
   // Changed with the lock of the engine.
-  /// Null while the topic is not known, or has failed.
   std::atomic<const queue_list*> known_{nullptr};
-  /// The same, and also null while records wait, so that none overtakes them.
   std::atomic<const queue_list*> open_{nullptr};
 
   // Guarded by that lock.

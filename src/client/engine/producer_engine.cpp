@@ -33,6 +33,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
       on_result_(std::move(notes.on_result)),
       hook_log_(config_.on_send ? std::make_shared<const log_handler>(config_.log) : nullptr),
       routes_(config_, records_, mutex_),
+      declared_(routes_, records_, pool_),
       admission_(records_, !config_.transactional_id.empty() && !config_.transactions_optional) {}
 
 std::shared_ptr<producer_engine> producer_engine::make(producer_config config, std::shared_ptr<runtime> running,
@@ -83,13 +84,7 @@ void producer_engine::publish(const action::publish_view& reported) {
   {
     const std::lock_guard lock(mutex_);
     routes_.publish(std::move(table));
-    if (reported.changed) {
-      for (const std::string& name : *reported.changed) {
-        if (const auto found = declared_.find(name); found != declared_.end()) follow_route(found->second);
-      }
-    } else {
-      for (auto& [name, topic] : declared_) follow_route(topic);
-    }
+    declared_.follow_routes(reported.changed);
     waiting_.retry_missing();
   }
   changed_.notify_all();

@@ -21,7 +21,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/engine/client_base.hpp"
-#include "client/engine/declared_topic.hpp"
+#include "client/engine/declared_topics.hpp"
 #include "client/engine/drop_log.hpp"
 #include "client/engine/hooked_record.hpp"
 #include "client/engine/outage_watch.hpp"
@@ -240,12 +240,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
                                                                      const record_note& note, error& failure);
   /// On the strand: appends the records of the run, fails them, or lets them wait on.
   void advance_run(lock_type& lock, const waiting_records::record_ptr& run);
-  /// Returns those that were not appended.
-  [[nodiscard]] std::vector<completed_batch> append_run(waiting_record& run, const declared_topic::queue_list& queues);
   // The following functions need the lock.
-  /// Takes over what the table of routes says about the topic.
-  void follow_route(declared_topic& topic);
-  static void reopen(declared_topic& topic);
   /// For a run that was removed from the waiting records.
   void fail_run(waiting_record& run, const error& why);
   [[nodiscard]] error run_timed_out(const waiting_record& run) const;
@@ -296,7 +291,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   mutable std::mutex mutex_;
   std::condition_variable changed_;
   topic_routes routes_;
-  std::map<std::string, declared_topic, std::less<>> declared_;
+  declared_topics declared_;
   std::vector<std::function<void()>> listeners_;
   error kept_failure_;
   error unreachable_;                      // why brokers cannot be reached; no error if they can

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "client/engine/declared_topic.hpp"
+#include "client/engine/topic_routes.hpp"
+#include "client/produce/produce_machine.hpp"
+
+namespace kafka::client {
+
+/// The declared topics of a producer. Records that have to wait for metadata are encoded into runs, each of which has
+/// one place among the waiting records. All functions except append_run need the engine's lock.
+class declared_topics {
+ public:
+  /// Each metadata response renews the look-up of a topic for this long, while records wait for it.
+  static constexpr std::chrono::seconds look_up_time{3};
+
+  declared_topics(const topic_routes& routes, accumulator& records, buffer_pool& pool)
+      : routes_(routes), records_(records), pool_(pool) {}
+
+  /// The first call for a name decides its settings and its partitioner.
+  [[nodiscard]] declared_topic& declare(const std::string& name, const topic_settings& settings,
+                                        declared_topic::partitioner&& choose);
+  /// Applies the current routes of these topics; unset: of all.
+  void follow_routes(const std::optional<std::vector<std::string>>& changed);
+  /// Whether the topic has failed and should be looked up again. True at most once per look_up_time.
+  [[nodiscard]] static bool take_look_up(declared_topic& topic, steady_time now);
+  void describe(produce_status& out) const;
+
+  /// Copies the record into the topic's last run. If it starts a new run instead, returns that.
+  [[nodiscard]] waiting_records::record_ptr keep(declared_topic& topic, const message& record, const record_note& note,
+                                                 steady_time now);
+  /// Later records start another run.
+  static void close_run(const waiting_record& run);
+  using explanation = std::function<error(const accumulator::append_result&, const message&)>;
+  /// Appends the records of a closed run, and returns those that failed. Calls the partitioner.
+  [[nodiscard]] std::vector<completed_batch> append_run(waiting_record& run, const declared_topic::queue_list& queues,
+                                                        const explanation& why_refused);
+  /// The records of the run no longer wait.
+  static void end_run(const waiting_record& run);
+
+ private:
+  void follow_route(declared_topic& topic);
+  static void reopen(declared_topic& topic);
+
+  const topic_routes& routes_;
+  accumulator& records_;
+  buffer_pool& pool_;
+  std::map<std::string, declared_topic, std::less<>> declared_;
+};
+
+}  // namespace kafka::client
