@@ -105,14 +105,7 @@ void core::take(event::flush_requested& event, steady_time) {
   if (!records_) return out_.flushes.push_back({event.operation, {}});
   const std::uint64_t before = records_->next_batch_id();
   producer_->flush_before(before);
-  flushes_.push_back({event.operation, before, event.deadline});
-}
-
-void core::take(event::purge_requested& event, steady_time now) {
-  if (!producer_) return;
-  const auto asked = static_cast<unsigned>(event.what);
-  producer_->purge((asked & static_cast<unsigned>(purge::queued)) != 0,
-                   (asked & static_cast<unsigned>(purge::in_flight)) != 0, {client_errc::cancelled, "purged"}, now);
+  flushes_.push_back({event.operation, std::min(before, event.before), event.deadline});
 }
 
 void core::take(event::transaction_asked& event, steady_time now) {
@@ -280,7 +273,7 @@ void core::deliver_replies(steady_time now) {
 }
 
 void core::step_transaction(std::vector<outgoing>& out, steady_time now) {
-  if (transaction_->wants_purge()) producer_->purge(true, false, transaction_->purge_reason(), now);
+  if (transaction_->wants_purge()) producer_->purge(purge::queued, transaction_->purge_reason(), now);
   transaction_->step({records_->oldest_batch_id(), producer_->idle()}, next_request_, now, out);
 }
 

@@ -78,10 +78,8 @@ struct flush_requested {
   operation_id operation = 0;
   /// When to report that the flush timed out.
   steady_time deadline = never;
-};
-/// Gives up records that are queued, in flight, or both.
-struct purge_requested {
-  kafka::purge what{};
+  /// Batches from this id on were opened after the call.
+  std::uint64_t before = UINT64_MAX;
 };
 struct transaction_asked {
   operation_id operation = 0;
@@ -174,8 +172,8 @@ struct last_push_wanted {
 
 using event_types =
     one_of<event::tick, event::login_awaited, event::bootstrap_changed, event::admin_call_started,
-           event::operation_cancelled, event::topic_wanted, event::flush_requested, event::purge_requested,
-           event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
+           event::operation_cancelled, event::topic_wanted, event::flush_requested, event::transaction_asked,
+           event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
            event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
            event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
            event::revocation_confirmed, event::partition_stopped, event::transaction_cancelled, event::record_rejected,
@@ -352,7 +350,6 @@ class core {
   void take(event::record_rejected& event, steady_time now);
   void take(event::topic_wanted& event, steady_time now);
   void take(event::flush_requested& event, steady_time now);
-  void take(event::purge_requested& event, steady_time now);
   void take(event::transaction_asked& event, steady_time now);
   void take(event::partitions_assigned& event, steady_time now);
   void take(event::whole_topics_assigned& event, steady_time now);

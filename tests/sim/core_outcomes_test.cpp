@@ -222,9 +222,9 @@ TEST_CASE("the error for a large rejected batch lists a few records and counts t
 TEST_CASE("each record has one outcome when the topic is deleted, the records are purged or the client is closed") {
   const std::vector<std::function<void(counted_producer&)>> ends{
       [](auto& self) { self.cluster.state().delete_topic("t"); },
-      [](auto& self) { self.client.post(event::purge_requested{purge::all}); },
-      [](auto& self) { self.client.post(event::purge_requested{purge::queued}); },
-      [](auto& self) { self.client.post(event::purge_requested{purge::in_flight}); },
+      [](auto& self) { self.discard(purge::all); },
+      [](auto& self) { self.discard(purge::queued); },
+      [](auto& self) { self.discard(purge::in_flight); },
       [](auto& self) { self.client.post(event::closed{{client_errc::closed}}); },
       [](auto& self) { self.cluster.stop_node(1); }};
   for (const auto& end : ends) {

@@ -321,7 +321,7 @@ TEST_CASE("a refusal of a batch that was purged still makes the client look for 
   self.misfortune("a", kind::delay, {}, 1s);
   self.send_together({"a"});
   self.cluster.state().set_leader(partition, partition.leader == 1 ? 2 : 1);
-  self.client.post(event::purge_requested{purge::in_flight});
+  self.discard(purge::in_flight);
   REQUIRE(self.completed().size() == 2);
   REQUIRE(self.done[1].failure.outcome() == write_outcome::unknown);
   self.client.run_for(2s);
@@ -340,7 +340,7 @@ TEST_CASE("what a purge gives up under way is answered later without harm, and w
     self.misfortune("b", what, {}, 1s);
     self.send_together(numbered(8, "x"));  // the first five of them are under way
     self.send_together({"a", "b"});
-    self.client.post(event::purge_requested{purge::all});
+    self.discard(purge::all);
     REQUIRE(self.run_until_completed(11, 1ms));
     for (const auto& one : self.done) {
       if (one.failure) REQUIRE(one.failure == client_errc::cancelled);

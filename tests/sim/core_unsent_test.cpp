@@ -32,7 +32,7 @@ enum class ending { expiry, purge_queued, purge_all, close };
 void end(producer_fixture& self, ending how) {
   if (how == ending::expiry) return self.client.run_for(2s);
   if (how == ending::close) return self.client.post(event::closed{error(client_errc::closed)});
-  self.client.post(event::purge_requested{how == ending::purge_all ? purge::all : purge::queued});
+  self.discard(how == ending::purge_all ? purge::all : purge::queued);
 }
 
 TEST_CASE("a record that fails while its request waits for a connection is marked as not written") {

@@ -73,7 +73,7 @@ class producer_world : public producer_fixture {
       send_some();
       if (chance(plan.crashes)) crash_or_start();
       if (chance(plan.moves)) move_a_leader();
-      if (chance(plan.purges)) client.post(client::event::purge_requested{static_cast<purge>(1 + below(3))});
+      if (chance(plan.purges)) discard(static_cast<purge>(1 + below(3)));
       client.run_for(std::chrono::milliseconds(below(150)));
       collect();
     }

@@ -110,6 +110,10 @@ class producer_fixture : public cluster_fixture {
     client.post(client::event::tick{});
     return result.status;
   }
+  void discard(purge what) {
+    records.purge(what);
+    client.post(client::event::tick{});
+  }
   std::vector<client::completed_batch> completed() {
     for (auto& one : client.take(&client::actions::batches)) done.push_back(std::move(one));
     return done;

@@ -128,7 +128,8 @@ std::vector<completed_batch> declared_topics::append_run(waiting_record& run, co
     const message record{topic.name_, read.key, read.value, headers, read.timestamp, run.partitions[index]};
     const record_note& note = from.notes[index];
     accumulator::queue* const to = topic.queue_for(record, note, queues);
-    const auto result = to ? records_.append(*to, record, note, from.filled_at) : accumulator::append_result();
+    const auto result =
+        to ? records_.append(*to, record, note, from.filled_at, run.permit) : accumulator::append_result();
     if (result.count > 0) continue;
     error why = to ? why_refused(result, record) : topic.unknown_partition(queues);
     if (!failed.empty() && failed.back().failure == why && add_to_run(*failed.back().batch, record, note)) continue;

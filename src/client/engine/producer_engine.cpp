@@ -178,7 +178,7 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
 
 error producer_engine::why_refused(const accumulator::append_result& refused, const message& record) const {
   if (refused.status == accumulator::append_status::closed) return producer_closed();
-  if (refused.status == accumulator::append_status::paused) return admission_.rejection();
+  if (refused.status == accumulator::append_status::not_permitted) return admission_.rejection();
   if (refused.status == accumulator::append_status::impossible_time) {
     return {client_errc::invalid_argument,
             "timestamp " + std::to_string(record.timestamp) + " of a record for topic " + std::string(record.topic) +
@@ -196,15 +196,17 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
   return {client_errc::record_too_large, std::move(cause)};
 }
 
-producer_engine::taken producer_engine::try_append(std::span<const message> records, delivery_callback* done,
-                                                   bool urgent, error& failure, steady_time since) {
-  if (admission_.is_open()) return append_admitted(records, done, urgent, failure, since);
+producer_engine::taken producer_engine::try_append(const send_permit& permit, std::span<const message> records,
+                                                   delivery_callback* done, bool urgent, error& failure,
+                                                   steady_time since) {
+  if (admission_.admits(permit)) return append_admitted(permit, records, done, urgent, failure, since);
   failure = admission_.rejection();
   return {engine_status::failed, 0};
 }
 
-producer_engine::taken producer_engine::append_admitted(std::span<const message> records, delivery_callback* done,
-                                                        bool urgent, error& failure, steady_time since) {
+producer_engine::taken producer_engine::append_admitted(const send_permit& permit, std::span<const message> records,
+                                                        delivery_callback* done, bool urgent, error& failure,
+                                                        steady_time since) {
   taken out;
   // For records that have no time of their own.
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
@@ -214,7 +216,7 @@ producer_engine::taken producer_engine::append_admitted(std::span<const message>
     const std::span<const message> rest = records.subspan(out.count);
     const destination to = find_destination(rest, since, out.status, failure);
     if (!to.queue) return out;
-    const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent);
+    const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit);
     out.count += run.count;
     if (run.status == accumulator::append_status::no_room)
       return {engine_status::needs_room, out.count, run.wanted_bytes};
@@ -229,7 +231,7 @@ producer_engine::taken producer_engine::append_admitted(std::span<const message>
 std::size_t producer_engine::try_send(std::span<const message> records, delivery_callback* done) {
   error failure;
   const taken now = config_.on_send ? try_append_hooked(records, done, failure)
-                                    : try_append(records, done, false, failure, steady_time::min());
+                                    : try_append(admit(), records, done, false, failure, steady_time::min());
   if (now.count == records.size()) return now.count;
   const message& next = records[now.count];
   const bool is_unknown = now.status == engine_status::needs_topic || is_refusal(failure);

@@ -74,14 +74,17 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     /// With needs_room: how much memory must be free for the next record.
     std::size_t wanted_bytes = 0;
   };
+  /// See transaction_admission::permit.
+  [[nodiscard]] send_permit admit() const noexcept { return admission_.permit(); }
   /// Appends records in order, for as long as that is possible now; never blocks. `done`: for a single record, may be
   /// null. `urgent`: do not linger. A refused topic fails the record only if the brokers were asked about it at `since`
   /// or later; otherwise it must be looked up again.
-  taken try_append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure,
-                   steady_time since = never);
+  taken try_append(const send_permit& permit, std::span<const message> records, delivery_callback* done, bool urgent,
+                   error& failure, steady_time since = never);
   /// Appends all records. Blocks for at most max_block while the topic is unknown or there is no room. False: `failure`
   /// says why.
-  bool append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure);
+  bool append(send_permit& permit, std::span<const message> records, delivery_callback* done, bool urgent,
+              error& failure);
   /// try_append for callers that cannot wait: starts the look-up of a missing topic, and returns how many records were
   /// appended. Throws if the first one cannot be sent, as far as is known now.
   std::size_t try_send(std::span<const message> records, delivery_callback* done);
@@ -96,6 +99,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   // With producer_config::on_send (producer_engine_hooks.cpp). try_send and enqueue call the hook themselves;
   // try_append and append do not.
   [[nodiscard]] hooked_record apply_hook(const message& record, delivery_callback* done) const;
+  /// After the hook: if the hook itself began a transaction, the record belongs to that one.
+  void follow_hook(send_permit& permit) const;
   /// append() with the hook. `failure` must be no error before.
   bool append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
 
@@ -115,7 +120,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Appends the record, or keeps it until its topic is known, for at most the topic's delivery_timeout. It must have
   /// its timestamp, and no value in pieces. False: `failure`, which must be no error before, says why the record was
   /// not accepted; invalid_argument: the topic has no such partition.
-  [[nodiscard]] bool submit(declared_topic& topic, const message& record, const record_note& note, error& failure);
+  [[nodiscard]] bool submit(const send_permit& permit, declared_topic& topic, const message& record,
+                            const record_note& note, error& failure);
   /// Calls `done` on the strand.
   void describe(std::function<void(produce_status)> done);
 
@@ -160,6 +166,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
  private:
   /// A thread that waits inside append().
   struct blocked_sender {
+    explicit blocked_sender(send_permit& held) : permit(held) {}
+
+    send_permit& permit;
     std::uint64_t turn = 0;
     std::atomic<bool> is_interrupted{false};
     error interruption;  // guarded by mutex_
@@ -187,20 +196,21 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Something has changed that may let a record be appended.
   void report_change();
   /// try_append for records whose call has been admitted.
-  taken append_admitted(std::span<const message> records, delivery_callback* done, bool urgent, error& failure,
-                        steady_time since);
+  taken append_admitted(const send_permit& permit, std::span<const message> records, delivery_callback* done,
+                        bool urgent, error& failure, steady_time since);
   /// The error for a record whose topic or partition did not appear in time.
   [[nodiscard]] error topic_timed_out(const message& record) const;
 
   // With producer_config::on_send (producer_engine_hooks.cpp)
   taken try_append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
   /// Whether try_send can be expected to accept the record. A caller that keeps trying must not start a span each time.
-  [[nodiscard]] engine_status check_before_hook(const message& record, error& failure);
+  [[nodiscard]] engine_status check_before_hook(const send_permit& permit, const message& record, error& failure);
   /// Also sets has_detached for records whose only callback is that of their observer.
   void report_to_observers(completed_batch& done);
 
   // Records that wait (producer_engine_waiting.cpp)
-  std::uint64_t enqueue_as_is(const message& record, delivery_callback&& done, waiting_limit limit);
+  std::uint64_t enqueue_as_is(const send_permit& permit, const message& record, delivery_callback&& done,
+                              waiting_limit limit);
   /// From add_blocked until remove_blocked, flushes and commits wait for the sender. False: it may not block.
   [[nodiscard]] bool add_blocked(blocked_sender& sender, error& failure);
   void remove_blocked(blocked_sender& sender, const error& why);
@@ -210,8 +220,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   bool wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since, steady_time until);
   [[nodiscard]] bool must_wait(std::string_view topic) const;
   /// append_admitted for a caller that cannot take an exception of the user's partitioner.
-  [[nodiscard]] engine_status append_enqueued(const message& record, delivery_callback& done, steady_time since,
-                                              error& failure);
+  [[nodiscard]] engine_status append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,
+                                              steady_time since, error& failure);
   /// On the strand, after each step: appends and fails what can be, and continues the deferred calls.
   void advance_waiting(bool has_delivered);
   void append_waiting(lock_type& lock);
@@ -236,8 +246,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   // Records with notes (producer_engine_topics.cpp)
   /// Returns the topic's queues if the record need not wait after all. Otherwise it waits, or `failure` is set.
-  [[nodiscard]] const declared_topic::queue_list* add_to_waiting_run(declared_topic& topic, const message& record,
-                                                                     const record_note& note, error& failure);
+  [[nodiscard]] const declared_topic::queue_list* add_to_waiting_run(const send_permit& permit, declared_topic& topic,
+                                                                     const message& record, const record_note& note,
+                                                                     error& failure);
   /// On the strand: appends the records of the run, fails them, or lets them wait on.
   void advance_run(lock_type& lock, const waiting_records::record_ptr& run);
   // The following functions need the lock.

@@ -70,7 +70,7 @@ operation_id producer_engine::flush(steady_time deadline, result_callback done) 
   lock_type lock(mutex_);
   after_waiting(std::move(lock), id, deadline, [this, id, deadline](bool is_due) {
     if (!is_due) return finish_call(id, still_waiting());
-    post_call(id, event::flush_requested{id, deadline});
+    post_call(id, event::flush_requested{id, deadline, records_.next_batch_id()});
   });
   return id;
 }
@@ -85,11 +85,14 @@ void producer_engine::cancel(operation_id id) {
 }
 
 void producer_engine::purge(kafka::purge what) {
-  if ((static_cast<unsigned>(what) & static_cast<unsigned>(purge::queued)) != 0) {
+  const error why(client_errc::cancelled, "purged");
+  {
     const std::lock_guard lock(mutex_);
-    discard_waiting({client_errc::cancelled, "purged"});
+    // In this order, a record that is being appended either finds its permit revoked, or is in a purged batch.
+    if ((static_cast<unsigned>(what) & static_cast<unsigned>(purge::queued)) != 0) discard_waiting(why);
+    records_.purge(what, why);
   }
-  runtime_->post(event::purge_requested{what});
+  runtime_->wake();
 }
 
 // --- transactions
@@ -140,7 +143,10 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   const operation_id deferred_as = end->commit ? id : next_operation_id();
   after_waiting(std::move(lock), deferred_as, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
     if (!is_due) return finish_call(id, over_ ? producer_closed() : still_waiting());
-    records_.pause();  // for a thread that was admitted just before, and has not appended yet
+    {
+      const std::lock_guard ending(mutex_);
+      admission_.stop_appends();
+    }
     post_call(id, event::transaction_asked{id, call, deadline, stop});
   });
   return id;
@@ -190,6 +196,7 @@ void producer_engine::stop_accepting() {
 
 void producer_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
   stop_accepting();
+  records_.await_sealing();  // the core's last step must find every batch
   {
     const std::lock_guard lock(mutex_);
     over_ = true;

@@ -23,16 +23,24 @@ hooked_record producer_engine::apply_hook(const message& record, delivery_callba
   return {config_.on_send, hook_log_, record, done};
 }
 
+void producer_engine::follow_hook(send_permit& permit) const {
+  if (admission_.admits(permit)) return;
+  const std::lock_guard lock(mutex_);
+  if (admission_.was_begun_here()) permit = admit();
+}
+
 bool producer_engine::append_hooked(std::span<const message> records, delivery_callback* done, error& failure) {
+  send_permit permit = admit();
   // Once blocked, the call stays so until its last record, so that a commit includes all of them.
-  blocked_sender sender;
+  blocked_sender sender(permit);
   bool is_blocked = false;
   const auto send = [&](hooked_record& hooked) {
     const std::span<const message> one(&hooked.record, 1);
+    if (!is_blocked) follow_hook(permit);
     const std::uint64_t seen = routes_.version();
-    const taken first = is_blocked ? append_admitted(one, &hooked.done, false, failure, never)
-                                   : try_append(one, &hooked.done, false, failure);
-    if (first.status == engine_status::accepted || first.status == engine_status::failed) return;
+    const taken first = is_blocked ? append_admitted(permit, one, &hooked.done, false, failure, never)
+                                   : try_append(permit, one, &hooked.done, false, failure);
+    if (first.status == engine_status::accepted || (first.status == engine_status::failed && !is_blocked)) return;
     is_blocked = is_blocked || add_blocked(sender, failure);
     if (is_blocked) (void)append_blocking(sender, one, &hooked.done, false, first, seen, failure);
   };
@@ -50,8 +58,8 @@ bool producer_engine::append_hooked(std::span<const message> records, delivery_c
   return !failure;
 }
 
-engine_status producer_engine::check_before_hook(const message& record, error& failure) {
-  if (!admission_.is_open()) {
+engine_status producer_engine::check_before_hook(const send_permit& permit, const message& record, error& failure) {
+  if (!admission_.admits(permit)) {
     failure = admission_.rejection();
     return engine_status::failed;
   }
@@ -73,14 +81,17 @@ engine_status producer_engine::check_before_hook(const message& record, error& f
 
 producer_engine::taken producer_engine::try_append_hooked(std::span<const message> records, delivery_callback* done,
                                                           error& failure) {
+  send_permit permit = admit();
   taken out;
   for (const message& record : records) {
-    out.status = check_before_hook(record, failure);
+    out.status = check_before_hook(permit, record, failure);
     if (out.status != engine_status::accepted) break;
     hooked_record hooked = apply_hook(record, done);
+    follow_hook(permit);
     taken one;
-    hooked.send_with(failure,
-                     [&] { one = try_append({&hooked.record, 1}, &hooked.done, false, failure, steady_time::min()); });
+    hooked.send_with(failure, [&] {
+      one = try_append(permit, {&hooked.record, 1}, &hooked.done, false, failure, steady_time::min());
+    });
     out.status = one.status;
     if (one.status == engine_status::needs_room) {
       refused_size_.store(size_of(record), std::memory_order_relaxed);

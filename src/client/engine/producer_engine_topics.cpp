@@ -21,35 +21,37 @@ declared_topic& producer_engine::declare(const std::string& name, const topic_se
   return declared_.declare(name, settings, std::move(choose));
 }
 
-bool producer_engine::submit(declared_topic& topic, const message& record, const record_note& note, error& failure) {
+bool producer_engine::submit(const send_permit& permit, declared_topic& topic, const message& record,
+                             const record_note& note, error& failure) {
   const declared_topic::queue_list* queues = topic.open_queues();
   if (!queues) [[unlikely]] {
-    queues = add_to_waiting_run(topic, record, note, failure);
+    queues = add_to_waiting_run(permit, topic, record, note, failure);
     if (!queues) return !failure;
   }
   accumulator::queue* const to = topic.queue_for(record, note, *queues);
   if (!to) [[unlikely]] {
     want(topic.name(), std::chrono::steady_clock::now());  // there may be more partitions by now
     failure = topic.unknown_partition(*queues);
-  } else if (!admission_.is_open()) [[unlikely]] {
+  } else if (!admission_.admits(permit)) [[unlikely]] {
     failure = admission_.rejection();
-  } else if (records_.append_if_open(*to, record, note)) [[likely]] {
+  } else if (records_.append_if_open(*to, record, note, permit)) [[likely]] {
     return true;
-  } else if (const auto result = records_.append(*to, record, note); result.count == 0) {
+  } else if (const auto result = records_.append(*to, record, note, never, permit); result.count == 0) {
     failure = why_refused(result, record);
   }
   return !failure;
 }
 
-const declared_topic::queue_list* producer_engine::add_to_waiting_run(declared_topic& topic, const message& record,
-                                                                      const record_note& note, error& failure) {
+const declared_topic::queue_list* producer_engine::add_to_waiting_run(const send_permit& permit, declared_topic& topic,
+                                                                      const message& record, const record_note& note,
+                                                                      error& failure) {
   lock_type lock(mutex_);
   if (topic.known_queues() && !runtime_->inside())
     changed_.wait_for(lock, drain_wait_max, [&] { return topic.open_queues() || !topic.known_queues(); });
   if (const declared_topic::queue_list* const queues = topic.open_queues()) return queues;
-  failure = !admission_.is_open()     ? admission_.rejection()
-            : admission_.has_failed() ? admission_.failure()
-                                      : topic.failure();
+  failure = !admission_.admits(permit) ? admission_.rejection()
+            : admission_.has_failed()  ? admission_.failure()
+                                       : topic.failure();
   const steady_time now = std::chrono::steady_clock::now();
   // Brokers create only a topic that something waits for.
   if (declared_topics::take_look_up(topic, now)) want(topic.name(), now + declared_topics::look_up_time);
@@ -71,11 +73,14 @@ void producer_engine::advance_run(lock_type& lock, const waiting_records::record
   declared_topics::close_run(*run);
   in_hand_ = run;
   lock.unlock();  // the partitioner is the user's
-  const std::vector<completed_batch> failed =
+  std::vector<completed_batch> failed =
       declared_.append_run(*run, *queues, std::bind_front(&producer_engine::why_refused, this));
   lock.lock();
   in_hand_.reset();
-  for (const completed_batch& one : failed) report_run(one);
+  for (completed_batch& one : failed) {
+    if (run->removed_for) one.failure = run->removed_for;
+    report_run(one);
+  }
   end_run(*run);
 }
 

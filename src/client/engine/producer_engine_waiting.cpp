@@ -21,12 +21,13 @@ std::vector<delivery_callback> only(delivery_callback done) {
 
 // --- blocked senders
 
-bool producer_engine::append(std::span<const message> records, delivery_callback* done, bool urgent, error& failure) {
+bool producer_engine::append(send_permit& permit, std::span<const message> records, delivery_callback* done,
+                             bool urgent, error& failure) {
   const std::uint64_t seen = routes_.version();
-  const taken first = try_append(records, done, urgent, failure);
+  const taken first = try_append(permit, records, done, urgent, failure);
   if (first.status == engine_status::accepted) return true;
   if (first.status == engine_status::failed) return false;
-  blocked_sender sender;
+  blocked_sender sender(permit);
   if (!add_blocked(sender, failure)) return false;
   bool is_appended = false;
   try {
@@ -45,8 +46,8 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
     return false;
   }
   const std::lock_guard lock(mutex_);
-  if (!admission_.is_open() || admission_.has_failed()) {
-    failure = admission_.is_open() ? admission_.failure() : admission_.rejection();
+  if (const bool is_admitted = admission_.admits(sender.permit); !is_admitted || admission_.has_failed()) {
+    failure = is_admitted ? admission_.failure() : admission_.rejection();
     return false;
   }
   sender.turn = next_turn_++;
@@ -57,7 +58,7 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
 void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
   const std::lock_guard lock(mutex_);
   // The caller learns of the failure too late to prevent a commit that already waits for this record.
-  if (why && !admission_.is_open()) fail_transaction(why);
+  if (why && admission_.awaits(sender.permit)) fail_transaction(why);
   std::erase(blocked_, &sender);
   if (!deferred_.empty()) runtime_->wake();
 }
@@ -79,19 +80,18 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
     } else {
       may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted) || records_.is_closed();
     }
-    if (sender.is_interrupted) {
-      const std::lock_guard lock(mutex_);
-      failure = sender.interruption;
-      return false;
-    }
+    if (sender.is_interrupted) break;
     if (!may_succeed) {
       failure = last.status == engine_status::needs_topic ? topic_timed_out(records.front()) : buffer_timed_out();
       return false;
     }
     seen = routes_.version();
-    last = append_admitted(records, done, urgent, failure, since);
+    last = append_admitted(sender.permit, records, done, urgent, failure, since);
   }
-  return last.status == engine_status::accepted;
+  if (last.status == engine_status::accepted) return true;
+  const std::lock_guard lock(mutex_);
+  if (sender.interruption) failure = sender.interruption;
+  return false;
 }
 
 bool producer_engine::wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since,
@@ -107,6 +107,7 @@ void producer_engine::interrupt_blocked(const error& why) {
   for (blocked_sender* const sender : blocked_) {
     if (!sender->interruption) sender->interruption = why;
     sender->is_interrupted = true;
+    sender->permit.revoke();
   }
   changed_.notify_all();
   records_.wake_waiters();
@@ -120,10 +121,10 @@ bool producer_engine::must_wait(std::string_view topic) const {
   return (lacks_room_ && !waiting_.empty()) || waiting_.has_topic(topic);
 }
 
-engine_status producer_engine::append_enqueued(const message& record, delivery_callback& done, steady_time since,
-                                               error& failure) {
+engine_status producer_engine::append_enqueued(const send_permit& permit, const message& record,
+                                               delivery_callback& done, steady_time since, error& failure) {
   try {
-    return append_admitted({&record, 1}, &done, false, failure, since).status;
+    return append_admitted(permit, {&record, 1}, &done, false, failure, since).status;
   } catch (const std::exception& thrown) {
     failure = {client_errc::handler_failed, std::string("the partitioner threw an exception: ") + thrown.what()};
   } catch (...) {
@@ -133,16 +134,20 @@ engine_status producer_engine::append_enqueued(const message& record, delivery_c
 }
 
 std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, waiting_limit limit) {
-  if (!config_.on_send) return enqueue_as_is(record, std::move(done), limit);
+  send_permit permit = admit();
+  if (!config_.on_send) return enqueue_as_is(permit, record, std::move(done), limit);
   hooked_record hooked = apply_hook(record, &done);
-  return enqueue_as_is(hooked.record, std::move(hooked.done), limit);
+  follow_hook(permit);
+  return enqueue_as_is(permit, hooked.record, std::move(hooked.done), limit);
 }
 
-std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_callback&& done, waiting_limit limit) {
+std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const message& record, delivery_callback&& done,
+                                             waiting_limit limit) {
   error failure;
-  if (!admission_.is_open()) {
+  if (!admission_.admits(permit)) {
     failure = admission_.rejection();
-  } else if (!must_wait(record.topic) && append_enqueued(record, done, never, failure) == engine_status::accepted) {
+  } else if (!must_wait(record.topic) &&
+             append_enqueued(permit, record, done, never, failure) == engine_status::accepted) {
     return 0;
   }
   waiting_records::record_ptr copy;
@@ -151,7 +156,7 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);
-  if (copy && admission_.is_open() && !admission_.has_failed()) {
+  if (copy && admission_.admits(permit) && !admission_.has_failed()) {
     failure = check_limit(record.topic, limit);
     if (!failure) {
       copy->since = std::chrono::steady_clock::now();
@@ -163,9 +168,9 @@ std::uint64_t producer_engine::enqueue_as_is(const message& record, delivery_cal
   }
   metrics_.count_unbatched_failures(record.topic, 1);
   std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
-  if (!admission_.is_open()) {
+  if (!admission_.admits(permit)) {
     if (!failure) failure = admission_.rejection();
-    if (admission_.is_beginning_here()) fail_transaction(failure);
+    if (admission_.was_begun_here()) fail_transaction(failure);
     report_failed(std::move(callback), failure);
     return 0;
   }
@@ -185,6 +190,7 @@ error producer_engine::check_limit(std::string_view topic, waiting_limit limit) 
 
 void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
   record->turn = next_turn_++;
+  record->permit = admit();
   const bool is_first_of_topic = !waiting_.has_topic(record->kept.record.topic);
   waiting_.add(record);
   has_waiting_ = true;
@@ -227,12 +233,15 @@ void producer_engine::report_failed(std::vector<delivery_callback> callbacks, co
 
 void producer_engine::discard_waiting(const error& why) {
   interrupt_blocked(why);
+  if (in_hand_) {
+    in_hand_->removed_for = why;
+    in_hand_->permit.revoke();
+  }
   if (waiting_.empty()) return;
   std::vector<delivery_callback> callbacks;
   for (const waiting_records::record_ptr& record : waiting_.remove_all()) {
-    if (record == in_hand_) {
-      record->removed_for = why;
-    } else if (record->run) {
+    if (record == in_hand_) continue;
+    if (record->run) {
       fail_run(*record, why);
     } else {
       metrics_.count_unbatched_failures(record->kept.record.topic, 1);
@@ -265,7 +274,8 @@ void producer_engine::append_waiting(lock_type& lock) {
     in_hand_ = record;
     lock.unlock();  // the partitioner is the user's
     error failure;
-    const engine_status status = append_enqueued(record->kept.record, record->done, record->since, failure);
+    const engine_status status =
+        append_enqueued(record->permit, record->kept.record, record->done, record->since, failure);
     lock.lock();
     in_hand_.reset();
     outage_.set_missing(record->kept.record.topic, status == engine_status::needs_topic);

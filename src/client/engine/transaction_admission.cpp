@@ -6,24 +6,28 @@
 namespace kafka::client {
 
 transaction_admission::transaction_admission(accumulator& records, bool uses_transactions)
-    : records_(records), uses_transactions_(uses_transactions), is_open_(!uses_transactions) {}
+    : records_(records),
+      uses_transactions_(uses_transactions),
+      open_(uses_transactions ? send_permit::denied : transaction_) {}
 
 error transaction_admission::rejection() const {
   if (is_closing_) return producer_closed();
+  if (is_open()) return {client_errc::invalid_state, "the send began before the current transaction"};
   return {client_errc::invalid_state, "a transactional producer can send only inside a transaction"};
 }
 
 bool transaction_admission::require_transactions() {
   if (records_.appended() > 0) return false;
-  uses_transactions_ = true;
-  is_open_ = false;
-  return true;
+  stop_appends();
+  uses_transactions_ = records_.appended() == 0;  // another thread may have been appending the first record
+  if (!uses_transactions_) open();
+  return uses_transactions_;
 }
 
 void transaction_admission::open() {
   if (running_ends_ > 0 || is_closing_) return;
-  records_.resume();
-  is_open_ = true;
+  records_.resume(transaction_);
+  open_ = transaction_;
 }
 
 void transaction_admission::on_begin_call() {
@@ -32,15 +36,28 @@ void transaction_admission::on_begin_call() {
 }
 
 void transaction_admission::on_begin_result(bool has_begun) {
-  beginner_ = {};
-  if (!has_begun) return;
+  if (!has_begun) {
+    beginner_ = {};
+    return;
+  }
+  ++transaction_;
   has_failed_ = false;
   open();
 }
 
 void transaction_admission::on_end_call() {
   ++running_ends_;
-  is_open_ = false;
+  beginner_ = {};
+  open_ = send_permit::denied;
+}
+
+bool transaction_admission::awaits(const send_permit& permit) const noexcept {
+  return !is_open() && records_.accepts(send_permit(permit.transaction()));
+}
+
+void transaction_admission::stop_appends() {
+  open_ = send_permit::denied;
+  records_.pause();
 }
 
 void transaction_admission::on_end_result(bool stays_open) {
@@ -59,7 +76,8 @@ bool transaction_admission::on_lost_record() {
 
 bool transaction_admission::close() {
   const bool is_first = !is_closing_.exchange(true);
-  is_open_ = false;
+  beginner_ = {};
+  open_ = send_permit::denied;
   return is_first;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <cstdint>
 #include <thread>
 
 #include <kafka/error.hpp>
@@ -22,7 +23,13 @@ class transaction_admission {
 
   // --- thread-safe
 
-  [[nodiscard]] bool is_open() const noexcept { return is_open_.load(std::memory_order_acquire); }
+  [[nodiscard]] bool is_open() const noexcept { return open_.load(std::memory_order_acquire) != send_permit::denied; }
+  /// A send takes its permit before it runs any application code or waits for anything.
+  [[nodiscard]] send_permit permit() const noexcept { return send_permit(open_.load(std::memory_order_acquire)); }
+  [[nodiscard]] bool admits(const send_permit& permit) const noexcept {
+    const std::uint64_t now = open_.load(std::memory_order_acquire);
+    return now != send_permit::denied && permit.is_valid_for(now);
+  }
   [[nodiscard]] bool is_closing() const noexcept { return is_closing_; }
   /// Whether the transaction can only be aborted, or the producer has failed fatally.
   [[nodiscard]] bool has_failed() const noexcept { return has_failed_; }
@@ -35,11 +42,15 @@ class transaction_admission {
   /// See producer_config::transactions_optional. False if a record was appended without a transaction.
   [[nodiscard]] bool require_transactions();
   void on_begin_call();
-  /// Whether this thread has called a begin that has not completed. Its records are meant for that transaction.
-  [[nodiscard]] bool is_beginning_here() const noexcept { return beginner_ == std::this_thread::get_id(); }
+  /// Whether this thread called begin, and nobody has ended that transaction. Its records are meant for it.
+  [[nodiscard]] bool was_begun_here() const noexcept { return beginner_ == std::this_thread::get_id(); }
   void on_begin_result(bool has_begun);
-  /// A commit or an abort was called.
+  /// A commit or an abort was called. Sends that were admitted may still append their records.
   void on_end_call();
+  /// Whether a commit, an abort or a close is waiting for the records with this permit.
+  [[nodiscard]] bool awaits(const send_permit& permit) const noexcept;
+  /// When this returns, the transaction has all its records, and its permits are void.
+  void stop_appends();
   void on_end_result(bool stays_open);
   void fail(error why);
   /// Valid while has_failed().
@@ -55,10 +66,11 @@ class transaction_admission {
   accumulator& records_;
   error failure_;
   std::thread::id beginner_;
+  std::uint64_t transaction_ = send_permit::untransacted;
   int running_ends_ = 0;
   bool uses_transactions_;
   bool has_lost_record_ = false;
-  std::atomic<bool> is_open_;
+  std::atomic<std::uint64_t> open_;  // transaction_, or denied
   std::atomic<bool> is_closing_{false};
   std::atomic<bool> has_failed_{false};
 };

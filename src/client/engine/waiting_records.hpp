@@ -18,6 +18,7 @@
 #include <kafka/record.hpp>
 
 #include "base/time.hpp"
+#include "client/produce/send_permit.hpp"
 
 namespace kafka::client {
 
@@ -57,6 +58,7 @@ struct waiting_record {
   std::uint64_t turn = 0;
   /// Set if the record was removed while somebody tried to append it: why it must not wait any longer.
   error removed_for;
+  send_permit permit;
 
   // Only of a run, whose `kept` has nothing but the topic.
   declared_topic* topic = nullptr;

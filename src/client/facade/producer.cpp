@@ -32,11 +32,13 @@ class producer_facade {
       running->expect_call();
       result->set(reported);
     };
+    send_permit permit = engine_->admit();
     if (engine_->config().on_send) {
       hooked_record hooked = engine_->apply_hook(record, &done);
-      hooked.send_with(failure, [&] { append_urgent(hooked.record, hooked.done, *result, failure); });
+      engine_->follow_hook(permit);
+      hooked.send_with(failure, [&] { append_urgent(permit, hooked.record, hooked.done, *result, failure); });
     } else {
-      append_urgent(record, done, *result, failure);
+      append_urgent(permit, record, done, *result, failure);
     }
     if (failure) return {};
     const delivery_result reported = result->get();
@@ -98,17 +100,18 @@ class producer_facade {
  private:
   bool append(std::span<const message> records, delivery_callback* done, error& failure) {
     if (engine_->config().on_send) return engine_->append_hooked(records, done, failure);
-    return engine_->append(records, done, false, failure);
+    send_permit permit = engine_->admit();
+    return engine_->append(permit, records, done, false, failure);
   }
   /// For a caller that waits for `result`: it may do the IO itself until then.
-  void append_urgent(const message& record, delivery_callback& done, promised<delivery_result>& result,
-                     error& failure) {
+  void append_urgent(send_permit& permit, const message& record, delivery_callback& done,
+                     promised<delivery_result>& result, error& failure) {
     const auto try_append = [&] {
-      return engine_->try_append({&record, 1}, &done, true, failure).status == engine_status::accepted;
+      return engine_->try_append(permit, {&record, 1}, &done, true, failure).status == engine_status::accepted;
     };
     if (engine_->running().run_here(try_append, [&] { return result.is_set(); }, never)) return;
     failure = {};
-    (void)engine_->append({&record, 1}, &done, true, failure);
+    (void)engine_->append(permit, {&record, 1}, &done, true, failure);
   }
 
   std::shared_ptr<producer_engine> engine_;

@@ -2,6 +2,7 @@
 #include "client/produce/accumulator.hpp"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 #include "client/config/config_table.hpp"
@@ -12,6 +13,8 @@ namespace {
 
 /// For a queue that is among the changed ones, although the strand has not been asked to look at them.
 constexpr steady_time not_yet_woken = never - steady_time::duration(1);
+/// No permit is valid for this transaction.
+constexpr std::uint64_t while_paused = UINT64_MAX;
 constexpr std::size_t first_capacity = 16U << 10U;
 /// How much longer a batch may linger while its broker is busy: seven times as long, and at most this.
 constexpr auto busy_linger_max = std::chrono::milliseconds(35);
@@ -225,14 +228,13 @@ accumulator::append_status accumulator::append_one(queue& to, const message& rec
 }
 
 accumulator::append_result accumulator::append(queue& to, std::span<const message> run, timestamp_ms now,
-                                               delivery_callback* done, bool urgent) {
+                                               delivery_callback* done, bool urgent, const send_permit& permit) {
   std::vector<batch_ptr> full;  // allocates only when a batch is closed
   append_result result;
   steady_time due = never;
-  {
+  try {
     const std::lock_guard lock(to.mutex_);
-    if (is_closed()) return {append_status::closed, 0};
-    if (is_paused()) return {append_status::paused, 0};
+    if (!accepts(permit)) return rejected();
     const producer_batch* before = to.open_.get();
     for (const message& record : run) {
       result.status = append_one(to, record, now, done, full, result);
@@ -243,10 +245,14 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
     if (to.open_.get() != before) due = needed_by(to);
     const bool is_hurried = urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true);
     if (is_hurried || !full.empty()) due = steady_time::min();
+  } catch (const std::bad_alloc&) {
+    seal_closed(to, full);  // or close would wait for them for ever
+    announce(to);
+    throw;
   }
   // Compression and CRC run here, on the appending thread and outside the lock. The batches keep their places
   // meanwhile.
-  for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
+  if (!full.empty()) seal_closed(to, full);
   if (due != never) announce(to, due);
   if (result.status == append_status::no_room) {
     refused_bytes_.store(result.wanted_bytes, std::memory_order_relaxed);
@@ -261,14 +267,13 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
 }
 
 accumulator::append_result accumulator::append(queue& to, const message& record, const record_note& note,
-                                               steady_time since) {
+                                               steady_time since, const send_permit& permit) {
   std::vector<batch_ptr> full;
   append_result result;
   steady_time due = never;
-  {
+  try {
     const std::lock_guard lock(to.mutex_);
-    if (is_closed()) return {append_status::closed, 0};
-    if (is_paused()) return {append_status::paused, 0};
+    if (!accepts(permit)) return rejected();
     const bool has_waited = since != never;
     if (has_waited && to.open_ && since >= to.open_->opened_at + to.settings_->linger + open_time(*to.settings_))
       full.push_back(close_early(to, since));
@@ -288,8 +293,12 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
       if (to.open_ && batch.writer.record_count() >= rules_.batch_records_max)
         full.push_back(close_early(to, hooks_.clock()));
     }
+  } catch (const std::bad_alloc&) {
+    seal_closed(to, full);  // or close would wait for them for ever
+    announce(to);
+    throw;
   }
-  for (const batch_ptr& batch : full) seal(*batch, to.settings_->compression, to.settings_->compression_level);
+  if (!full.empty()) seal_closed(to, full);
   if (!full.empty()) due = steady_time::min();
   if (due != never) announce(to, due);
   return result;
@@ -301,8 +310,33 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
   if (level) how.level = *level;
   if (batch.keeps_uncompressed) how.uncompressed = &batch.uncompressed;
   batch.compression_level = level;
-  batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
+  try {
+    batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
+  } catch (const std::bad_alloc&) {
+    batch.seal_failure = {client_errc::limit_exceeded, "out of memory"};
+  }
   batch.sealed.store(true, std::memory_order_release);
+}
+
+void accumulator::seal_closed(const queue& of, std::span<const batch_ptr> batches) {
+  for (const batch_ptr& batch : batches) seal(*batch, of.settings_->compression, of.settings_->compression_level);
+  const std::lock_guard lock(mutex_);
+  sealed_.notify_all();
+}
+
+void accumulator::await_sealing() {
+  std::vector<batch_ptr> closed;
+  std::unique_lock moving(purge_mutex_);
+  for (queue* const one : all_queues()) {
+    const std::lock_guard lock(one->mutex_);
+    closed.insert(closed.end(), one->closed_.begin(), one->closed_.end());
+  }
+  std::unique_lock lock(mutex_);
+  moving.unlock();
+  for (const purged_batch& one : purged_.batches) {
+    if (!one.was_open) closed.push_back(one.batch);
+  }
+  for (const batch_ptr& batch : closed) sealed_.wait(lock, [&] { return batch->sealed.load(); });
 }
 
 steady_time accumulator::needed_by(const queue& in) const noexcept {
@@ -378,7 +412,7 @@ void accumulator::wake_waiters() {
 }
 
 void accumulator::pause() {
-  paused_.store(true, std::memory_order_relaxed);
+  accepted_.store(while_paused);
   for (queue* const one : all_queues()) const std::lock_guard lock(one->mutex_);
 }
 
@@ -387,6 +421,7 @@ void accumulator::close() {
     const std::lock_guard lock(mutex_);
     closed_.store(true, std::memory_order_release);
   }
+  pause();
   room_.notify_all();
 }
 
@@ -403,6 +438,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     if (!from.closed_.empty()) {
       if (!from.closed_.front()->sealed.load(std::memory_order_acquire)) return out;  // announced once sealed
       out.ready = std::move(from.closed_.front());
+      out.ready->taken_after_purge = purges_;
       from.closed_.pop_front();
       from.backlog_.fetch_sub(1, std::memory_order_relaxed);
       return out;
@@ -423,6 +459,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     from.last_size_ = from.open_->writer.size();
     from.last_count_ = from.open_->writer.record_count();
     out.ready = std::exchange(from.open_, nullptr);
+    out.ready->taken_after_purge = purges_;
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
   seal(*out.ready, from.settings_->compression, from.settings_->compression_level);
@@ -441,26 +478,49 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
     if (now < due) return due;
     old = close_early(of, now);
   }
-  seal(*old, of.settings_->compression, of.settings_->compression_level);
+  seal_closed(of, {&old, 1});
   return never;
 }
 
-std::vector<batch_ptr> accumulator::take_all(queue& from) {
-  std::vector<batch_ptr> out;
-  batch_ptr open;
-  {
-    const std::lock_guard lock(from.mutex_);
-    while (!from.closed_.empty() && from.closed_.front()->sealed.load(std::memory_order_acquire)) {
-      out.push_back(std::move(from.closed_.front()));
-      from.closed_.pop_front();
-      from.backlog_.fetch_sub(1, std::memory_order_relaxed);
-    }
-    if (!from.closed_.empty() || !from.open_) return out;
-    open = std::exchange(from.open_, nullptr);
+void accumulator::purge(kafka::purge what, const error& why) {
+  const auto includes = [what](kafka::purge part) {
+    return (static_cast<unsigned>(what) & static_cast<unsigned>(part)) != 0;
+  };
+  const std::lock_guard moving(purge_mutex_);
+  std::vector<purged_batch> taken;
+  for (queue* const from : includes(purge::queued) ? all_queues() : std::vector<queue*>()) {
+    const std::lock_guard lock(from->mutex_);
+    for (batch_ptr& batch : from->closed_) taken.push_back({from, std::move(batch), false, why});
+    from->closed_.clear();
+    from->backlog_.store(0, std::memory_order_relaxed);
+    if (!from->open_) continue;
+    taken.push_back({from, std::exchange(from->open_, nullptr), true, why});
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
-  seal(*open, compression::none, {});
-  out.push_back(std::move(open));
+  // Counted only now, so that it applies to the batches that the strand took meanwhile.
+  const std::lock_guard lock(mutex_);
+  const std::uint64_t number = ++purges_;
+  if (includes(purge::queued)) purged_.queued = number;
+  if (includes(purge::in_flight)) purged_.in_flight = number;
+  purged_.batches.insert(purged_.batches.end(), taken.begin(), taken.end());
+  purged_.why = why;
+  has_purge_ = true;
+}
+
+accumulator::purge_request accumulator::take_purge() {
+  std::unique_lock lock(mutex_);
+  std::vector<purged_batch>& all = purged_.batches;
+  // The sealing thread wakes the strand when it is done.
+  const auto end =
+      std::ranges::find_if(all, [](const purged_batch& one) { return !one.was_open && !one.batch->sealed; });
+  purge_request out{
+      std::exchange(purged_.queued, 0), std::exchange(purged_.in_flight, 0), purged_.why, {all.begin(), end}};
+  all.erase(all.begin(), end);
+  has_purge_ = !all.empty();
+  lock.unlock();
+  for (const purged_batch& one : out.batches) {
+    if (one.was_open) seal(*one.batch, compression::none, {});
+  }
   return out;
 }
 

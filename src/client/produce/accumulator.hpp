@@ -28,6 +28,7 @@
 #include "client/produce/produce_limits.hpp"
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/produce_status.hpp"
+#include "client/produce/send_permit.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 #include "system/compiler.hpp"
 
@@ -37,6 +38,7 @@ class accumulator;
 
 /// Records of one partition that are gathered, sealed, sent and acknowledged together. Appending threads access the
 /// batch under their partition's lock until it is closed, then the sealing thread until `sealed`, then the strand.
+/// Until it has an outcome, it is in exactly one place: its queue, the purged batches, or its partition_line.
 struct producer_batch {
   struct waiter {
     delivery_callback done;
@@ -81,6 +83,8 @@ struct producer_batch {
 
   // The following members belong to produce_machine.
 
+  /// The number of the last purge before the batch left its queue. Only later purges apply to it.
+  std::uint64_t taken_after_purge = 0;
   /// What the bytes carry; without a producer id, nothing yet.
   protocol::producer_stamp stamp;
   unsigned attempts = 0;
@@ -130,7 +134,7 @@ using batch_ptr = std::shared_ptr<producer_batch>;
 /// Thread-safe. The clock is read when a batch is opened.
 class accumulator {
  public:
-  enum class append_status : std::uint8_t { appended, no_room, too_large, impossible_time, closed, paused };
+  enum class append_status : std::uint8_t { appended, no_room, too_large, impossible_time, closed, not_permitted };
   struct append_result {
     append_status status = append_status::appended;
     /// How many records were appended.
@@ -191,16 +195,19 @@ class accumulator {
   /// Encodes the records into the queue's open batch, one after the other. Records without a timestamp get `now`.
   /// `done` (for a single record; may be null) is moved from only if the record was appended. `urgent`: the caller
   /// waits for the records, so the batch does not linger.
-  append_result append(queue& to, std::span<const message> run, timestamp_ms now, delivery_callback* done, bool urgent);
+  append_result append(queue& to, std::span<const message> run, timestamp_ms now, delivery_callback* done, bool urgent,
+                       const send_permit& permit = send_permit());
 
   /// The same for a record with a note. Its timestamp is written as it is, also -1. `since`: if the record had to wait,
   /// when it was sent; its linger time and its timeout count from then.
-  append_result append(queue& to, const message& record, const record_note& note, steady_time since = never);
+  append_result append(queue& to, const message& record, const record_note& note, steady_time since = never,
+                       const send_permit& permit = send_permit());
   /// The short way for that, if the open batch takes the record and stays open.
-  KAFKA_ALWAYS_INLINE bool append_if_open(queue& to, const message& record, const record_note& note) {
+  KAFKA_ALWAYS_INLINE bool append_if_open(queue& to, const message& record, const record_note& note,
+                                          const send_permit& permit) {
     const std::lock_guard lock(to.mutex_);
     producer_batch* const batch = to.open_.get();
-    if (!batch || is_closed() || is_paused() || batch->writer.size() >= to.bytes_limit_ ||
+    if (!batch || !accepts(permit) || batch->writer.size() >= to.bytes_limit_ ||
         batch->writer.record_count() + 1 >= rules_.batch_records_max ||
         batch->notes.size() == batch->notes.capacity() ||
         !batch->writer.append(record.timestamp, record.key, record.value, record.headers))
@@ -238,16 +245,44 @@ class accumulator {
     return fits(refused_bytes_.load(std::memory_order_relaxed), charged_.load(std::memory_order_relaxed));
   }
 
-  /// Accepts no more records, and wakes threads that wait for room.
+  /// Accepts no more records, and wakes threads that wait for room. Includes pause().
   void close();
   [[nodiscard]] bool is_closed() const noexcept { return closed_.load(std::memory_order_acquire); }
 
   /// Accepts no records until resume(). When it returns, no thread is in the middle of appending one.
   void pause();
-  void resume() noexcept { paused_.store(false, std::memory_order_relaxed); }
-  [[nodiscard]] bool is_paused() const noexcept { return paused_.load(std::memory_order_relaxed); }
+  /// Accepts the records of this transaction, and no others. Not after close().
+  void resume(std::uint64_t transaction) noexcept { accepted_.store(transaction, std::memory_order_relaxed); }
+  [[nodiscard]] bool accepts(const send_permit& permit) const noexcept {
+    return permit.is_valid_for(accepted_.load(std::memory_order_acquire));
+  }
+
+  /// Fixes which batches the next step of the strand fails. No record that is appended after this call is in them.
+  void purge(kafka::purge what, const error& why = {client_errc::cancelled, "purged"});
+  /// Waits for the batches that other threads are sealing now. These threads run no application code meanwhile.
+  void await_sealing();
 
   // --- for the strand
+
+  struct purged_batch {
+    queue* from = nullptr;
+    batch_ptr batch;
+    /// No thread has begun to seal it.
+    bool was_open = false;
+    error why;
+  };
+  struct purge_request {
+    /// The numbers of the last purges of each kind, or 0; see producer_batch::taken_after_purge.
+    std::uint64_t queued = 0;
+    std::uint64_t in_flight = 0;
+    error why;
+    /// Those that the strand had not taken, in the order of each queue.
+    std::vector<purged_batch> batches;
+  };
+  [[nodiscard]] bool has_purge() const noexcept { return has_purge_.load(std::memory_order_relaxed); }
+  /// What was purged since the last call, all sealed. Batches from the first that is being sealed are left for the
+  /// next.
+  [[nodiscard]] purge_request take_purge();
 
   /// The queues in which a batch was opened or closed since the last call.
   [[nodiscard]] std::vector<queue*> take_changes();
@@ -276,9 +311,6 @@ class accumulator {
   /// For a queue whose earlier batches are held up. Closes the open batch once it is so old that further records would
   /// delay the timeout of its first ones noticeably. Returns when to call it again.
   [[nodiscard]] steady_time close_if_old(queue& of, steady_time now);
-  /// Takes all batches of a queue, so that they can be given up. The open batch is sealed without compression. Stops at
-  /// a batch that an appending thread is still sealing; that thread announces the queue again.
-  [[nodiscard]] std::vector<batch_ptr> take_all(queue& from);
   /// The queues that may hold batches.
   [[nodiscard]] std::vector<queue*> all_queues() const;
   /// The result of the batch was reported to the user: no flush waits for it any more.
@@ -310,6 +342,11 @@ class accumulator {
   void close_open(queue& in, steady_time now);
   /// With the lock of the queue: closes the open batch, which the caller has to seal, before it is full of bytes.
   [[nodiscard]] batch_ptr close_early(queue& in, steady_time now);
+  /// Seals batches that this thread has closed. Without a lock.
+  void seal_closed(const queue& of, std::span<const batch_ptr> batches);
+  [[nodiscard]] append_result rejected() const noexcept {
+    return {is_closed() ? append_status::closed : append_status::not_permitted};
+  }
   void uncharge(producer_batch& batch);
   [[nodiscard]] bool fits(std::size_t more, std::size_t charged) const noexcept {
     return charged <= buffers_max_ && more <= buffers_max_ - charged;
@@ -333,6 +370,7 @@ class accumulator {
   buffer_pool& pool_;
   hooks hooks_;
 
+  std::mutex purge_mutex_;    // held while batches move from the queues to purged_; lock it first
   mutable std::mutex mutex_;  // guards the members below; lock it after a queue's mutex, never before
   std::map<topic_partition, std::unique_ptr<queue>> queues_;
   std::map<std::string, topic_settings, std::less<>> topics_;
@@ -340,10 +378,14 @@ class accumulator {
   std::multiset<std::uint64_t> live_batches_;  // the parts of a batch share its id
   std::uint64_t next_batch_ = 1;
   std::condition_variable room_;
+  std::condition_variable sealed_;
+  purge_request purged_;
 
   std::atomic<std::size_t> charged_{0};
   std::atomic<bool> closed_{false};
-  std::atomic<bool> paused_{false};
+  std::atomic<std::uint64_t> accepted_{send_permit::untransacted};
+  std::atomic<std::uint64_t> purges_{0};
+  std::atomic<bool> has_purge_{false};
   std::atomic<std::size_t> waiting_for_room_{0};
   std::atomic<std::size_t> refused_bytes_{1};
   std::atomic<std::size_t> open_batches_{0};

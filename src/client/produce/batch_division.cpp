@@ -27,6 +27,7 @@ error open_own(producer_batch& batch, buffer_pool& pool, protocol::record_batch&
 batch_ptr part_of(const producer_batch& whole, const producer_config& config, buffer_pool& pool) {
   auto part = std::make_shared<producer_batch>();
   part->id = whole.id;
+  part->taken_after_purge = whole.taken_after_purge;
   part->partition = whole.partition;
   part->opened_at = whole.last_record_at();
   part->attempts = whole.attempts;

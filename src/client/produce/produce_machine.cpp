@@ -216,13 +216,16 @@ const partition_view* produce_machine::leader_for(produce_state& state, const ba
   return nullptr;
 }
 
+produce_machine::produce_state& produce_machine::activate(accumulator::queue& queue) {
+  auto& state = states_[&queue];
+  if (!state) state = std::make_unique<produce_state>(queue, sequenced_);
+  state->rests = false;
+  if (!std::exchange(state->active, true)) active_.push_back(state.get());
+  return *state;
+}
+
 void produce_machine::adopt_changes() {
-  for (accumulator::queue* changed : records_.take_changes()) {
-    auto& state = states_[changed];
-    if (!state) state = std::make_unique<produce_state>(*changed, sequenced_);
-    state->rests = false;
-    if (!std::exchange(state->active, true)) active_.push_back(state.get());
-  }
+  for (accumulator::queue* changed : records_.take_changes()) activate(*changed);
 }
 
 bool produce_machine::may_send(produce_state& state, const producer_batch& batch, steady_time now) {
@@ -333,9 +336,10 @@ void produce_machine::take_along(metadata& cluster, steady_time now, plans& out)
 }
 
 void produce_machine::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  if (given_up_) return fail_all(given_up_, now);  // for batches that an appending thread was still sealing
+  if (given_up_) return fail_all(given_up_, now);
   if (const std::uint64_t hurried = records_.hurried_before(); hurried > flush_before_) flush_before(hurried);
   adopt_changes();
+  if (records_.has_purge()) apply_purge(now);
   plans requests;
   const bool is_hopeless =
       transaction_ ? static_cast<bool>(transaction_->fatal()) : static_cast<bool>(identity_.refusal());
@@ -405,32 +409,37 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
   out.push_back(std::move(sent));
 }
 
-void produce_machine::purge(bool queued, bool in_flight, const error& why, steady_time now) {
+void produce_machine::apply_purge(steady_time now) {
+  // First: a sealing thread does not wake the strand for a queue that is still among the changed ones.
   adopt_changes();
+  if (!records_.has_purge()) return;
+  const accumulator::purge_request purged = records_.take_purge();
   disturb_all_ = true;
-  if (queued) {
-    for (accumulator::queue* queue : records_.all_queues()) {
-      std::vector<batch_ptr> taken = records_.take_all(*queue);
-      if (taken.empty()) continue;
-      auto& state = states_[queue];
-      if (!state) state = std::make_unique<produce_state>(*queue, sequenced_);
-      for (batch_ptr& batch : taken) state->line.push(std::move(batch));
-      if (!std::exchange(state->active, true)) active_.push_back(state.get());
-    }
-  }
   for (const request_id id : requests_to(any_node)) recall(id, now);
   for (produce_state* state : active_) {
     const std::deque<batch_ptr> line = state->line.batches();
     for (const batch_ptr& batch : line) {
-      if (!batch->reported && (batch->under_way ? in_flight : queued)) give_up(*state, batch, why, now);
+      if (!batch->reported && batch->taken_after_purge < (batch->under_way ? purged.in_flight : purged.queued))
+        give_up(*state, batch, purged.why, now);
     }
     end_failed_batches(*state, now);
   }
+  for (const accumulator::purged_batch& one : purged.batches) {
+    produce_state& state = activate(*one.from);
+    state.line.push(one.batch);
+    give_up(state, one.batch, one.why, now);
+  }
+}
+
+void produce_machine::purge(kafka::purge what, const error& why, steady_time now) {
+  apply_purge(now);  // an earlier one keeps its own error
+  records_.purge(what, why);
+  apply_purge(now);
 }
 
 void produce_machine::fail_all(const error& why, steady_time now) {
   given_up_ = why;
-  purge(true, true, why, now);
+  purge(purge::all, why, now);
   for (produce_state* state : active_) release({state->line.batches().begin(), state->line.batches().end()});
   active_.clear();
   states_.clear();

@@ -71,8 +71,8 @@ class produce_machine {
     disturb_all_ = true;
   }
   /// Fails batches with `why`: those that were not sent, those in flight, or both. A request that waits for a
-  /// connection was not sent.
-  void purge(bool queued, bool in_flight, const error& why, steady_time now);
+  /// connection was not sent. A batch that another thread is sealing fails in a later step.
+  void purge(kafka::purge what, const error& why, steady_time now);
   /// Fails all batches, now and from now on. The errors of batches that may have been written say so.
   void fail_all(const error& why, steady_time now);
 
@@ -153,7 +153,10 @@ class produce_machine {
     std::optional<steady_time::duration> round_trip;
   };
 
+  produce_state& activate(accumulator::queue& queue);
   void adopt_changes();
+  /// Fails the batches that accumulator::purge has selected.
+  void apply_purge(steady_time now);
   /// Adds to `out` what this partition may send now. False: it has nothing to do until the accumulator announces it
   /// again. `ends_linger`: its open batch is sent, too.
   bool advance(produce_state& state, metadata& cluster, steady_time now, plans& out, bool ends_linger = false);

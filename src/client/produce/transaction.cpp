@@ -369,8 +369,8 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
     case state::aborting:
       break;
   }
-  const bool all_sent = state_ == state::aborting || records.oldest_batch >= end_before_;
-  if (state_ == state::open || !all_sent || !records.idle) return;
+  // An abort waits too: a batch that another thread is still sealing must not outlive its transaction.
+  if (state_ == state::open || records.oldest_batch < end_before_ || !records.idle) return;
   if (!touched_) return finish_end();
   if (!ask_for_coordinator(next_id, now, out)) ask_to_end(next_id, now, out);
 }

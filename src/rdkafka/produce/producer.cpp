@@ -204,7 +204,8 @@ bool producer::suspend(rd_kafka_topic_partition_list_t& partitions, bool is_susp
 
 // --- sending
 
-KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const outgoing& what, const sent_message& as) noexcept {
+KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const client::send_permit& permit, const outgoing& what,
+                                                                const sent_message& as) noexcept {
   if (what.topic->name.empty()) return RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION;
   try {
     client::declared_topic* const known = what.topic->sender.load(std::memory_order_acquire);
@@ -220,7 +221,7 @@ KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const outgoing& 
       record.headers = kept;
     }
     error failure;
-    if (engine_->submit(known ? *known : declare(*what.topic), record, as.as_note(), failure))
+    if (engine_->submit(permit, known ? *known : declare(*what.topic), record, as.as_note(), failure))
       return RD_KAFKA_RESP_ERR_NO_ERROR;
     return unplaced_code_of(failure, false);
   } catch (const std::exception&) {  // no memory is left
@@ -228,7 +229,8 @@ KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const outgoing& 
   }
 }
 
-rd_kafka_resp_err_t producer::submit_intercepted(const outgoing& what, sent_message as) noexcept {
+rd_kafka_resp_err_t producer::submit_intercepted(const client::send_permit& permit, const outgoing& what,
+                                                 sent_message as) noexcept {
   const auto intercept = [&](const auto& interceptors, rd_kafka_resp_err_t code) {
     message_box box;
     as.show(*what.topic,
@@ -242,7 +244,7 @@ rd_kafka_resp_err_t producer::submit_intercepted(const outgoing& what, sent_mess
     as.headers = box.headers;
   };
   intercept(client_.interceptors.on_send, RD_KAFKA_RESP_ERR_NO_ERROR);
-  const rd_kafka_resp_err_t why = submit(what, as);
+  const rd_kafka_resp_err_t why = submit(permit, what, as);
   if (why == RD_KAFKA_RESP_ERR_NO_ERROR) return why;
   intercept(client_.interceptors.on_acknowledgement, why);
   if (as.headers != what.headers) delete as.headers;
@@ -251,13 +253,14 @@ rd_kafka_resp_err_t producer::submit_intercepted(const outgoing& what, sent_mess
 
 rd_kafka_resp_err_t producer::send(const outgoing& what) noexcept {
   if (client_.has_failed.load(std::memory_order_relaxed)) return RD_KAFKA_RESP_ERR__FATAL;
+  const client::send_permit permit = engine_->admit();
   if (!transaction_.may_send() || client_.origin.is_inherited()) return RD_KAFKA_RESP_ERR__STATE;
   if (encoded_size(what) > bytes_max_) return RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE;
   if (!budget_->take(what.size, (what.flags & RD_KAFKA_MSG_F_BLOCK) != 0)) return RD_KAFKA_RESP_ERR__QUEUE_FULL;
   const sent_message as = sent_message::of(what);
   rd_kafka_resp_err_t why = RD_KAFKA_RESP_ERR__FATAL;  // which may have happened during a wait for room
   if (!client_.has_failed.load(std::memory_order_relaxed))
-    why = is_intercepted_ ? submit_intercepted(what, as) : submit(what, as);
+    why = is_intercepted_ ? submit_intercepted(permit, what, as) : submit(permit, what, as);
   if (why != RD_KAFKA_RESP_ERR_NO_ERROR) budget_->give_back(1, what.size);
   return why;
 }
@@ -339,7 +342,11 @@ void producer::purge(int flags) {
   const bool in_flight = (flags & RD_KAFKA_PURGE_F_INFLIGHT) != 0;
   if ((!queued && !in_flight) || client_.origin.is_inherited()) return;
   engine_->purge(queued && in_flight ? kafka::purge::all : queued ? kafka::purge::queued : kafka::purge::in_flight);
-  if ((flags & RD_KAFKA_PURGE_F_NON_BLOCKING) == 0) wait_for_engine();
+  if ((flags & RD_KAFKA_PURGE_F_NON_BLOCKING) != 0 || engine_->running().inside()) return;
+  engine_->records().await_sealing();
+  engine_->running().post(client::event::tick{});
+  wait_for_engine();
+  wait_for_engine();  // a step posts the results of the messages that it was partitioning
 }
 
 role_statistics producer::describe() {

@@ -46,8 +46,10 @@ class producer final : public client_role {
 
  private:
   [[nodiscard]] client::declared_topic& declare(rd_kafka_topic_t& topic);
-  [[nodiscard]] rd_kafka_resp_err_t submit(const outgoing& what, const sent_message& as) noexcept;
-  [[nodiscard]] rd_kafka_resp_err_t submit_intercepted(const outgoing& what, sent_message as) noexcept;
+  [[nodiscard]] rd_kafka_resp_err_t submit(const client::send_permit& permit, const outgoing& what,
+                                           const sent_message& as) noexcept;
+  [[nodiscard]] rd_kafka_resp_err_t submit_intercepted(const client::send_permit& permit, const outgoing& what,
+                                                       sent_message as) noexcept;
 
   /// Ends the linger time of all batches. May wait for their results, but not beyond `end`.
   void start_flush(steady_time end);

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+
+namespace kafka::client {
+
+/// Ties the records of a send to the transaction in which the call began. The accumulator checks it under the lock of
+/// the partition, so it does not matter how long the sender was held up in between. Thread-safe.
+class send_permit {
+ public:
+  /// The number for a send that was not admitted.
+  static constexpr std::uint64_t denied = 0;
+  /// The number for all records of a producer without transactions. Transactions count on from it.
+  static constexpr std::uint64_t untransacted = 1;
+
+  explicit send_permit(std::uint64_t transaction = untransacted) noexcept : value_(transaction) {}
+  send_permit(const send_permit& other) noexcept : value_(other.value()) {}
+  send_permit& operator=(const send_permit& other) noexcept {
+    if (this != &other) value_.store(other.value(), std::memory_order_relaxed);
+    return *this;
+  }
+
+  [[nodiscard]] std::uint64_t transaction() const noexcept { return value() & ~revoked; }
+  [[nodiscard]] bool is_valid_for(std::uint64_t number) const noexcept { return value() == number; }
+  /// Cancels the records that another thread has yet to append with this permit.
+  void revoke() noexcept { value_.fetch_or(revoked, std::memory_order_relaxed); }
+
+ private:
+  static constexpr std::uint64_t revoked = std::uint64_t{1} << 63U;
+  [[nodiscard]] std::uint64_t value() const noexcept { return value_.load(std::memory_order_relaxed); }
+
+  std::atomic<std::uint64_t> value_;
+};
+
+}  // namespace kafka::client
