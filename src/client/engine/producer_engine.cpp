@@ -166,7 +166,8 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
     return {};
   };
   if (!route || route->queues.empty()) return look_up();
-  const auto [partition, count] = route->chooser->choose(records);
+  const auto [partition, count] =
+      config_.custom_partitioner ? topic_routes::choose_custom(*route, records) : route->chooser->choose(records);
   if (partition >= 0 && static_cast<std::size_t>(partition) < route->queues.size()) {
     return {route->queues[static_cast<std::size_t>(partition)], count};
   }
@@ -208,6 +209,13 @@ producer_engine::taken producer_engine::append_admitted(const send_permit& permi
                                                         delivery_callback* done, bool urgent, error& failure,
                                                         steady_time since) {
   taken out;
+  append_counting(permit, records, done, urgent, failure, since, out);
+  return out;
+}
+
+void producer_engine::append_counting(const send_permit& permit, std::span<const message> records,
+                                      delivery_callback* done, bool urgent, error& failure, steady_time since,
+                                      taken& out) {
   // For records that have no time of their own.
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
   const timestamp_ms now = needs_time ? wall_clock_ms() : records.front().timestamp;
@@ -215,23 +223,36 @@ producer_engine::taken producer_engine::append_admitted(const send_permit& permi
     // Records for the same partition are appended under one lock.
     const std::span<const message> rest = records.subspan(out.count);
     const destination to = find_destination(rest, since, out.status, failure);
-    if (!to.queue) return out;
+    if (!to.queue) return;
     const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit);
     out.count += run.count;
-    if (run.status == accumulator::append_status::no_room)
-      return {engine_status::needs_room, out.count, run.wanted_bytes};
-    if (run.status != accumulator::append_status::appended) {
+    if (run.status == accumulator::append_status::appended) continue;
+    if (run.status == accumulator::append_status::no_room) {
+      out = {engine_status::needs_room, out.count, run.wanted_bytes};
+    } else {
+      out.status = engine_status::failed;
       failure = why_refused(run, records[out.count]);
-      return {engine_status::failed, out.count};
     }
+    return;
   }
-  return {engine_status::accepted, out.count};
 }
 
 std::size_t producer_engine::try_send(std::span<const message> records, delivery_callback* done) {
   error failure;
-  const taken now = config_.on_send ? try_append_hooked(records, done, failure)
-                                    : try_append(admit(), records, done, false, failure, steady_time::min());
+  taken now;
+  try {
+    if (config_.on_send) {
+      try_append_hooked(records, done, failure, now);
+    } else if (const send_permit permit = admit(); admission_.admits(permit)) {
+      append_counting(permit, records, done, false, failure, steady_time::min(), now);
+    } else {
+      failure = admission_.rejection();
+    }
+  } catch (...) {
+    if (now.count == 0) throw;
+    // The caller must learn how many records were accepted, or it would send them again.
+    guarded(config_.log, "the partitioner", [] { throw; });
+  }
   if (now.count == records.size()) return now.count;
   const message& next = records[now.count];
   const bool is_unknown = now.status == engine_status::needs_topic || is_refusal(failure);

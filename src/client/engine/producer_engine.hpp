@@ -169,6 +169,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     explicit blocked_sender(send_permit& held) : permit(held) {}
 
     send_permit& permit;
+    std::thread::id thread;
     std::uint64_t turn = 0;
     std::atomic<bool> is_interrupted{false};
     error interruption;  // guarded by mutex_
@@ -195,6 +196,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] error transaction_failure() const;
   /// Something has changed that may let a record be appended.
   void report_change();
+  /// append_admitted with a result that is also valid after an exception of the partitioner.
+  void append_counting(const send_permit& permit, std::span<const message> records, delivery_callback* done,
+                       bool urgent, error& failure, steady_time since, taken& out);
   /// try_append for records whose call has been admitted.
   taken append_admitted(const send_permit& permit, std::span<const message> records, delivery_callback* done,
                         bool urgent, error& failure, steady_time since);
@@ -202,7 +206,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] error topic_timed_out(const message& record) const;
 
   // With producer_config::on_send (producer_engine_hooks.cpp)
-  taken try_append_hooked(std::span<const message> records, delivery_callback* done, error& failure);
+  void try_append_hooked(std::span<const message> records, delivery_callback* done, error& failure, taken& out);
   /// Whether try_send can be expected to accept the record. A caller that keeps trying must not start a span each time.
   [[nodiscard]] engine_status check_before_hook(const send_permit& permit, const message& record, error& failure);
   /// Also sets has_detached for records whose only callback is that of their observer.
@@ -242,7 +246,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Fails all records that wait, and all blocked senders.
   void discard_waiting(const error& why);
   /// The lowest turn that still waits.
-  [[nodiscard]] std::uint64_t oldest_turn() const;
+  [[nodiscard]] std::uint64_t oldest_turn(bool with_blocked = true) const;
 
   // Records with notes (producer_engine_topics.cpp)
   /// Returns the topic's queues if the record need not wait after all. Otherwise it waits, or `failure` is set.

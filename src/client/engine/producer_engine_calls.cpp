@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The calls that concern many records: flush, purge, transactions and close. Each first deals with the records that
 // wait in the engine, and then with those that the core has.
+#include <algorithm>
 #include <utility>
 
 #include "client/engine/producer_engine.hpp"
@@ -42,7 +43,9 @@ void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time
                                     std::function<void(bool)> then) {
   // The open batches do not linger meanwhile. Nobody waits for this flush.
   if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
-  const auto is_due = [this, turn = next_turn_] { return oldest_turn() >= turn; };
+  // A call from the hook or partitioner of a blocked send would wait for itself, and two such calls for each other.
+  const bool with_blocked = std::ranges::count(blocked_, std::this_thread::get_id(), &blocked_sender::thread) == 0;
+  const auto is_due = [this, with_blocked, turn = next_turn_] { return oldest_turn(with_blocked) >= turn; };
   defer(std::move(lock), id, {deadline, is_due, std::move(then)});
 }
 

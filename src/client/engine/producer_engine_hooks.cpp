@@ -79,10 +79,9 @@ engine_status producer_engine::check_before_hook(const send_permit& permit, cons
   return engine_status::accepted;
 }
 
-producer_engine::taken producer_engine::try_append_hooked(std::span<const message> records, delivery_callback* done,
-                                                          error& failure) {
+void producer_engine::try_append_hooked(std::span<const message> records, delivery_callback* done, error& failure,
+                                        taken& out) {
   send_permit permit = admit();
-  taken out;
   for (const message& record : records) {
     out.status = check_before_hook(permit, record, failure);
     if (out.status != engine_status::accepted) break;
@@ -100,7 +99,6 @@ producer_engine::taken producer_engine::try_append_hooked(std::span<const messag
     if (one.status != engine_status::accepted) break;
     ++out.count;
   }
-  return out;
 }
 
 void producer_engine::report_to_observers(completed_batch& done) {

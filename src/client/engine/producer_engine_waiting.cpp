@@ -50,6 +50,7 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
     failure = is_admitted ? admission_.failure() : admission_.rejection();
     return false;
   }
+  sender.thread = std::this_thread::get_id();
   sender.turn = next_turn_++;
   blocked_.push_back(&sender);
   return true;
@@ -252,11 +253,11 @@ void producer_engine::discard_waiting(const error& why) {
   runtime_->wake();
 }
 
-std::uint64_t producer_engine::oldest_turn() const {
+std::uint64_t producer_engine::oldest_turn(bool with_blocked) const {
   std::uint64_t oldest = next_turn_;
   if (in_hand_) oldest = in_hand_->turn;
   if (!waiting_.empty()) oldest = std::min(oldest, waiting_.oldest()->turn);
-  return blocked_.empty() ? oldest : std::min(oldest, blocked_.front()->turn);
+  return !with_blocked || blocked_.empty() ? oldest : std::min(oldest, blocked_.front()->turn);
 }
 
 // --- on the strand

@@ -46,11 +46,27 @@ topic_routes::last_send& topic_routes::last_sent() {
 
 topic_routes::last_send& topic_routes::remembered() const {
   last_send& last = last_sent();
-  if (last.identity != identity_ || last.table->version() != version_.load(std::memory_order_acquire)) {
-    const std::lock_guard lock(mutex_);
-    last = {identity_, table_, {}, nullptr, false};
-  }
+  if (last.identity != identity_ || last.table->version() != version_.load(std::memory_order_acquire)) refresh(last);
   return last;
+}
+
+KAFKA_NEVER_INLINE void topic_routes::refresh(last_send& last) const {
+  last.replaced.push_back(std::move(last.table));
+  last.identity = 0;
+  if (last.partitioners == 0) last.replaced.clear();
+  const std::lock_guard lock(mutex_);
+  last.identity = identity_;
+  last.table = table_;
+  last.route = nullptr;
+  last.misses_topic = false;
+}
+
+partition_chooser::choice topic_routes::choose_custom(const topic_route& route, std::span<const message> records) {
+  struct inside {
+    unsigned& count;
+    ~inside() { --count; }
+  } const until_return{++last_sent().partitioners};
+  return route.chooser->choose(records);
 }
 
 const topic_route* topic_routes::route_to(std::string_view topic) const {

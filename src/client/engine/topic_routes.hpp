@@ -9,6 +9,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -70,6 +71,9 @@ class topic_routes {
 
   /// Null if the topic is not known. Valid until this thread uses a producer again.
   [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
+  /// Calls the application's partitioner. A route from route_to stays valid even if that function uses a producer.
+  [[nodiscard]] static partition_chooser::choice choose_custom(const topic_route& route,
+                                                               std::span<const message> records);
   /// Whether the record that this thread tried to send last needs newer metadata than the current.
   [[nodiscard]] bool misses_topic() const { return remembered().misses_topic; }
   static void set_misses_topic(bool misses) { last_sent().misses_topic = misses; }
@@ -100,6 +104,9 @@ class topic_routes {
     const topic_route* route = nullptr;
     /// The record that this thread tried to send last needs a newer table.
     bool misses_topic = false;
+    /// While the thread is inside a partitioner, the tables that it replaces are kept.
+    unsigned partitioners = 0;
+    std::vector<std::shared_ptr<const route_table>> replaced;
   };
   /// A partition that try_send was asked for and brokers do not have: since when, and how many partitions there are
   /// instead.
@@ -112,6 +119,7 @@ class topic_routes {
   /// outdated table.
   [[nodiscard]] static last_send& last_sent();
   [[nodiscard]] last_send& remembered() const;
+  void refresh(last_send& last) const;
   [[nodiscard]] std::shared_ptr<const topic_route> make_route(const cluster_view& view, const topic_view& topic);
 
   const producer_config& config_;

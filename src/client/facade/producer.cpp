@@ -109,7 +109,9 @@ class producer_facade {
     const auto try_append = [&] {
       return engine_->try_append(permit, {&record, 1}, &done, true, failure).status == engine_status::accepted;
     };
-    if (engine_->running().run_here(try_append, [&] { return result.is_set(); }, never)) return;
+    // A partitioner must not run while this thread holds the IO loop: every call that it made would wait for ever.
+    const bool calls_partitioner = !record.partition && engine_->config().custom_partitioner;
+    if (!calls_partitioner && engine_->running().run_here(try_append, [&] { return result.is_set(); }, never)) return;
     failure = {};
     (void)engine_->append(permit, {&record, 1}, &done, true, failure);
   }

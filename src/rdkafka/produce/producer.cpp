@@ -320,6 +320,9 @@ void producer::start_flush(steady_time end) {
 rd_kafka_resp_err_t producer::flush(steady_time end) {
   // No thread of this process would ever send them.
   if (client_.origin.is_inherited()) return waiting() == 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__STATE;
+  // A callback would wait for its own return.
+  if (end == never && waiting() > 0 && (reporting_client == &client_ || engine_->running().inside()))
+    return RD_KAFKA_RESP_ERR__STATE;
   const bool has_events = !has_callback_ && client_.wants(RD_KAFKA_EVENT_DR);  // which another thread takes
   const bool waits_for_reports = has_callback_ && reports_successes_;
   yields = false;

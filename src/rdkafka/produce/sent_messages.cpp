@@ -105,6 +105,10 @@ void delivery_op::call_interceptors() {
 KAFKA_FLATTEN void delivery_op::serve() {
   rd_kafka_t& client = *topic_.client;
   const rd_kafka_conf_t& conf = *client.conf;
+  struct restore {
+    const rd_kafka_t* outer;
+    ~restore() { reporting_client = outer; }
+  } const at_return{std::exchange(reporting_client, &client)};
   const bool& must_return = yields;
   message_box box;
   const rd_kafka_message_t& one = box.message;

@@ -138,4 +138,7 @@ class delivery_op final : public rd_kafka_op_s {
   std::vector<message_box> shown_;  // of an event, from next_ on
 };
 
+/// The client whose delivery callback this thread is running. The message counts as outstanding until that returns.
+inline constinit thread_local const rd_kafka_t* reporting_client = nullptr;
+
 }  // namespace kafka::rdkafka

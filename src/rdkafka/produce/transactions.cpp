@@ -165,6 +165,10 @@ rd_kafka_error_t* transact(rd_kafka_t* client, const char* name, calls::any what
   if (!producer_of(*client)) return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, "Only a producer supports transactions");
   if (client->origin.is_inherited())
     return new_error(RD_KAFKA_RESP_ERR__STATE, "The producer belongs to the parent process");
+  const bool awaits_own_report =
+      reporting_client == client && timeout_ms < 0 && std::holds_alternative<calls::end>(what);
+  if (awaits_own_report || producer_of(*client)->engine().running().inside())
+    return new_error(RD_KAFKA_RESP_ERR__STATE, std::string(name) + " would deadlock inside this callback");
   return producer_of(*client)->transaction().call(name, std::move(what), timeout_ms);
 }
 
