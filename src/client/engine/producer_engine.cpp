@@ -331,7 +331,15 @@ void producer_engine::complete(completed_batch& done) {
       keep_failure(done.failure);
     }
   }
+  reported_ += done.batch->amount().records;
+  for (auto& [sender, result] : senders_to_wake_) sender->set(std::move(result));
+  senders_to_wake_.clear();
   report_change();
+}
+
+void producer_engine::wake_sender(std::shared_ptr<promised<delivery_result>> to, const delivery_result& result) {
+  runtime_->expect_call();
+  senders_to_wake_.emplace_back(std::move(to), result);
 }
 
 void producer_engine::on_last_failure(const action::report_last_failure& reported) {

@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -134,8 +135,19 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Ends when all records that were sent before have their results. `done` gets the first failure, since the last
   /// flush, of a record that has no other way to report it; or timed_out at `deadline`.
   operation_id flush(steady_time deadline, result_callback done);
-  /// Ends one of these two with `cancelled`.
-  void cancel(operation_id id);
+  enum class progress : std::uint8_t {
+    sending,
+    reporting,  ///< All records have their outcomes, but not all of their callbacks have returned.
+    idle,
+  };
+  /// For a flush that has no time to wait for the strand.
+  [[nodiscard]] progress progress_now() const;
+  /// The failure that the next flush would report.
+  [[nodiscard]] error take_kept_failure();
+  /// Inside the callback of a blocking send: sets `to` once the whole batch counts as reported.
+  void wake_sender(std::shared_ptr<promised<delivery_result>> to, const delivery_result& result);
+  /// Ends await_room or flush with `cancelled`. False if the call has another result.
+  bool cancel(operation_id id);
   /// The call sends nothing if `stop` is requested before the core sees it.
   operation_id transact(transaction_call::any call, steady_time deadline, result_callback done,
                         const std::stop_token& stop = {});
@@ -190,7 +202,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void call_waiters(completed_batch& done);
   /// Makes the next flush report the failure of a record for which nobody else waits.
   void keep_failure(const error& failure);
-  [[nodiscard]] error take_kept_failure();
   void on_last_failure(const action::report_last_failure& reported);
   void keep_transaction_failure(error why);
   [[nodiscard]] error transaction_failure() const;
@@ -327,6 +338,12 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::atomic<bool> has_waiting_{false};
 
   bool leaves_open_ = false;  // of the transaction call that the strand is completing
+  std::vector<std::pair<std::shared_ptr<promised<delivery_result>>, delivery_result>>
+      senders_to_wake_;  // on the strand
+  /// The appended records whose callbacks have returned.
+  std::atomic<std::uint64_t> reported_{0};
+  /// The unfinished tasks of report_failed(), which may outlive the engine.
+  const std::shared_ptr<std::atomic<std::size_t>> posted_reports_ = std::make_shared<std::atomic<std::size_t>>(0);
   std::atomic<bool> has_listeners_{false};
   std::atomic<std::uint64_t> changes_{0};  // counts report_change()
   /// With on_send: the size of the last record for which try_send found no room; 0 once there may be room.

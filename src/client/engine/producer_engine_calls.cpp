@@ -78,13 +78,23 @@ operation_id producer_engine::flush(steady_time deadline, result_callback done) 
   return id;
 }
 
-void producer_engine::cancel(operation_id id) {
+producer_engine::progress producer_engine::progress_now() const {
+  const std::lock_guard lock(mutex_);
+  const std::uint64_t before = records_.next_batch_id();
+  if (oldest_turn() < next_turn_ || records_.oldest_batch_id() < before) return progress::sending;
+  const std::uint64_t reported = reported_;
+  return reported == records_.appended() && *posted_reports_ == 0 ? progress::idle : progress::reporting;
+}
+
+bool producer_engine::cancel(operation_id id) {
   {
     const std::lock_guard lock(mutex_);
     deferred_.erase(id);
   }
-  finish_call(id, cancelled_by_user());
+  const result_callback done = calls_.take(id);
+  if (done) done(cancelled_by_user());
   runtime_->post(event::operation_cancelled{id});
+  return done != nullptr;
 }
 
 void producer_engine::purge(kafka::purge what) {

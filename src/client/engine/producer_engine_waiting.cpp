@@ -226,10 +226,13 @@ void producer_engine::report_failed(std::vector<delivery_callback> callbacks, co
   if (!kept_failure_ && std::any_of(callbacks.begin(), callbacks.end(), is_detached)) kept_failure_ = why;
   std::erase(callbacks, nullptr);
   if (callbacks.empty()) return;
+  ++*posted_reports_;
   // May run after the engine's end.
-  runtime_->call([callbacks = std::move(callbacks), result = delivery_result(why), log = config_.log] {
-    for (const delivery_callback& done : callbacks) guarded(log, "a delivery callback", [&] { done(result); });
-  });
+  runtime_->call(
+      [callbacks = std::move(callbacks), result = delivery_result(why), log = config_.log, posted = posted_reports_] {
+        for (const delivery_callback& done : callbacks) guarded(log, "a delivery callback", [&] { done(result); });
+        --*posted;
+      });
 }
 
 void producer_engine::discard_waiting(const error& why) {

@@ -28,9 +28,8 @@ class producer_facade {
       return {};
     }
     const auto result = std::make_shared<promised<delivery_result>>();
-    delivery_callback done = [result, running = &engine_->running()](const delivery_result& reported) {
-      running->expect_call();
-      result->set(reported);
+    delivery_callback done = [result, engine = engine_.get()](const delivery_result& reported) {
+      engine->wake_sender(result, reported);
     };
     send_permit permit = engine_->admit();
     if (engine_->config().on_send) {
@@ -70,9 +69,11 @@ class producer_facade {
     const auto over = std::make_shared<promised<error>>();
     const operation_id id = engine_->flush(never, [over](error result) { over->set(std::move(result)); });
     if (over->wait_until(until)) return over->get();
-    engine_->cancel(id);
-    error result = over->get();
-    return result == cancelled_by_user() ? error(client_errc::timed_out, "records are still unacknowledged") : result;
+    using enum producer_engine::progress;
+    if (engine_->progress_now() == reporting) (void)over->wait_until(after(last_callback_time));
+    const bool is_idle = engine_->progress_now() == idle;
+    if (!engine_->cancel(id)) return over->get();
+    return is_idle ? engine_->take_kept_failure() : error(client_errc::timed_out, "records are still unacknowledged");
   }
 
   void purge(kafka::purge what) { engine_->purge(what); }
@@ -98,6 +99,9 @@ class producer_facade {
   [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:
+  /// An application may learn of its last outcome from a callback, and flush before that callback has returned.
+  static constexpr std::chrono::milliseconds last_callback_time{20};
+
   bool append(std::span<const message> records, delivery_callback* done, error& failure) {
     if (engine_->config().on_send) return engine_->append_hooked(records, done, failure);
     send_permit permit = engine_->admit();
