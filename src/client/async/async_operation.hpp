@@ -17,6 +17,7 @@
 #include <memory>
 #include <optional>
 #include <stop_token>
+#include <tuple>
 #include <utility>
 
 #include <kafka/async.hpp>
@@ -58,7 +59,8 @@ class open_operation {
 };
 
 /// Calls a user's completion handler exactly once, on the handler's own executor, and never inside the call that
-/// completes it. Keeps that executor's context running until then.
+/// completes it. Keeps that executor's context running until then. See completion_order for the order of a client's
+/// handlers.
 template <class... Result>
 class async_operation final : public open_operation {
  public:
@@ -67,12 +69,16 @@ class async_operation final : public open_operation {
   /// `failure` may be null.
   template <class Engine>
   [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
-    auto made = std::make_shared<async_operation>(std::move(done), failure, executor_of(client.running()));
+    auto made = std::make_shared<async_operation>(std::move(done), failure, executor_of(client.running()),
+                                                  client.running().completions);
     open_operation::open(made, made->client_executor_);
     return made;
   }
-  async_operation(handler done, error* failure, boost::asio::any_io_executor executor)
-      : client_executor_(std::move(executor)), waiter_(std::in_place, std::move(done), failure, client_executor_) {}
+  async_operation(handler done, error* failure, boost::asio::any_io_executor executor,
+                  std::shared_ptr<completion_order> order)
+      : client_executor_(std::move(executor)),
+        order_(std::move(order)),
+        waiter_(std::in_place, std::move(done), failure, client_executor_) {}
 
   [[nodiscard]] bool may_be_cancelled() const {
     return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
@@ -99,18 +105,12 @@ class async_operation final : public open_operation {
 
   /// False if the operation was over already; the result is then dropped. Any thread.
   bool complete(error why, Result... result) {
-    const auto self = claim();
+    const auto self = std::static_pointer_cast<async_operation>(claim());
     if (!self) return false;
     // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
     // the same, the dispatch runs at once.
-    boost::asio::post(
-        client_executor_, [to = take_waiter(), why = std::move(why), ... values = std::move(result)]() mutable {
-          const auto executor = to.work.get_executor();
-          boost::asio::dispatch(executor,
-                                [to = std::move(to), why = std::move(why), ... last = std::move(values)]() mutable {
-                                  to.deliver(std::move(why), std::move(last)...);
-                                });
-        });
+    number_ = order_->take_number();
+    boost::asio::post(client_executor_, completion{self, take_waiter(), std::move(why), {std::move(result)...}});
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
@@ -146,6 +146,56 @@ class async_operation final : public open_operation {
     std::function<bool(Result&...)> take_back;
   };
 
+  /// Runs on the client's executor.
+  struct completion {
+    std::shared_ptr<async_operation> of;
+    waiter to;
+    error why;
+    std::tuple<Result...> result;
+
+    void operator()() {
+      if (!of->order_->is_next(of->number_)) return early_completion::hold(std::move(*this));
+      // Also if the dispatch throws, as it does when it runs other handlers of a strand.
+      struct passing {
+        std::shared_ptr<async_operation> of;
+        ~passing() { of->order_->pass(of->number_); }
+      } const passed{std::move(of)};  // the handler may outlive the client's executor
+      const auto executor = to.work.get_executor();
+      boost::asio::dispatch(executor, [own = std::move(*this), order = passed.of->order_,
+                                       number = passed.of->number_]() mutable {
+        order->pass(number);
+        std::apply([&](Result&... values) { own.to.deliver(std::move(own.why), std::move(values)...); }, own.result);
+      });
+    }
+  };
+
+  /// A completion that has overtaken an earlier one on another thread. The context owns it again while it waits.
+  class early_completion final : public open_operation {
+   public:
+    explicit early_completion(completion&& early) : work_(early.of->client_executor_), held_(std::move(early)) {}
+
+    static void hold(completion&& early) {
+      const std::shared_ptr<async_operation> of = early.of;
+      const auto made = std::make_shared<early_completion>(std::move(early));
+      open_operation::open(made, of->client_executor_);
+      of->order_->when_next(of->number_, [weak = std::weak_ptr(made)] {
+        const auto due = weak.lock();
+        if (!due || !due->claim()) return;
+        boost::asio::post(due->work_.get_executor(), std::move(*due->held_));
+        due->drop_handler();
+      });
+    }
+
+   private:
+    void drop_handler() override {
+      held_.reset();
+      work_.reset();
+    }
+
+    boost::asio::executor_work_guard<boost::asio::any_io_executor> work_;
+    std::optional<completion> held_;
+  };
+
   [[nodiscard]] waiter take_waiter() {
     waiter taken = std::move(*waiter_);
     waiter_.reset();
@@ -154,6 +204,8 @@ class async_operation final : public open_operation {
   void drop_handler() override { (void)take_waiter(); }
 
   boost::asio::any_io_executor client_executor_;
+  std::shared_ptr<completion_order> order_;
+  std::uint64_t number_ = 0;
   std::optional<waiter> waiter_;
 };
 

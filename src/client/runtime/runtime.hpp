@@ -11,6 +11,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/core.hpp"
+#include "client/runtime/completion_order.hpp"
 #include "client/runtime/traffic_meter.hpp"
 
 namespace kafka::net {
@@ -100,6 +101,9 @@ class runtime {
   /// Gets the client instance id. `done` is called once, on the strand. To cancel, request a stop and then post
   /// event::operation_cancelled. Any thread.
   virtual void ask_instance_id(event::instance_id_wanted call, instance_id_callback done, std::stop_token stop) = 0;
+
+  /// For the asynchronous operations of the client, which may outlive it.
+  const std::shared_ptr<completion_order> completions = std::make_shared<completion_order>();
 };
 
 /// A runtime with its own IO thread. Releasing the last reference ends the thread: it is joined, or detached if that
