@@ -110,7 +110,7 @@ class async_operation final : public open_operation {
     // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
     // the same, the dispatch runs at once.
     number_ = order_->take_number();
-    boost::asio::post(client_executor_, completion{self, take_waiter(), std::move(why), {std::move(result)...}});
+    boost::asio::post(client_executor_, completion(self, std::move(why), std::move(result)...));
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
@@ -146,10 +146,16 @@ class async_operation final : public open_operation {
     std::function<bool(Result&...)> take_back;
   };
 
-  /// Runs on the client's executor.
+  /// Runs on the client's executor. It owns the waiter, but leaves it in the operation, because moving it is expensive.
   struct completion {
+    completion(std::shared_ptr<async_operation> claimed, error&& failure, Result&&... values)
+        : of(std::move(claimed)), why(std::move(failure)), result(std::move(values)...) {}
+    completion(completion&&) noexcept = default;
+    ~completion() {
+      if (of) of->drop_handler();
+    }
+
     std::shared_ptr<async_operation> of;
-    waiter to;
     error why;
     std::tuple<Result...> result;
 
@@ -160,11 +166,11 @@ class async_operation final : public open_operation {
         std::shared_ptr<async_operation> of;
         ~passing() { of->order_->pass(of->number_); }
       } const passed{std::move(of)};  // the handler may outlive the client's executor
-      const auto executor = to.work.get_executor();
-      boost::asio::dispatch(executor, [own = std::move(*this), order = passed.of->order_,
-                                       number = passed.of->number_]() mutable {
+      const auto executor = passed.of->waiter_->work.get_executor();
+      boost::asio::dispatch(executor, [to = passed.of->take_waiter(), failure = std::move(why), all = std::move(result),
+                                       order = passed.of->order_, number = passed.of->number_]() mutable {
         order->pass(number);
-        std::apply([&](Result&... values) { own.to.deliver(std::move(own.why), std::move(values)...); }, own.result);
+        std::apply([&](Result&... values) { to.deliver(std::move(failure), std::move(values)...); }, all);
       });
     }
   };
