@@ -49,6 +49,11 @@ void note_records(producer_batch& batch, steady_time now) noexcept {
   if (std::exchange(batch.records_seen, count) != count) batch.filled_at = now;
 }
 
+/// The same on the strand. Another thread may have appended a record long after the step read its time.
+void note_records(producer_batch& batch, steady_time step_began, const std::function<steady_time()>& clock) {
+  if (batch.records_seen != batch.writer.record_count()) note_records(batch, std::max(step_began, clock()));
+}
+
 }  // namespace
 
 bool accumulator::exceeds_limit(const message& record) const noexcept {
@@ -444,7 +449,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
       return out;
     }
     if (!from.open_) return out;
-    note_records(*from.open_, now);
+    note_records(*from.open_, now, hooks_.clock);
     const steady_time due = from.open_->opened_at + from.settings_->linger;
     steady_time until = waits == lingering::none ? now : due;
     if (waits == lingering::busy) until += std::min(7 * from.settings_->linger, busy_linger_max);
@@ -471,7 +476,7 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
   {
     const std::lock_guard lock(of.mutex_);
     if (!of.open_) return never;
-    note_records(*of.open_, now);
+    note_records(*of.open_, now, hooks_.clock);
     // A blocking send promises to return after the delivery timeout, however long the linger time is.
     const auto linger = of.open_->urgent ? std::chrono::milliseconds(0) : of.settings_->linger;
     const steady_time due = of.open_->opened_at + linger + open_time(*of.settings_);

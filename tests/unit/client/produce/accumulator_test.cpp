@@ -295,6 +295,17 @@ TEST_CASE_METHOD(fixture,
   REQUIRE(records.oldest_batch_id() == records.next_batch_id());
 }
 
+TEST_CASE_METHOD(fixture, "the timeout of a record does not count from a step that began before it was appended") {
+  steady_time now = start;
+  accumulator records(config, pool, {[] {}, [&] { return now; }});
+  REQUIRE(append(records, "first") == status::appended);
+  now += 10s;
+  REQUIRE(append(records, "second") == status::appended);
+  const batch_ptr taken = records.take_head(records.queue_of("t", 0), UINT64_MAX, start).ready;
+  REQUIRE(taken);
+  CHECK(taken->last_record_at() == now);
+}
+
 TEST_CASE_METHOD(fixture, "a closed accumulator takes nothing and lets waiting threads go") {
   config.buffer_memory = 16U << 10U;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
