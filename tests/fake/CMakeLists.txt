@@ -52,6 +52,12 @@ if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCO
     LIBS asio_kafka_registry $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS}
     DEFINITIONS KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()
+kafka_add_test(fake_producer_threads SOURCES async_order_test.cpp producer_callbacks_test.cpp producer_coverage_test.cpp)
+# Replaces zlib's deflate.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
+  kafka_add_test(fake_sealing SOURCES producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
+    LIBS ${CMAKE_DL_LIBS})
+endif()
 kafka_add_test(fake_telemetry SOURCES telemetry_test.cpp)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)

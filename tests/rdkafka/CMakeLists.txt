@@ -44,6 +44,12 @@ kafka_add_test(rdkafka_functions SOURCES
     values_test.cpp
   LIBS asio_kafka_rdkafka)
 
+# Replaces zlib's deflate.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
+  kafka_add_test(rdkafka_threads SOURCES producing_threads_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
+    LIBS asio_kafka_rdkafka ${CMAKE_DL_LIBS})
+endif()
+
 kafka_add_test(rdkafka_telemetry SOURCES pushed_metrics_test.cpp LIBS asio_kafka_rdkafka)
 
 # Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.

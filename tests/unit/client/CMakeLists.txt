@@ -41,6 +41,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
       admin/coordinated_operation_test.cpp
     LIBS kafka_test_simulation)
 endif()
+kafka_add_test(unit_producer_engine SOURCES engine/declared_topics_test.cpp engine/topic_routes_test.cpp engine/transaction_admission_test.cpp)
 kafka_add_test(unit_producer
   SOURCES
     produce/batch_division_test.cpp
