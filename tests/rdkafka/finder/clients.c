@@ -132,10 +132,15 @@ void require_success(const char* call, rd_kafka_resp_err_t code) {
   REQUIRE(!code, "a valid call succeeds", "%s returns %s", call, rd_kafka_err2name(code));
 }
 
+void fill_payload(char* payload, size_t size, int32_t id) {
+  dice random = {(uint64_t)id};
+  memcpy(payload, &id, sizeof id);
+  for (size_t at = sizeof id; at < size; ++at) payload[at] = (char)('a' + below(&random, 4));
+}
+
 rd_kafka_resp_err_t send_numbered(rd_kafka_t* producer, int partition, int32_t id, int size) {
   char payload[PAYLOAD_MAX];
-  memset(payload, 'x', (size_t)size);
-  memcpy(payload, &id, sizeof id);
+  fill_payload(payload, (size_t)size, id);
   return rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(TOPIC), RD_KAFKA_V_PARTITION(partition),
                            RD_KAFKA_V_VALUE(payload, (size_t)size), RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
                            RD_KAFKA_V_OPAQUE((void*)(intptr_t)id), RD_KAFKA_V_END);

@@ -10,7 +10,7 @@
 
 #define ERR(name) RD_KAFKA_RESP_ERR_##name
 
-enum { PARTITIONS_MAX = 32, PAYLOAD_MAX = 4000 };
+enum { PARTITIONS_MAX = 32, PAYLOAD_MAX = 8000 };
 
 typedef rd_kafka_topic_partition_list_t partition_list;
 /// A bit for each partition of the topic.
@@ -46,6 +46,8 @@ void set_paused(rd_kafka_t* consumer, partition_set partitions, bool is_paused);
 rd_kafka_resp_err_t code_of(rd_kafka_error_t* error);
 void require_success(const char* call, rd_kafka_resp_err_t code);
 
+/// Writes `id`, and then text that takes long to compress.
+void fill_payload(char* payload, size_t size, int32_t id);
 /// The payload begins with `id`, which is also the message's opaque.
 rd_kafka_resp_err_t send_numbered(rd_kafka_t* producer, int partition, int32_t id, int size);
 int32_t id_of(const rd_kafka_message_t* message);

@@ -81,6 +81,11 @@ void set_leader(int partition, int broker) {
   ask_number(ORDER_LEADER, partition, broker, 0);
 }
 
+void set_topic_unknown(bool is_unknown) {
+  note("the topic is %s", is_unknown ? "unknown" : "known again");
+  ask_number(ORDER_UNKNOWN, is_unknown, 0, 0);
+}
+
 void push_error(int api, rd_kafka_resp_err_t code) {
   note("the next request of API %d gets %s", api, rd_kafka_err2name(code));
   ask_number(ORDER_ERROR, api, code, 0);

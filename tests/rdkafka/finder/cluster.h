@@ -5,6 +5,7 @@
 #pragma once
 
 #include <librdkafka/rdkafka.h>
+#include <stdbool.h>
 #include <stdint.h>
 
 #define TOPIC "events"
@@ -36,6 +37,8 @@ void set_broker_down(int broker);
 void set_broker_up(int broker);
 void set_latency(int broker, int milliseconds);
 void set_leader(int partition, int broker);
+/// Metadata responses call the topic unknown, as those of a lagging broker do.
+void set_topic_unknown(bool is_unknown);
 /// The next request of this API gets the error; _TRANSPORT closes its connection.
 void push_error(int api, rd_kafka_resp_err_t code);
 /// Ends all faults.

@@ -132,6 +132,9 @@ void serve_orders(int socket) {
         rd_kafka_mock_partition_set_leader(mock, TOPIC, first, second);
         lacks_leader[first] = second == NO_LEADER;
         break;
+      case ORDER_UNKNOWN:
+        rd_kafka_mock_topic_set_error(mock, TOPIC, first ? ERR(UNKNOWN_TOPIC_OR_PART) : ERR(NO_ERROR));
+        break;
       case ORDER_ERROR:
         rd_kafka_mock_push_request_errors(mock, (int16_t)first, 1, (rd_kafka_resp_err_t)second);
         break;

@@ -49,3 +49,9 @@ void delay_a_broker(dice* random) {
   const int broker = between(random, 1, cluster.brokers);
   set_latency(broker, ONE_OF(random, int, 0, 10, 40, 100));
 }
+
+void hide_topic(dice* random) {
+  set_topic_unknown(true);
+  idle_ms(between(random, 1, 3) * METADATA_REFRESH_MS);
+  set_topic_unknown(false);
+}

@@ -27,3 +27,8 @@ enum {
 void push_passing_error(dice* random, int api);
 void move_a_leader(dice* random);
 void delay_a_broker(dice* random);
+
+/// topic.metadata.refresh.interval.ms of clients that are to notice an unknown topic.
+enum { METADATA_REFRESH_MS = 200 };
+/// Returns when the topic is known again.
+void hide_topic(dice* random);

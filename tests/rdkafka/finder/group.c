@@ -67,12 +67,14 @@ static void judge_messages(void) {
   }
 }
 
-/// A poll stores the offset before it returns, so each member may have one committed message in hand.
+/// A poll stores the offset before it returns, so each member may have the committed messages of one poll in hand.
 static void judge_commits(void) {
+  int in_hand = 0;
+  for (int at = 0; at < member_count; ++at) in_hand += members[at]->batch_size;
   expect("the committed offsets can be read");
   EACH_PARTITION(partition, all_partitions()) {
     const int64_t found = committed_offset(partition);
-    REQUIRE(count_unread(partition, 0, found) <= member_count, "only received messages are committed",
+    REQUIRE(count_unread(partition, 0, found) <= in_hand, "only received messages are committed",
             "partition %d is committed at %ld", partition, (long)found);
   }
 }
@@ -96,7 +98,9 @@ static void interrupt_coordinator(void) {
 
 static void cause_fault(dice* random) {
   const int fault = below(random, 100);
-  if (fault < 50) {
+  if (fault < 15) {
+    hide_topic(random);
+  } else if (fault < 55) {
     const int of_members = ONE_OF(random, int, API_JOIN_GROUP, API_SYNC_GROUP, API_HEARTBEAT, API_HEARTBEAT);
     push_passing_error(random, ONE_OF(random, int, API_FETCH, API_OFFSET_COMMIT, API_FIND_COORDINATOR,
                                       protocol == CONSUMER_PROTOCOL ? API_CONSUMER_GROUP_HEARTBEAT : of_members,
@@ -136,6 +140,7 @@ static void run_slow_member(dice* random) {
 static void finish(dice* random, bool has_faults) {
   heal_cluster();
   while (member_count > 1) leave(random, false);
+  members[0]->calls_from_callbacks = false;  // a seek would change the last commit
   await_balance();
   await_state(members[0], "cgrp join_state", "steady", "cgrp.join_state is steady after a rebalance");
   const int rebalances = members[0]->rebalances;

@@ -47,7 +47,7 @@ void enter_report(rd_kafka_t* producer, const rd_kafka_message_t* message, void*
 static void compare_partition(int partition, bool is_idempotent) {
   static logged log[LOGGED_MAX];
   const int count = read_log(partition, log, LOGGED_MAX);
-  int32_t last_of_sender[SENDERS_MAX] = {0};
+  int32_t last_of_sender[SENDERS_MAX + 1] = {0};
   bool is_at_its_offset[MESSAGES_MAX] = {false};
   for (int at = 0; at < count; ++at) {
     const int32_t id = log[at].id;

@@ -7,7 +7,8 @@
 #include "clients.h"
 
 /// The id of a message is its sender's number times MESSAGES_EACH, plus its place among that sender's messages.
-enum { SENDERS_MAX = 3, MESSAGES_EACH = 400, MESSAGES_MAX = SENDERS_MAX * MESSAGES_EACH };
+/// Callbacks count as one more sender.
+enum { SENDERS_MAX = 3, MESSAGES_EACH = 400, MESSAGES_MAX = (SENDERS_MAX + 1) * MESSAGES_EACH };
 
 typedef struct {
   _Atomic int64_t sent_ms;  ///< before the call; 0: this id is not used

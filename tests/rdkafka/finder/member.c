@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "faults.h"
 #include "injection.h"
 
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
@@ -50,6 +51,59 @@ void record_rebalances(member* self) {
   record("rebalances", "member %d: %s", self->number, self->history);
   self->history[0] = 0;
   pthread_mutex_unlock(&mutex);
+}
+
+/// For callbacks: the polling thread has then handled every message that a poll has returned.
+static void require_received(const member* self, const partition_list* offsets, const char* invariant) {
+  for (const rd_kafka_topic_partition_t* one = offsets->elems; one < offsets->elems + offsets->cnt; ++one) {
+    REQUIRE(one->offset <= 0 || injected_bug == LOST || count_unread(one->partition, one->offset - 1, one->offset) == 0,
+            invariant, "member %d is at %ld in partition %d", self->number, (long)one->offset, one->partition);
+  }
+}
+
+static void seek_back(member* self, partition_list* list) {
+  for (rd_kafka_topic_partition_t* one = list->elems; one < list->elems + list->cnt; ++one) {
+    one->offset = below(&self->random, 20);
+    while (count_unread(one->partition, 0, one->offset) > 0) --one->offset;
+    note("member %d seeks partition %d to %ld", self->number, one->partition, (long)one->offset);
+    self->next[one->partition] = 0;
+  }
+  code_of(rd_kafka_seek_partitions(self->client, list, FOREVER_MS));
+}
+
+/// Results are not checked, because the partitions may be on their way to another member.
+static void call_from_callback(member* self) {
+  while (self->calls_from_callbacks && chance(&self->random, 45)) {
+    partition_list* const list = list_of((partition_set)roll(&self->random), RD_KAFKA_OFFSET_INVALID);
+    const int call = below(&self->random, 100);
+    if (call < 35) {
+      note("member %d commits in a callback: %s", self->number,
+           rd_kafka_err2name(rd_kafka_commit(self->client, NULL, call < 15)));
+    } else if (call < 55) {
+      seek_back(self, list);
+    } else if (call < 65) {
+      note("member %d pauses and resumes %#x", self->number, set_of(list));
+      rd_kafka_pause_partitions(self->client, list);
+      rd_kafka_resume_partitions(self->client, list);
+    } else if (call < 90) {
+      rd_kafka_position(self->client, list);
+      require_received(self, list, "the position follows the last message");
+    } else {
+      idle_ms(below(&self->random, 250));
+    }
+    rd_kafka_topic_partition_list_destroy(list);
+  }
+}
+
+static void on_commit(rd_kafka_t* client, rd_kafka_resp_err_t code, partition_list* offsets, void* opaque) {
+  (void)client, (void)code;
+  if (offsets) require_received(opaque, offsets, "only received messages are committed");
+  call_from_callback(opaque);
+}
+
+static void on_error(rd_kafka_t* client, int code, const char* reason, void* opaque) {
+  (void)client, (void)code, (void)reason;
+  call_from_callback(opaque);
 }
 
 static void* answer(void* argument) {
@@ -104,6 +158,7 @@ static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what, partition
   ++self->rebalances;
 
   self->owes_answer = true;
+  call_from_callback(self);
   self->asked = what;
   self->asked_for = rd_kafka_topic_partition_list_copy(list);
   self->answer_delay_ms = ONE_OF(&self->random, int, 0, 0, 20, 150);
@@ -117,6 +172,7 @@ static void on_rebalance(rd_kafka_t* client, rd_kafka_resp_err_t what, partition
     self->last_poll_ms += now_ms() - start;
   }
   answer(self);
+  call_from_callback(self);
 }
 
 static int on_statistics(rd_kafka_t* client, char* json, size_t size, void* opaque) {
@@ -161,13 +217,17 @@ static void poll_event(member* self) {
 
 static void poll_message(member* self) {
   const partition_set readable = self->readable;
-  rd_kafka_message_t* const message = rd_kafka_consumer_poll(self->client, 50);
+  rd_kafka_message_t* batch[GROUP_BATCH_MAX];
+  const ssize_t size = self->batch_size > 1
+                           ? rd_kafka_consume_batch_queue(self->queue, 50, batch, (size_t)self->batch_size)
+                           : (batch[0] = rd_kafka_consumer_poll(self->client, 50)) != NULL;
   const int64_t now = now_ms();
   if (now - self->last_poll_ms > self->longest_gap_ms) self->longest_gap_ms = now - self->last_poll_ms;
   self->last_poll_ms = now;
-  if (!message) return;
-  receive(self, message, readable);
-  rd_kafka_message_destroy(message);
+  for (ssize_t at = 0; at < size; ++at) {
+    receive(self, batch[at], readable);
+    rd_kafka_message_destroy(batch[at]);
+  }
 }
 
 static void close_member(member* self) {
@@ -204,12 +264,16 @@ member* start_member(dice* random, member_plan plan) {
   self->plan = plan;
   self->number = ++members_started;
   self->random = split(random);
-  note("member %d starts, and answers %s", self->number,
+  self->calls_from_callbacks = chance(&self->random, 60) && !plan.poll_interval_ms;
+  // librdkafka runs callbacks while a batch call holds messages, which these checks cannot follow.
+  self->batch_size = chance(&self->random, 30) && plan.style != AS_EVENT && !is_reference ? GROUP_BATCH_MAX : 1;
+  note("member %d starts, polls up to %d messages, and answers %s", self->number, self->batch_size,
        (word[]){"no rebalance", "in the callback", "from another thread", "events"}[plan.style]);
   rd_kafka_conf_t* const conf = consumer_conf(plan.protocol);
   set_flag(conf, "enable.auto.commit", plan.commits_automatically);
   set(conf, "auto.commit.interval.ms", "%d", ONE_OF(random, int, 50, FOREVER_MS));
   set(conf, "fetch.wait.max.ms", "100");
+  set(conf, "topic.metadata.refresh.interval.ms", "%d", METADATA_REFRESH_MS);
   set(conf, "statistics.interval.ms", "100");
   if (plan.poll_interval_ms) set(conf, "max.poll.interval.ms", "%d", plan.poll_interval_ms);
   if (plan.protocol != CONSUMER_PROTOCOL)
@@ -219,6 +283,8 @@ member* start_member(dice* random, member_plan plan) {
     rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE | RD_KAFKA_EVENT_STATS);
   } else {
     rd_kafka_conf_set_stats_cb(conf, on_statistics);
+    rd_kafka_conf_set_offset_commit_cb(conf, on_commit);
+    rd_kafka_conf_set_error_cb(conf, on_error);
     if (plan.style != NO_CALLBACK) rd_kafka_conf_set_rebalance_cb(conf, on_rebalance);
   }
   self->client = new_client(RD_KAFKA_CONSUMER, conf);

@@ -7,7 +7,7 @@
 #include "clients.h"
 #include "statistics.h"
 
-enum { GROUP_PARTITIONS = 6, GROUP_MESSAGES_MAX = 1000 };
+enum { GROUP_PARTITIONS = 6, GROUP_MESSAGES_MAX = 1000, GROUP_BATCH_MAX = 8 };
 /// A member that closes while it joins may stay in the group for this time.
 enum { SESSION_TIMEOUT_MS = 8000 };
 
@@ -29,6 +29,8 @@ typedef struct {
   statistics newest;
   atomic_int rebalances;
   atomic_bool owes_answer;
+  atomic_bool calls_from_callbacks;  ///< they commit, seek back, pause or take long
+  int batch_size;                    ///< the most messages of one poll
 
   // The rest is for member.c alone.
   dice random;

@@ -2,7 +2,6 @@
 // Threads send in every way, open the topic again, flush and purge, while brokers fail.
 #include <pthread.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "families.h"
 #include "faults.h"
@@ -14,7 +13,8 @@
 enum { MANY = 1000000, LONG_TIMEOUT_MS = 300000 };
 
 static struct {
-  bool is_idempotent, uses_events, purges, has_faults, has_partitioner, is_sticky;
+  bool is_idempotent, uses_events, purges, has_faults, has_partitioner, is_sticky, calls_from_callbacks,
+      compresses_slowly;
   int retries, timeout_ms, queue_limit;
 } plan;
 
@@ -30,6 +30,56 @@ static bool has_rejection;
 /// The call or the key has decided the partition.
 static bool has_fixed_partition[MESSAGES_MAX];
 
+static atomic_int purges_begun, purges_ended;
+/// The value of purges_ended before each message was sent.
+static atomic_int purges_before[MESSAGES_MAX];
+
+static void purge(int flags) {
+  note("purge with flags %d", flags);
+  ++purges_begun;
+  require_success("purge", rd_kafka_purge(producer, flags));
+  ++purges_ended;
+}
+
+/// One callback at a time makes calls, so that their messages have an order.
+static struct {
+  pthread_mutex_t mutex;
+  dice random;
+  int32_t next_id;
+} callbacks = {.mutex = PTHREAD_MUTEX_INITIALIZER, .next_id = SENDERS_MAX * MESSAGES_EACH};
+
+static void call_from_callback(void) {
+  if (!plan.calls_from_callbacks || pthread_mutex_trylock(&callbacks.mutex) != 0) return;
+  const int call = senders_at_work > 0 ? below(&callbacks.random, 100) : 100;
+  if (call < 10 && callbacks.next_id < MESSAGES_MAX) {
+    const int32_t id = callbacks.next_id++;
+    note("a callback sends message %d", id);
+    purges_before[id] = purges_ended;
+    enter_call(id);
+    enter_result(id, send_numbered(producer, below(&callbacks.random, cluster.partitions), id, 30));
+  } else if (call < 13) {
+    idle_ms(below(&callbacks.random, 80));
+  } else if (call < 15 && plan.purges) {
+    purge(RD_KAFKA_PURGE_F_QUEUE);
+  } else if (call < 25) {
+    rd_kafka_outq_len(producer);
+  }
+  pthread_mutex_unlock(&callbacks.mutex);
+}
+
+static void on_report(rd_kafka_t* client, const rd_kafka_message_t* message, void* unused) {
+  enter_report(client, message, unused);
+  const bool is_purged = message->err == ERR(_PURGE_QUEUE) || message->err == ERR(_PURGE_INFLIGHT);
+  REQUIRE(!is_purged || purges_begun > purges_before[id_of(message)], "a purge takes no later message", "message %d",
+          id_of(message));
+  call_from_callback();
+}
+
+static void on_error(rd_kafka_t* client, int code, const char* reason, void* unused) {
+  (void)client, (void)code, (void)reason, (void)unused;
+  call_from_callback();
+}
+
 static void serve(int timeout_ms) {
   if (!plan.uses_events) {
     rd_kafka_poll(producer, timeout_ms);
@@ -38,7 +88,7 @@ static void serve(int timeout_ms) {
   rd_kafka_event_t* const event = rd_kafka_queue_poll(main_queue, timeout_ms);
   if (rd_kafka_event_type(event) == RD_KAFKA_EVENT_DR) {
     for (const rd_kafka_message_t* message; (message = rd_kafka_event_message_next(event));)
-      enter_report(producer, message, NULL);
+      on_report(producer, message, NULL);
   }
   if (rd_kafka_event_type(event) == RD_KAFKA_EVENT_STATS) keep_statistics(&newest, rd_kafka_event_stats(event));
   if (event) rd_kafka_event_destroy(event);
@@ -99,11 +149,12 @@ static void send_one(dice* random, int32_t id) {
   if (chance(random, 60))
     message.partition = chance(random, 2) ? cluster.partitions : below(random, cluster.partitions);
   if (chance(random, 50)) message.key = &key, message.key_len = (size_t)between(random, 1, sizeof key);
-  message.len = ONE_OF(random, size_t, 4, 30, 30, 700);
-  message.payload = calloc(1, message.len);
-  memcpy(message.payload, &id, sizeof id);
+  message.len = ONE_OF(random, size_t, 4, 30, 30, plan.compresses_slowly ? PAYLOAD_MAX : 700);
+  message.payload = malloc(message.len);
+  fill_payload(message.payload, message.len, id);
   has_fixed_partition[id] = message.key || message.partition != RD_KAFKA_PARTITION_UA;
 
+  purges_before[id] = purges_ended;
   enter_call(id);
   rd_kafka_resp_err_t code;
   while ((code = try_to_send(way, topic, message)) == ERR(_QUEUE_FULL)) serve(20);
@@ -138,14 +189,12 @@ static void* send_messages(void* argument) {
       note("send messages %d to %d", id, id + count - 1);
       for (const int32_t end = id + count; id < end; ++id) send_one(random, id);
       if (injected_bug == PREMATURE) flush_until(self, id, 0);
-    } else if (step < 90) {
+    } else if (step < (plan.purges ? 80 : 90)) {
       serve_for(below(random, plan.has_faults ? 150 : 20));
-    } else if (step < 97) {
+    } else if (step < (plan.purges ? 87 : 97)) {
       flush_until(self, id, ONE_OF(random, int, 0, 20, 200));
     } else if (plan.purges) {
-      const int flags = RD_KAFKA_PURGE_F_QUEUE | (chance(random, 50) ? RD_KAFKA_PURGE_F_INFLIGHT : 0);
-      note("purge with flags %d", flags);
-      require_success("purge", rd_kafka_purge(producer, flags));
+      purge(RD_KAFKA_PURGE_F_QUEUE | (chance(random, 50) ? RD_KAFKA_PURGE_F_INFLIGHT : 0));
     }
   }
   --senders_at_work;
@@ -191,6 +240,9 @@ static rd_kafka_conf_t* plan_settings(dice* random) {
   plan.retries = chance(random, 40) ? between(random, plan.is_idempotent, 3) : MANY;
   plan.timeout_ms = chance(random, 35) ? between(random, 400, 900) : LONG_TIMEOUT_MS;
   plan.queue_limit = ONE_OF(random, int, 8, 50, 100000, 100000);
+  callbacks.random = (dice){~random->state};
+  plan.calls_from_callbacks = chance(&callbacks.random, 40);
+  plan.compresses_slowly = chance(&callbacks.random, 70) && plan.purges;
 
   rd_kafka_conf_t* const conf = quiet_conf();
   rd_kafka_topic_conf_t* const topic_conf = rd_kafka_topic_conf_new();
@@ -208,12 +260,14 @@ static rd_kafka_conf_t* plan_settings(dice* random) {
   set(conf, "batch.num.messages", "%d", ONE_OF(random, int, 3, 20, 10000));
   set(conf, "max.in.flight", "%d", ONE_OF(random, int, 1, 5, 5));
   set(conf, "compression.type", "%s", ONE_OF(random, word, "none", "none", "lz4", "snappy"));
+  if (plan.compresses_slowly) set(conf, "compression.type", "gzip");
   set(conf, "statistics.interval.ms", "200");
   note("reports come as %s", plan.uses_events ? "events" : "callbacks");
   if (plan.uses_events) {
     rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_DR | RD_KAFKA_EVENT_STATS);
   } else {
-    rd_kafka_conf_set_dr_msg_cb(conf, enter_report);
+    rd_kafka_conf_set_dr_msg_cb(conf, on_report);
+    rd_kafka_conf_set_error_cb(conf, on_error);
     watch_statistics(conf, &newest);
   }
   return conf;
@@ -249,7 +303,8 @@ static void judge_outcomes(void) {
   uint32_t partitions_digest = 0;
   for (int id = 0; id < MESSAGES_MAX; ++id) {
     const sent_message* const sent = &ledger[id];
-    if (!sent->has_outcome) continue;
+    const bool is_from_callback = id >= SENDERS_MAX * MESSAGES_EACH;  // which cannot wait for room
+    if (!sent->has_outcome || (is_from_callback && sent->code == ERR(_QUEUE_FULL))) continue;
     without_partition += sent->code == ERR(_UNKNOWN_PARTITION);
     if (sent->code) {
       judge_failure(id, sent);
@@ -257,7 +312,7 @@ static void judge_outcomes(void) {
     }
     REQUIRE(sent->copies > 0 && sent->status == RD_KAFKA_MSG_STATUS_PERSISTED, "a report is true",
             "message %d is delivered with status %d, and %d times in the log", id, sent->status, sent->copies);
-    ++delivered;
+    delivered += !is_from_callback;
     if (has_fixed_partition[id]) partitions_digest = partitions_digest * 31 + (uint32_t)sent->partition;
   }
   if (plan.purges || has_rejection || plan.timeout_ms < LONG_TIMEOUT_MS || may_run_out_of_retries()) return;

@@ -23,6 +23,7 @@ static struct {
   rd_kafka_t* client;
   rd_kafka_queue_t *queue, *commit_results;
   way_to_read way;
+  group_protocol protocol;
   bool has_one_queue, has_rebalance_callback, commits_often, is_subscribed;
   int open_commits, revocations;
   int interruptions;  ///< how many more callbacks pause and resume
@@ -305,10 +306,31 @@ static void grow(dice* random, partition_set partitions) {
   }
 }
 
+static void await_all_partitions(void) {
+  EACH_PARTITION(partition, all_partitions()) model_assign(partition, RD_KAFKA_OFFSET_STORED);
+  expect("the only member gets all partitions");
+  while (assignment_of(consumer.client) != all_partitions()) receive(BATCH_MAX);
+  read_to_end();
+}
+
+/// A classic group revokes the partitions of an unknown topic, and then continues at its committed offsets.
+static void hide_subscribed_topic(void) {
+  read_to_end();
+  await_commits();
+  set_topic_unknown(true);
+  expect("the partitions of an unknown topic are revoked");
+  while (assignment_of(consumer.client)) receive(BATCH_MAX);
+  model_unassign(all_partitions());
+  set_topic_unknown(false);
+  await_all_partitions();
+}
+
 /// The coordinator stays up: a commit that is sent again may overtake a later one.
 static void cause_fault(dice* random) {
   const int fault = below(random, 100);
-  if (fault < 45) {
+  if (fault < 25) {
+    consumer.is_subscribed&& consumer.protocol != CONSUMER_PROTOCOL ? hide_subscribed_topic() : hide_topic(random);
+  } else if (fault < 50) {
     delay_a_broker(random);
   } else if (fault < 70) {
     push_passing_error(random, ONE_OF(random, int, API_FETCH, API_FETCH, API_LIST_OFFSETS));
@@ -371,7 +393,9 @@ static void open_consumer(dice* random) {
   note("a consumer reads by %s, %s a rebalance callback, from %s", (word[]){"poll", "batch", "event"}[consumer.way],
        consumer.has_rebalance_callback ? "with" : "without", consumer.has_one_queue ? "one queue" : "two queues");
 
-  rd_kafka_conf_t* const conf = consumer_conf((group_protocol)below(random, 3));
+  consumer.protocol = (group_protocol)below(random, 3);
+  rd_kafka_conf_t* const conf = consumer_conf(consumer.protocol);
+  if (has_faults) set(conf, "topic.metadata.refresh.interval.ms", "%d", METADATA_REFRESH_MS);
   set_flag(conf, "enable.auto.commit", model.commits_automatically);
   set_flag(conf, "enable.auto.offset.store", model.stores_automatically);
   set_flag(conf, "enable.partition.eof", model.reports_end);
@@ -390,17 +414,15 @@ static void open_consumer(dice* random) {
 
 static void subscribe(void) {
   consumer.is_subscribed = true;
-  EACH_PARTITION(partition, all_partitions()) model_assign(partition, RD_KAFKA_OFFSET_STORED);
   subscribe_to(consumer.client, TOPIC);
-  expect("the only member gets all partitions");
-  while (assignment_of(consumer.client) != all_partitions()) receive(BATCH_MAX);
-  read_to_end();
+  await_all_partitions();
 }
 
 static void go_on_without_group(dice* random) {
   if (consumer.has_rebalance_callback) read_to_end();
   await_commits();
   note("unsubscribe");
+  consumer.revocations = 0;
   require_success("unsubscribe", rd_kafka_unsubscribe(consumer.client));
   expect("unsubscribe revokes the partitions");
   while (consumer.has_rebalance_callback && consumer.revocations == 0) receive(BATCH_MAX);

@@ -9,7 +9,7 @@
 
 static rd_kafka_t* producer;
 static statistics newest;
-static bool has_faults;
+static bool has_faults, compresses;
 static int32_t messages_of_sender[SENDERS_MAX];
 static bool is_committed[MESSAGES_MAX];
 static int64_t offset_committed = RD_KAFKA_OFFSET_INVALID;
@@ -83,7 +83,8 @@ static void* send_messages(void* argument) {
   sender* const self = argument;
   for (int32_t id = self->first_id; id < self->end_id; ++id) {
     enter_call(id);
-    enter_result(id, send_numbered(producer, below(&self->random, cluster.partitions), id, 20));
+    enter_result(id,
+                 send_numbered(producer, below(&self->random, cluster.partitions), id, compresses ? PAYLOAD_MAX : 20));
     if (chance(&self->random, 15)) rd_kafka_poll(producer, 10);
   }
   return NULL;
@@ -94,6 +95,24 @@ static void call_out_of_turn(dice* random) {
   const transaction_call call = ONE_OF(random, transaction_call, SEND_OFFSETS, COMMIT, ABORT);
   record("call without a transaction", "%d gives %s", call, rd_kafka_err2name(code_of(call_once(call, 1, 60000))));
   record("produce without a transaction", "%s", rd_kafka_err2name(send_numbered(producer, 0, -1, 20)));
+}
+
+/// The senders are still at work, and may be compressing a batch.
+static void abort_early(dice* random) {
+  idle_us(below(random, 15000));
+  bool was_accepted[MESSAGES_MAX];
+  for (int id = 0; id < MESSAGES_MAX; ++id) was_accepted[id] = ledger[id].is_accepted;
+  complete(random, ABORT, 0);
+  for (int id = 0; id < MESSAGES_MAX; ++id) {
+    REQUIRE(!was_accepted[id] || ledger[id].has_outcome, "the end of a transaction has served its reports",
+            "message %d has none", id);
+  }
+}
+
+static void on_report(rd_kafka_t* client, const rd_kafka_message_t* message, void* unused) {
+  dice random = {(uint64_t)id_of(message)};
+  if (chance(&random, 3)) idle_ms(below(&random, 40));
+  enter_report(client, message, unused);
 }
 
 static void run_transaction(dice* random) {
@@ -110,9 +129,12 @@ static void run_transaction(dice* random) {
     pthread_create(&senders[at].thread, NULL, send_messages, &senders[at]);
   }
   for (int faults = has_faults ? below(random, 3) : 0; faults > 0; --faults) cause_fault(random);
-  for (int at = 0; at < count; ++at) pthread_join(senders[at].thread, NULL);
-
   dice ending = split(random);  // how often it is rolled depends on timing
+  const bool aborts_early = compresses && chance(&ending, 50);
+  if (aborts_early) abort_early(&ending);
+  for (int at = 0; at < count; ++at) pthread_join(senders[at].thread, NULL);
+  if (aborts_early) return;
+
   const int64_t offset = chance(&ending, 40) ? between(&ending, 1, 1000) : RD_KAFKA_OFFSET_INVALID;
   const bool commits =
       (offset < 0 || complete(&ending, SEND_OFFSETS, offset)) && chance(&ending, 70) && complete(&ending, COMMIT, 0);
@@ -133,9 +155,10 @@ static void run_instance(dice* random) {
   set(conf, "transaction.timeout.ms", "300000");
   set(conf, "linger.ms", "%d", ONE_OF(random, int, 0, 5, 100));
   set(conf, "batch.num.messages", "%d", ONE_OF(random, int, 4, 10000));
+  if (compresses) set(conf, "compression.type", "gzip");
   set(conf, "statistics.interval.ms", "100");
   watch_statistics(conf, &newest);
-  rd_kafka_conf_set_dr_msg_cb(conf, enter_report);
+  rd_kafka_conf_set_dr_msg_cb(conf, on_report);
   for (int faults = has_faults ? below(random, 3) : 0; faults > 0; --faults)
     push_passing_error(random, API_INIT_PRODUCER_ID);
   producer = new_client(RD_KAFKA_PRODUCER, conf);
@@ -156,6 +179,7 @@ void run_transactions(dice* random) {
   const int brokers = between(random, 1, 3);
   start_cluster(brokers, between(random, 1, 3));
   has_faults = chance(random, 70);
+  compresses = chance(&(dice){~random->state}, 40);
   for (int count = between(random, 1, 2); count > 0; --count) run_instance(random);
   heal_cluster();
   compare_with_log(true);
