@@ -15,7 +15,9 @@ TEST_CASE("members come, go, stand still and die, and every record is processed 
       /*once_failed=*/{89, 173, 251, 822, 1498, 90002355, 95004094, 771006870, 881404696, 881405279, 912281962});
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO("kind " << static_cast<int>(kind) << ", " << rules_name(rules) << ", " << again(seed));
-    group_world world(seed, kind, consumer_rules_of(rules, seed));
+    group_plan plan(seed);
+    if (!tried.once_failed(seed)) plan.draw_topic_changes();
+    group_world world(std::move(plan), kind, consumer_rules_of(rules, seed));
     world.run(60);
     REQUIRE(world.judge.verdict() == "");
     const bool stable = world.heal();

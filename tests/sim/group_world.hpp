@@ -48,6 +48,9 @@ class group_judge {
   }
   /// A coordinator without members accepts a commit without a generation from everybody, also from a former member.
   void commits_as_nobody() { blame("a member commits without a generation"); }
+  void resets_added(const std::string& member, const topic_partition& where) {
+    blame(member + " starts the added partition " + to_string(where) + " at its end");
+  }
   void storms(const std::string& what) { blame(what); }
   /// A commit will be applied when its member has given it up: to the coordinator it is as good as any other of that
   /// generation, so that no client can keep it from moving the group back.
@@ -113,7 +116,26 @@ struct group_plan {
     brokers = random.below(2) == 0 ? "4.3" : "4.4";
   }
 
+  /// In half of the seeds, the topic grows or is unknown for moments, and members restart at once. Without this call,
+  /// none of that takes a random number, so that seeds that once failed keep their course.
+  void draw_topic_changes() {
+    if (random.below(2) == 0) return;
+    partitions = static_cast<std::int32_t>(1 + random.below(3));
+    growth = 2 + random.below(10);
+    restarts = random.below(15);
+    lags = random.below(2) == 0 ? 0 : random.below(25);
+    statics = random.below(2) == 0;
+    by_pattern = random.below(3) == 0;
+    skips_assignment = random.below(2) == 0;
+    // Each rebalance hides a partition that was overlooked.
+    if (random.below(2) == 0) joins = kills = closes = stops = stalls = 0;
+  }
+
   random_source random;
+  std::int32_t partitions = 4;
+  std::uint64_t growth = 0, restarts = 0, lags = 0;
+  bool by_pattern = false;
+  bool skips_assignment = true;  // the brokers support KIP-814
   std::uint64_t refusals = 0, losses = 0, delays = 0;
   std::uint64_t joins = 0, kills = 0, closes = 0, stops = 0, stalls = 0, moves = 0, leaders = 0, crashes = 0,
                 commits = 0, late = 0;
@@ -124,7 +146,6 @@ struct group_plan {
 
 class group_world : public cluster_fixture {
  public:
-  static constexpr std::int32_t partitions = 4;
   static constexpr std::int32_t node_count = 3;
   static constexpr std::size_t members_max = 4;
   static constexpr std::chrono::seconds session_timeout{6};
@@ -136,6 +157,9 @@ class group_world : public cluster_fixture {
   group_world(group_plan drawn, group_kind what, const client::consumer_rules& rules)
       : cluster_fixture(options(drawn.brokers)), network(cluster), plan(std::move(drawn)), kind(what), rules_(rules) {
     create_topic("t", partitions, node_count);
+    for (std::int32_t node = 1; node <= node_count && !plan.skips_assignment; ++node)
+      cluster.state().find_node(node)->version_caps[api_key::join_group] = 8;
+    if (plan.lags > 0) cluster.control(api_key::metadata, [this](fake::call&) { return lag(); });
     for (const api_key key : {api_key::find_coordinator, api_key::join_group, api_key::sync_group, api_key::heartbeat,
                               api_key::leave_group, api_key::consumer_group_heartbeat, api_key::offset_fetch}) {
       cluster.control(key, [this](fake::call& one) {
@@ -154,6 +178,8 @@ class group_world : public cluster_fixture {
   void run(int steps) {
     for (int step = 0; step < steps && judge.verdict().empty(); ++step) {
       if (chance(30)) write_some();
+      if (plan.growth > 0 && chance(plan.growth)) grow();
+      if (plan.restarts > 0 && chance(plan.restarts)) restart_somebody();
       if (chance(plan.joins)) add_member();
       if (chance(plan.kills) && !members.empty()) kill_somebody();
       if (chance(plan.closes) && !members.empty()) members[static_cast<std::size_t>(pick())]->close();
@@ -222,6 +248,7 @@ class group_world : public cluster_fixture {
   simulated_network network;
   group_plan plan;
   group_kind kind;
+  std::int32_t partitions = plan.partitions;
   group_judge judge{"g"};
   std::vector<std::unique_ptr<simulated_member>> members;
 
@@ -244,6 +271,7 @@ class group_world : public cluster_fixture {
     config.max_poll_interval = plan.max_poll_interval;
     config.auto_commit_interval = std::chrono::milliseconds(300);
     config.connection.request_timeout = std::chrono::seconds(3);
+    if (plan.growth > 0) config.connection.metadata_max_age = std::chrono::seconds(3);
     if (kind == group_kind::consumer) {
       config.group_protocol = group_protocol::consumer;
     } else {
@@ -262,7 +290,7 @@ class group_world : public cluster_fixture {
     names_[name] = config.group_instance_id;
     members.push_back(std::make_unique<simulated_member>(network, std::move(config), 1000 + made_, name, rules_));
     members.back()->process().on_storm([this](const std::string& what) { judge.storms(what); });
-    members.back()->subscribe({"t"});
+    plan.by_pattern ? members.back()->subscribe_matching("t.*") : members.back()->subscribe({"t"});
   }
   bool bears(const std::string& instance) const {
     return std::any_of(members.begin(), members.end(),
@@ -283,6 +311,9 @@ class group_world : public cluster_fixture {
     for (const auto& one : members) {
       one->service();
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
+      for (const topic_partition& where : one->reset_partitions()) {
+        if (added_.contains(where.partition)) judge.resets_added(one->name(), where);
+      }
       if (one->is_closing()) continue;  // its user is done with everything: others may have it before it has left
       if (has_unconfirmed_generation(*one)) continue;
       // A static member's place is taken over within the generation.
@@ -390,8 +421,33 @@ class group_world : public cluster_fixture {
     return {};
   }
 
+  /// The broker does not know the topic or its last partition yet.
+  fake::verdict lag() {
+    if (healed || !chance(plan.lags)) return {};
+    return fake::verdict::edited<protocol::metadata_response>([is_unknown = chance(50)](auto& response) {
+      for (auto& topic : response.topics) {
+        if (topic.partitions.size() > 1) topic.partitions.pop_back();
+        if (!is_unknown) continue;
+        topic.error_code = static_cast<std::int16_t>(broker_errc::unknown_topic_or_partition);
+        topic.partitions.clear();
+      }
+    });
+  }
+  /// Only when the group has offsets for all partitions: by these, a new member tells which ones were added.
+  void grow() {
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      if (!cluster.state().offsets().find(judge.group(), {"t", index})) return;
+    }
+    if (cluster.state().add_partitions("t", partitions + 1, std::nullopt, false).code != broker_errc::none) return;
+    added_.insert(partitions++);
+    write_some();
+  }
+  void restart_somebody() {
+    if (!members.empty()) kill_somebody();
+    add_member();
+  }
   void write_some() {
-    const auto index = static_cast<std::int32_t>(below(partitions));
+    const auto index = static_cast<std::int32_t>(below(static_cast<std::uint64_t>(partitions)));
     std::vector<fake_record> made;
     for (std::uint64_t count = 1 + below(5); count > 0; --count) made.push_back({-1, 1000, std::nullopt, "v", {}});
     fake::partition_state& to = partition("t", index);
@@ -429,7 +485,8 @@ class group_world : public cluster_fixture {
     network.pump();
   }
   void move_a_leader() {
-    fake::partition_state& moved = partition("t", static_cast<std::int32_t>(below(partitions)));
+    fake::partition_state& moved =
+        partition("t", static_cast<std::int32_t>(below(static_cast<std::uint64_t>(partitions))));
     const auto to = static_cast<std::int32_t>(1 + below(node_count));
     if (!cluster.state().is_running(to)) return;
     cluster.state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), network.now());
@@ -459,6 +516,7 @@ class group_world : public cluster_fixture {
   };
   std::map<std::string, membership> memberships_;  // by member id
   std::set<std::pair<std::string, std::int32_t>> unconfirmed_;
+  std::set<std::int32_t> added_;
   std::uint64_t made_ = 0;
   bool healed = false;
 };

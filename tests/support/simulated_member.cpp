@@ -160,6 +160,7 @@ void simulated_member::on_assigned(client::assignment_change& news) {
     }
     made.stored = news.stored[where].offset;
     if (made.stored >= 0) made.position = made.stored;
+    if (made.stored < 0 && !news.added_later.contains(where)) reset_.insert(where);
     added.partitions.push_back(
         {where, made.stored >= 0 ? position::at(made.stored, news.stored[where].leader_epoch) : position::oldest(),
          made.version});

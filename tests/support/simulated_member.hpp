@@ -64,6 +64,8 @@ class simulated_member {
   }
   /// The highest position that the application asked to commit in each partition.
   [[nodiscard]] const std::map<topic_partition, std::int64_t>& asked_to_store() const noexcept { return asked_; }
+  /// The partitions that kafka::consumer would have started at offset_reset. This member reads all from the beginning.
+  [[nodiscard]] const std::set<topic_partition>& reset_partitions() const noexcept { return reset_; }
   [[nodiscard]] bool has_records() const noexcept { return !handed_out_.empty(); }
   /// Whether partitions were lost and the application does not know it yet.
   [[nodiscard]] bool knows_of_loss() const noexcept {
@@ -101,6 +103,7 @@ class simulated_member {
   std::vector<client::fetched> sets_;
   std::map<topic_partition, slot> slots_;
   client::ownership_ids heard_;
+  std::set<topic_partition> reset_;
   std::set<topic_partition> owned_;
   std::set<topic_partition> going_;  // given up, and the group does not know it yet
   std::size_t overtaken_ = 0;        // revocations that the application has yet to hear of, of partitions that are lost
