@@ -407,6 +407,7 @@ void core::collect_group(steady_time now) {
   if (leaving_group_ && (!group_ || group_->is_over()) && (!fetcher_ || fetcher_->is_over())) {
     leaving_group_ = false;
     out_.left_group = true;
+    if (group_) out_.uncommitted = group_->uncommitted();
   }
 }
 

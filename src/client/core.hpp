@@ -237,6 +237,8 @@ struct actions : network_actions {
   std::vector<action::complete_flush> flushes;
   std::vector<instance_id_result> instance_ids;
   bool left_group = false;  ///< The end of event::group_left.
+  /// With left_group: why offsets were dropped that were still to be committed.
+  error uncommitted;
 
   /// Calls the function for each list, with that list of all the given structs.
   template <class Function, class... Actions>
@@ -267,6 +269,7 @@ struct actions : network_actions {
   void clear() {
     for_each_list([](auto& list) { list.clear(); }, *this);
     rebalance_time.reset();
+    if (left_group) uncommitted = {};
     left_group = false;
   }
 };

@@ -336,6 +336,7 @@ offsets::answered offsets::on_commit(const protocol::offset_commit_response* ans
   sent_.clear();
   if (said.again.empty()) {
     commit_failures_ = 0;
+    last_error_ = {};
     release_idle();
   } else {
     commit_at_ = now + pause_.wait(commit_failures_++, random_);
@@ -542,8 +543,9 @@ void offsets::expire(steady_time now) {
         one.deadline = never;
       }
       // Periodic commits must not pile up during an outage.
-      if (!who->empty() && one.done == timed_out_caller && who->back().done == timed_out_caller &&
-          std::ranges::all_of(who->back().what, [&](const auto& each) { return one.what.contains(each.first); })) {
+      if (!who->empty() && one.done == timed_out_caller && who->back().done == timed_out_caller) {
+        for (const topic_partition& where : who->back().settled) who->back().what.erase(where);
+        one.what.merge(who->back().what);  // newer offsets win
         one.number = who->back().number;
         who->pop_back();
       }

@@ -151,6 +151,10 @@ class offsets {
   [[nodiscard]] std::vector<found> take_found() { return std::exchange(found_, {}); }
   /// The error of requests for stored offsets, until one succeeds.
   [[nodiscard]] const error& last_failure() const noexcept { return last_failure_; }
+  /// Why offsets are being sent again; no error if none are.
+  [[nodiscard]] const error& last_commit_error() const noexcept { return last_error_; }
+  /// How many calls are kept in memory. Successive commits that have timed out count as one.
+  [[nodiscard]] std::size_t calls_kept() const noexcept { return waiting_.size() + sent_for_.size(); }
   /// Fails everything whose deadline has passed.
   void expire(steady_time now);
   void fail_all(const error& why);

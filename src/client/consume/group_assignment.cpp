@@ -90,6 +90,7 @@ void group_assignment::complete(pending_release what, const error& failure, grou
                                 steady_time now) {
   if (what.leaves) {
     is_leaving_ = true;
+    if (failure) uncommitted_ = offsets_.last_commit_error() ? offsets_.last_commit_error() : failure;
     if (failure) offsets_.fail_commits(failure);  // the group accepts none from a member that has left
     member.leave(now);
     member.revoked(now);

@@ -57,6 +57,8 @@ class group_assignment {
   [[nodiscard]] bool is_releasing() const noexcept { return !releases_.empty(); }
   /// Whether the member was told to leave.
   [[nodiscard]] bool is_leaving() const noexcept { return is_leaving_; }
+  /// Why leave() has dropped offsets; no error if it has not.
+  [[nodiscard]] const error& uncommitted() const noexcept { return uncommitted_; }
   /// The results of commits. `offsets` reports them together with the ends of the waits of this class.
   [[nodiscard]] std::vector<group::offsets::committed> take_committed();
 
@@ -89,6 +91,7 @@ class group_assignment {
   std::map<operation_id, pending_release> releases_;
   operation_id next_release_ = operation_id{1} << 63U;
   bool is_leaving_ = false;
+  error uncommitted_;
   std::vector<group::offsets::committed> committed_;
 };
 

@@ -59,6 +59,8 @@ class group_session {
   [[nodiscard]] bool is_over() const noexcept {
     return !assignment_.is_releasing() && member_->is_gone() && offsets_.is_idle();
   }
+  /// Why leave() has dropped offsets; no error if it has not.
+  [[nodiscard]] const error& uncommitted() const noexcept { return assignment_.uncommitted(); }
   /// Stores offsets. Of partitions that the group assigns, it stores only those that this member has held without
   /// interruption since the ownership id in `heard`, which the caller knew when it read the records. Others are refused
   /// with illegal_generation. This does not rely on the coordinator, because that of an empty group accepts any offset

@@ -425,6 +425,24 @@ TEST_CASE_METHOD(fixture, "an error of one partition that lasts is told for that
   REQUIRE(self.next_fetch(who, ids, now));
 }
 
+TEST_CASE_METHOD(fixture, "commits of alternating partitions that keep failing are reported and do not accumulate") {
+  for (std::uint64_t number = 1; number <= 100; ++number) {
+    self.commit(number, {{number % 2 == 0 ? zero : one, {static_cast<std::int64_t>(number)}}}, now + 2s);
+    answer(sent(), broker_errc::coordinator_not_available);
+    self.expire(now += 2s);
+    REQUIRE(self.take_committed().at(0).failure == client_errc::timed_out);
+    REQUIRE(self.calls_kept() == 1);
+  }
+  REQUIRE(self.last_commit_error() == broker_errc::coordinator_not_available);
+  REQUIRE(self.oldest_open_commits().size() == 2);
+  const auto last = sent();
+  REQUIRE(last.topics.at(0).partitions.at(0).committed_offset == 100);
+  REQUIRE(last.topics.at(0).partitions.at(1).committed_offset == 99);
+  answer(last);
+  REQUIRE(self.calls_kept() == 0);
+  REQUIRE_FALSE(self.last_commit_error());
+}
+
 TEST_CASE_METHOD(fixture, "a group has gone as far in a topic as it stored all partitions, not only some") {
   self.ask_extent();
   REQUIRE_FALSE(self.next_fetch(who, ids, now)->request.groups.at(0).topics);
