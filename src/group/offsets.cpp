@@ -171,6 +171,13 @@ void offsets::drop_replaced(const topic_ids& ids) {
   if (gone > 0) fail_forgotten(replaced());
 }
 
+std::set<std::string> offsets::topics_due(steady_time now) const {
+  std::set<std::string> out;
+  if (commit_in_flight_ || now < commit_at_) return out;
+  for (const auto& [where, one] : pending_) out.insert(where.topic);
+  return out;
+}
+
 std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(const committer& who,
                                                                                const topic_ids& ids, steady_time now) {
   if (commit_in_flight_ || pending_.empty() || now < commit_at_) return std::nullopt;
@@ -575,9 +582,9 @@ steady_time offsets::expiry() const {
   return first;
 }
 
-steady_time offsets::deadline() const {
+steady_time offsets::deadline(steady_time commit_from) const {
   steady_time first = expiry();
-  if (!commit_in_flight_ && !pending_.empty()) first = std::min(first, commit_at_);
+  if (!commit_in_flight_ && !pending_.empty()) first = std::min(first, std::max(commit_at_, commit_from));
   if (!fetch_in_flight_ && (!wanted_.empty() || extent_wanted_)) first = std::min(first, fetch_at_);
   return first;
 }

@@ -111,6 +111,8 @@ class offsets {
   /// retried for them.
   void forget(const std::set<topic_partition>& partitions, const error& why);
 
+  /// The topics of the commit that next_commit() would return.
+  [[nodiscard]] std::set<std::string> topics_due(steady_time now) const;
   /// `ids`: the currently known topic ids.
   [[nodiscard]] std::optional<versioned<protocol::offset_commit_request>> next_commit(const committer& who,
                                                                                       const topic_ids& ids,
@@ -161,7 +163,8 @@ class offsets {
   /// Fails all commits. Requests for stored offsets continue.
   void fail_commits(const error& why);
   [[nodiscard]] bool is_idle() const noexcept { return pending_.empty() && !commit_in_flight_; }
-  [[nodiscard]] steady_time deadline() const;
+  /// `commit_from`: the caller holds back commits until then.
+  [[nodiscard]] steady_time deadline(steady_time commit_from = {}) const;
   /// When expire() has something to do.
   [[nodiscard]] steady_time expiry() const;
 

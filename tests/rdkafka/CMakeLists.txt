@@ -20,6 +20,7 @@ kafka_add_test(rdkafka_programs SOURCES
     rebalance_test.cpp
     settings_test.cpp
     simple_consumer_test.cpp
+    stored_offsets_test.cpp
   APART producing_topics_test.cpp
   LIBS asio_kafka_rdkafka)
 if(NOT KAFKA_SANITIZE)

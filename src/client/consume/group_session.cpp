@@ -56,7 +56,8 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       coordinator_(config.connection, seed + 2),
       subscription_(rules),
       offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
-      assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets) {}
+      assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets),
+      commit_gate_(rules.revokes_deleted_topics) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
 
@@ -188,13 +189,14 @@ void group_session::send_membership(request_id& next_id, steady_time now, std::v
   }
 }
 
-void group_session::send_offsets(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+void group_session::send_offsets(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   // On the other lane: JoinGroup is answered only when all members have joined, and a member that gives up partitions
   // must be able to store their offsets meanwhile.
   const steady_time soon = now + config_.connection.request_timeout;
   const group::committer who{config_.group_id, member_->member_id(), settings_.instance_id, member_->generation(),
                              member_->names_itself_to_fetch()};
-  if (auto sent = offsets_.next_commit(who, subscription_.ids(), now)) {
+  const bool may_commit = commit_gate_.admits(offsets_, cluster, now);
+  if (auto sent = may_commit ? offsets_.next_commit(who, subscription_.ids(), now) : std::nullopt) {
     commit_generation_ = who.generation;
     ask(asked::commit, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
   }
@@ -229,7 +231,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   if (offsets_.has_forgotten_all_sent() && member_->generation() != commit_generation_)
     (void)take_back_commit(take_back);
   lookups_.request();
-  if (coordinator_.is_known()) send_offsets(next_id, now, out);
+  if (coordinator_.is_known()) send_offsets(cluster, next_id, now, out);
   // Both may end a wait for commits. What follows from that is due at once, by deadline().
   assignment_.complete_releases(*member_, now);
   lookups_.request();
@@ -237,7 +239,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
 
 steady_time group_session::deadline() const {
   const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
-  if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline()});
+  if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline(commit_gate_.opens_at())});
   // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
   return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});
 }

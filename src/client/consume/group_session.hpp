@@ -20,6 +20,7 @@
 #include "client/cluster/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
+#include "client/consume/commit_gate.hpp"
 #include "client/consume/consumer_rules.hpp"
 #include "client/consume/coordinator_finder.hpp"
 #include "client/consume/group_assignment.hpp"
@@ -153,7 +154,7 @@ class group_session {
   /// False if the commit in flight may have left this client.
   [[nodiscard]] bool take_back_commit(const std::function<bool(request_id)>& take_back);
   void send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out);
-  void send_offsets(request_id& next_id, steady_time now, std::vector<outgoing>& out);
+  void send_offsets(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out);
 
   // --- responses (group_session_answers.cpp)
 
@@ -181,6 +182,7 @@ class group_session {
   offset_lookups lookups_{offsets_};
   topic_history history_;
   group_assignment assignment_;
+  commit_gate commit_gate_;
   group_stalls stalls_;
 
   std::map<request_id, sent_request> in_flight_;

@@ -82,10 +82,12 @@ void assignment::on_metadata(const client::metadata& cluster, bool reports_missi
   for (consumed_partition* const one : read()) {
     const client::topic_view* const known = view.find(one->where.topic);
     const bool is_deleted = known && known->failure == broker_errc::unknown_topic_or_partition;
-    const uuid& read_from = one->fed.topic_id;
-    const bool is_replaced = known && !known->id.is_zero() && !read_from.is_zero() && known->id != read_from;
-    // A commit of it would skip records of the next topic with this name.
-    if (is_deleted || is_replaced) one->buffer->store({});
+    const auto is_replaced = [known](const uuid& id) {
+      return known && !known->id.is_zero() && !id.is_zero() && known->id != id;
+    };
+    // A commit of it would skip records of the new topic. An unknown topic may return, so only a new id counts.
+    if (is_replaced(one->fed.topic_id) || is_replaced(one->topic_id)) one->buffer->store({});
+    if (known) one->topic_id = known->id;
     const bool is_absent = is_deleted ? known->is_hopeless(propagation)
                                       : known && !known->failure && !view.find(one->where.topic, one->where.partition);
     const bool is_missing =
@@ -104,6 +106,7 @@ void assignment::add(entries which, consumed_partition::use how) {
     of.used = how;
     of.was_read = true;
     of.is_missing = false;
+    of.topic_id = {};
     of.begin = entry.offset == RD_KAFKA_OFFSET_INVALID ? RD_KAFKA_OFFSET_STORED : entry.offset;
     of.assigned_at = std::chrono::steady_clock::now();
     of.commits = {};

@@ -50,6 +50,8 @@ struct consumed_partition {
   /// When the records that wait during the pause are dropped.
   steady_time dropped_at = never;
   bool is_missing = false;  // as reported
+  /// From the last metadata since the partition was added; zero: none.
+  uuid topic_id;
   /// What the engine was last told; nothing: it must be told again.
   std::optional<client::offering_engine::flow> flow = client::offering_engine::flow::open;
 

@@ -38,7 +38,7 @@ class commit_op final : public rd_kafka_op_s {
 
 /// Calls the application.
 void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code,
-                   const std::string& cause, const commit_reply& reply) {
+                   const std::string& cause, const commit_reply& reply, bool is_closing) {
   if (code == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID) client.fail(code, cause);
   if (code != RD_KAFKA_RESP_ERR__NO_OFFSET) client.interceptors.on_commit.call(&client, &offsets, code);
   const rd_kafka_conf_t& conf = *client.conf;
@@ -48,7 +48,7 @@ void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& of
     client.main->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), conf.on_commit, conf.opaque));
   if (reply.to)
     return reply.to->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), reply.call, reply.opaque));
-  if (!has_listener && code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR__NO_OFFSET)
+  if ((!has_listener || is_closing) && code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR__NO_OFFSET)
     client.log(severity::warning, "COMMITFAIL", cause);
 }
 
@@ -138,7 +138,10 @@ void committer::commit(list_ptr offsets, const commit_reply& reply, rd_kafka_res
   group::offsets::positions what;
   for (const rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
     const group_offset wanted = offset_of(one);
-    if (one.offset >= 0) what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata};
+    if (one.offset < 0) continue;
+    // The engine no longer knows a partition that is being released.
+    const consumed_partition* const of = partitions_.find_read(wanted.partition);
+    what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata, of ? of->topic_id : uuid()};
   }
   const std::shared_ptr<rd_kafka_topic_partition_list_t> kept = std::move(offsets);
   if (context_.client.has_failed) refusal = RD_KAFKA_RESP_ERR__FATAL;
@@ -167,8 +170,9 @@ void committer::on_committed(const std::shared_ptr<rd_kafka_topic_partition_list
     if (of && one.offset >= 0 && code == RD_KAFKA_RESP_ERR_NO_ERROR)
       of->commits.last = {one.offset, rd_kafka_topic_partition_get_leader_epoch(&one)};
   }
-  outside_locks(
-      [of = &context_.client, offsets, code, cause, reply] { report_commit(*of, *offsets, code, cause, reply); });
+  outside_locks([of = &context_.client, offsets, code, cause, reply, is_closing = is_closing_] {
+    report_commit(*of, *offsets, code, cause, reply, is_closing);
+  });
 }
 
 }  // namespace kafka::rdkafka

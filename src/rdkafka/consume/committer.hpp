@@ -37,6 +37,8 @@ class committer {
   [[nodiscard]] steady_time tick(steady_time now, bool is_rebalancing);
   /// Simple partitions have the intervals of their topics.
   void on_simple_started() noexcept { simple_commit_at_ = {}; }
+  /// The application may never again serve the queue with the results of commits.
+  void on_closing() noexcept { is_closing_ = true; }
 
  private:
   void commit_automatically(assignment::partitions which, bool is_last);
@@ -48,6 +50,7 @@ class committer {
   steady_time commit_at_;
   steady_time simple_commit_at_{};
   std::size_t open_commits_ = 0;
+  bool is_closing_ = false;
 };
 
 }  // namespace kafka::rdkafka

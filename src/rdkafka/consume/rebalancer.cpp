@@ -305,6 +305,7 @@ steady_time rebalancer::tick(steady_time now) {
 
 void rebalancer::close() {
   if (stage_ >= stage::leaving) return;
+  commits_.on_closing();
   const bool is_repeated = stage_.exchange(stage::revoking) == stage::revoking;
   stage_ends_at_ = client::after(context_.engine().config().max_poll_interval);
   context_.client.tick_soon();
