@@ -179,14 +179,16 @@ std::optional<member_request> member::next_request(steady_time now) {
       in_flight_ = true;
       return make_sync();
     case state::stable:
-      if (now >= review_at_ && topics_complete_) {
+      // A review that keeps failing must not displace the heartbeats.
+      if (now >= review_at_ && topics_complete_ && !std::exchange(was_reviewing_, true)) {
         in_flight_ = true;
         return protocol::describe_groups_request{{settings_.group_id}, false, {}};
       }
       [[fallthrough]];
     case state::revoking:
     case state::assigning:
-      if (!is_member() || now < next_heartbeat_) return std::nullopt;
+      if (!is_member() || (now < next_heartbeat_ && !was_reviewing_)) return std::nullopt;
+      was_reviewing_ = false;
       in_flight_ = true;
       return protocol::heartbeat_request{settings_.group_id, generation_, member_id_, settings_.instance_id, {}};
     case state::leaving:

@@ -77,6 +77,8 @@ class member final : public member_base {
   bool on_sync(const protocol::sync_group_response& answer, const std::string& broker, steady_time now);
   bool on_heartbeat(const protocol::heartbeat_response& answer, const std::string& broker, steady_time now);
   void on_review(const protocol::describe_groups_response& answer, steady_time now);
+  /// Whether this static member has replaced the member with this id.
+  [[nodiscard]] bool succeeds(const std::string& member_id) const;
   /// Whether `given` contains all partitions of all topics that members subscribe to.
   [[nodiscard]] bool is_everything(const std::set<topic_partition>& given) const;
   void adopt(std::set<topic_partition> target, steady_time now);
@@ -106,12 +108,14 @@ class member final : public member_base {
   /// which the assignment is based.
   bool watch_begins_ = false;
 
-  /// As leader of a cooperative group: when to check whether all partitions are assigned. Only needed if the assignment
-  /// leaves some out, or if another member computed it. A member that should revoke a partition and then rejoin, so
-  /// that another member gets the partition, may have been replaced by a new instance that knows nothing of that. The
-  /// leader checks after a session timeout, with DescribeGroups.
+  /// As leader: when to check with DescribeGroups whether all partitions are assigned.
+  /// - At once if it has inherited the assignment, because topics may have grown since that was computed (KAFKA-13435).
+  /// - After a session timeout if a cooperative assignment leaves some out. A member that should revoke a partition and
+  ///   then rejoin may have been replaced by a new instance that knows nothing of that.
   steady_time review_at_ = never;
   bool may_lack_some_ = false;
+  bool has_inherited_ = false;
+  bool was_reviewing_ = false;  // the last review has had no response, and no heartbeat has followed it
 
   bool leave_asked_ = false;
   bool rejoin_wanted_ = false;

@@ -77,6 +77,12 @@ void member::schedule_heartbeat(bool is_first, steady_time now) {
   next_heartbeat_ = early_.next(now, settings_.heartbeat_interval);
 }
 
+bool member::succeeds(const std::string& member_id) const {
+  // The id of a static member is its instance id, a hyphen and a UUID.
+  return settings_.instance_id && member_id.size() == member_id_.size() &&
+         member_id.starts_with(*settings_.instance_id + '-');
+}
+
 bool member::on_join(const protocol::join_group_response& answer, const std::string& broker, steady_time now) {
   const auto code = static_cast<broker_errc>(answer.error_code);
   bool moved = false;
@@ -98,12 +104,15 @@ bool member::on_join(const protocol::join_group_response& answer, const std::str
   member_id_ = answer.member_id;
   generation_ = answer.generation_id;
   protocol_name_ = answer.protocol_name.value_or("");
-  leader_ = answer.leader == member_id_;
+  // Before KIP-814, a static leader that returns is given its former id as the leader's, and no members. To the
+  // coordinator it is the leader all the same, so no other member can start a rebalance for added partitions.
+  has_inherited_ = answer.leader == member_id_ ? answer.skip_assignment : succeeds(answer.leader);
+  leader_ = answer.leader == member_id_ || has_inherited_;
   next_heartbeat_ = now + settings_.heartbeat_interval;
   members_.clear();
   assignments_.clear();
   watch_begins_ = may_lack_some_ = false;
-  if (!leader_ || answer.skip_assignment) {
+  if (!leader_ || has_inherited_) {
     if (leader_) {  // a static leader that returned: the assignment stays, but the leader still watches the topics
       for (const auto& one : answer.members) {
         members_.push_back(read_subscription(one.member_id, one.group_instance_id, one.metadata));
@@ -183,7 +192,9 @@ bool member::is_everything(const std::set<topic_partition>& given) const {
 
 void member::on_review(const protocol::describe_groups_response& answer, steady_time now) {
   review_at_ = never;
+  was_reviewing_ = false;
   if (state_ != state::stable || !leader_) return;
+  std::vector<subscribed_member> described;
   std::set<topic_partition> given;
   for (const auto& group : answer.groups) {
     const auto code = static_cast<broker_errc>(group.error_code);
@@ -193,9 +204,19 @@ void member::on_review(const protocol::describe_groups_response& answer, steady_
       member_assignment what;
       if (read_assignment(one.member_assignment, what)) return;
       given.insert(what.partitions.begin(), what.partitions.end());
+      if (members_.empty()) described.push_back(read_subscription(one.member_id, {}, one.member_metadata));
     }
   }
-  if (!is_everything(given)) begin_rejoin(now);
+  if (!is_everything(given)) return begin_rejoin(now);
+  if (described.empty()) return;
+  const topic_names own = wanted_;
+  members_ = std::move(described);
+  update_wanted();
+  if (*wanted_ == *own) return;
+  // The topics of the other members are reviewed when they are known.
+  watch_begins_ = true;
+  topics_complete_ = false;
+  review_at_ = now;
 }
 
 void member::adopt(std::set<topic_partition> target, steady_time now) {
@@ -207,7 +228,7 @@ void member::adopt(std::set<topic_partition> target, steady_time now) {
   if (settings_.times_own_session) session_ends_ = now + settings_.session_timeout;
   set_last_failure({});
   const bool is_reviewed = leader_ && may_lack_some_ && protocol_name_ == leaves_some_for_later;
-  review_at_ = is_reviewed ? now + settings_.session_timeout : never;
+  review_at_ = has_inherited_ ? now : is_reviewed ? now + settings_.session_timeout : never;
   owned_.insert(added.begin(), added.end());
   // Reported even without new partitions: callers may wait for the end of the rebalance.
   news_.push_back({membership_news::kind::assigned, std::move(added), {}});
@@ -262,7 +283,12 @@ bool member::on_reply(const member_response& answer, const error& failure, const
     }
     return false;
   }
+  if (was_reviewing_ && failure == client_errc::unsupported_version) {
+    review_at_ = never;
+    return false;
+  }
   if (failure) {
+    if (was_reviewing_) review_at_ = now + settings_.heartbeat_interval;
     set_last_failure(failure);
     retry(now);
     return true;

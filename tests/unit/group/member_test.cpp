@@ -349,7 +349,7 @@ TEST_CASE("a leader calls for another assignment when a partition that was to ch
   const bool came_back = GENERATE(false, true);
   CAPTURE(came_back);
   review_script group(came_back);
-  REQUIRE(group.run_until_asked() == group.self.settings().session_timeout);
+  REQUIRE(group.run_until_asked() == (came_back ? 0ms : group.self.settings().session_timeout));
   group.tell({{}, {0}});
   group.expect<join_group_request>();
 }
@@ -361,6 +361,16 @@ TEST_CASE("a leader that cannot be told what everybody has asks again") {
   REQUIRE(group.run_until_asked() == group.self.settings().heartbeat_interval);
   group.tell({{1}, {}});
   group.expect<join_group_request>();
+}
+
+TEST_CASE("a leader whose DescribeGroups requests time out sends heartbeats between them") {
+  review_script group(true);
+  group.run_until_asked();
+  (void)group.self.on_reply({}, client_errc::request_timed_out, "b:1", group.now);
+  group.now += 10s;
+  group.expect<heartbeat_request>();
+  group.answer_heartbeat(broker_errc::none);
+  group.expect<protocol::describe_groups_request>();
 }
 
 TEST_CASE("a leader that finds everything given, or may not look, leaves the group alone") {
