@@ -281,9 +281,13 @@ void core::step_group(std::vector<outgoing>& out, steady_time now) {
   group_has_news_ = group_has_news_ || now >= group_->deadline();
   if (!group_has_news_) return;
   if (const auto without_position = fetcher_->take_without_position(); !without_position.empty())
-    group_->look_up_positions(without_position);
+    group_->look_up_positions(without_position, !whole_topics_.is_empty());
   group_->step(metadata_, next_request_, now, out, [this](request_id id) { return router_.take_back(id); });
-  if (const auto placed = group_->take_stored_positions(); !placed.empty()) fetcher_->set_positions(placed, now);
+  if (const auto placed = group_->take_stored_positions(); !placed.empty()) {
+    fetcher_->set_positions(placed, now, [this](const topic_partition& where) {
+      return !whole_topics_.is_empty() && group_->was_added(where);
+    });
+  }
   if (early_connections_.step(*group_, metadata_, router_.directory(), now, out_))
     fetcher_->look_ahead(group_->membership().assigned(), metadata_, next_request_, now, out);
 }

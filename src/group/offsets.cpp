@@ -431,9 +431,11 @@ offsets::answered offsets::on_extent(const protocol::offset_fetch_response* answ
     if (one.code == broker_errc::none && one.stored.offset >= 0) stored[one.where.topic].insert(one.where.partition);
   }
   extent_.emplace();
+  gaps_.clear();
   for (const auto& [topic, partitions] : stored) {
-    const std::int32_t count = *partitions.rbegin() + 1;
-    if (count >= 2 && partitions.size() == static_cast<std::size_t>(count)) extent_->emplace(topic, count);
+    std::int32_t count = 0;
+    while (partitions.contains(count)) ++count;
+    if (count > 0) (partitions.size() == static_cast<std::size_t>(count) ? *extent_ : gaps_).emplace(topic, count);
   }
   fetched_well();
   return out;

@@ -100,13 +100,19 @@ class offsets {
   /// For each partition with commits whose result is not reported yet, the number of the oldest one.
   [[nodiscard]] std::map<topic_partition, std::uint64_t> oldest_open_commits() const;
   /// The number of partitions that each topic had when the group read it, derived from the stored offsets. Contains
-  /// only topics with offsets for all partitions up to the highest one, and for at least two. For other topics the
+  /// only topics with offsets for all partitions up to the highest one. For other topics the
   /// number is unknown: a client may have stored offsets only for partitions in which it found records.
   using extent = std::map<std::string, std::int32_t>;
   /// Requests the extent. take_extent() returns it.
-  void ask_extent() { extent_wanted_ = true; }
+  void ask_extent() {
+    extent_wanted_ = true;
+    extent_was_last_ = false;
+  }
+  [[nodiscard]] bool awaits_extent() const noexcept { return extent_wanted_ || extent_asked_; }
   /// No value until the extent is known. Also empty if the broker does not support the request.
   [[nodiscard]] std::optional<extent> take_extent() { return std::exchange(extent_, std::nullopt); }
+  /// For the topics that the last extent omits although partition 0 has an offset: the first partition without one.
+  [[nodiscard]] const extent& gaps() const noexcept { return gaps_; }
   /// Drops pending commits of these partitions, which the member no longer owns. A commit in flight is not
   /// retried for them.
   void forget(const std::set<topic_partition>& partitions, const error& why);
@@ -245,6 +251,7 @@ class offsets {
   bool extent_was_last_ = false;
   bool extent_asked_ = false;  // by the request in flight
   std::optional<extent> extent_;
+  extent gaps_;
   error last_failure_;
   bool by_group_ = true;        // use the format of version 8, until a broker does not support it (before 3.0)
   bool require_stable_ = true;  // likewise (before 2.5)

@@ -12,6 +12,7 @@ kafka_add_test(fake_facades SOURCES
     producer_facade_test.cpp
     producer_outcomes_test.cpp
     transactional_processor_test.cpp)
+kafka_add_test(fake_growth SOURCES consumer_growth_test.cpp)
 kafka_add_test(fake_async SOURCES async_arguments_test.cpp async_group_test.cpp async_service_test.cpp async_test.cpp)
 kafka_add_test(fake_positions SOURCES
     consumer_choice_test.cpp

@@ -41,7 +41,8 @@ class group_judge {
                const std::map<topic_partition, std::int64_t>& asked) {
     if (!may_store) blame(member + " commits " + to_string(where) + ", which is not its own");
     const auto wanted = asked.find(where);
-    if (wanted == asked.end() || offset > wanted->second) {
+    // The core itself commits the start of an added partition (commit_first_position).
+    if (offset > (wanted == asked.end() ? 0 : wanted->second)) {
       blame(member + " commits " + to_string(where) + " at " + std::to_string(offset) +
             ", ahead of what it handed out");
     }
@@ -379,6 +380,7 @@ class group_world : public cluster_fixture {
     if (heard != memberships_.end() && epoch <= heard->second.ended) return;
     for (const auto& one : members) {
       if (one->member_id().empty() || one->member_id() != request.member_id) continue;
+      one->service();  // a commit may leave in the same step that reports the assignment
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       for (const auto& topic : request.topics) {
         for (const auto& partition : topic.partitions) {

@@ -83,12 +83,13 @@ void fetch_machine::seek(const assigned& to) {
   if (found != states_.end()) start(found->second, to);
 }
 
-void fetch_machine::set_positions(const group::offsets::positions& stored, steady_time now) {
+void fetch_machine::set_positions(const group::offsets::positions& stored, steady_time now,
+                                  const std::function<bool(const topic_partition&)>& was_added) {
   rearranged();
   for (const auto& [where, known] : stored) {
     const auto found = states_.find(where);
     if (found == states_.end() || found->second.now != phase::placing) continue;
-    if (known.offset < 0 && found->second.is_new) {
+    if (known.offset < 0 && (found->second.is_new || (was_added && was_added(where)))) {
       start(found->second, {where, position::oldest(), found->second.version});
       continue;
     }

@@ -100,7 +100,9 @@ class fetch_machine {
   void seek(const assigned& to);
   /// The partitions that start at the group's stored offset, each returned once; set_positions() takes those offsets.
   [[nodiscard]] std::vector<topic_partition> take_without_position() { return std::exchange(without_position_, {}); }
-  void set_positions(const group::offsets::positions& stored, steady_time now);
+  /// Partitions without an offset start at their beginning if `was_added` says so.
+  void set_positions(const group::offsets::positions& stored, steady_time now,
+                     const std::function<bool(const topic_partition&)>& was_added = {});
   /// Stops fetching a partition until it is moved; ignored if its version has changed.
   void stop(const topic_partition& partition, std::uint64_t version);
   /// For this topic, in the place of consumer_config::offset_reset.

@@ -9,7 +9,7 @@ void group_assignment::on_assigned(const std::vector<topic_partition>& partition
   for (const topic_partition& where : partitions) ownership_ids_[where] = ++last_ownership_id_;
   if (looks_up_offsets_ && !partitions.empty()) {
     for (const topic_partition& where : partitions) {
-      history_.on_assigned(where.topic, view);
+      history_.on_assigned(where.topic, view, offsets_);
       lookups_.add_assigned(where);
     }
     return;
@@ -46,8 +46,8 @@ void group_assignment::update(group::membership& member, const cluster_view& vie
   }
 }
 
-void group_assignment::on_offsets(group::offsets::positions found, const cluster_view& view) {
-  if (found.empty()) return;
+group::offsets::positions group_assignment::on_offsets(group::offsets::positions found, const cluster_view& view) {
+  if (found.empty()) return {};
   assignment_change& change = changes_.emplace_back();
   change.what = group::membership_news::kind::assigned;
   change.stored = std::move(found);
@@ -56,6 +56,11 @@ void group_assignment::on_offsets(group::offsets::positions found, const cluster
     change.since[where] = ownership_ids_[where];
   }
   history_.classify(change, view);
+  group::offsets::positions added;
+  for (const topic_partition& where : change.added_later) {
+    if (const group::stored_offset& stored = change.stored.at(where); stored.offset < 0) added.emplace(where, stored);
+  }
+  return added;
 }
 
 void group_assignment::fail(error why) {

@@ -43,6 +43,12 @@ std::unique_ptr<group::membership> make_member(group_protocol protocol, const gr
   return std::make_unique<group::member>(settings, seed);
 }
 
+/// Whether added partitions start elsewhere than other partitions without a committed offset.
+bool distinguishes_added(const consumer_config& config) noexcept {
+  const bool skips = config.offset_reset == offset_reset::latest || config.offset_reset == offset_reset::by_duration;
+  return skips && config.new_partitions_from_start;
+}
+
 }  // namespace
 
 group_session::group_session(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors,
@@ -54,7 +60,7 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       protocol_(config.group_protocol == group_protocol::consumer ? group_protocol::consumer : group_protocol::classic),
       protocol_chosen_(config.group_protocol != group_protocol::automatic),
       coordinator_(config.connection, seed + 2),
-      subscription_(rules),
+      subscription_(rules, distinguishes_added(config)),
       offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
       assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets),
       commit_gate_(rules.revokes_deleted_topics) {}
@@ -128,7 +134,8 @@ bool group_session::take_back_commit(const std::function<bool(request_id)>& take
   return true;
 }
 
-void group_session::look_up_positions(const std::vector<topic_partition>& partitions) {
+void group_session::look_up_positions(const std::vector<topic_partition>& partitions, bool of_whole_topics) {
+  if (of_whole_topics && distinguishes_added(config_)) offsets_.ask_extent();
   for (const topic_partition& where : partitions) lookups_.add_manual(where);
 }
 
@@ -154,16 +161,27 @@ void group_session::ask(asked what, any_request request, lane on, std::int16_t v
 }
 
 bool group_session::needs_history() const {
-  const bool skips = config_.offset_reset == offset_reset::latest || config_.offset_reset == offset_reset::by_duration;
-  return skips && config_.new_partitions_from_start && !subscription_.is_empty();
+  return distinguishes_added(config_) && !subscription_.is_empty();
 }
 
 bool group_session::waits_for_history() const {
   return needs_history() && !history_.is_known() && member_->generation() < 0 && !assignment_.is_leaving();
 }
 
-void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+void group_session::receive_offsets(const metadata& cluster, steady_time now) {
   history_.update(offsets_, needs_history());
+  if (const auto* topics = needs_history() ? subscription_.listed_topics(cluster) : nullptr)
+    history_.observe(*topics, cluster.view());
+  group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());
+  if (added.empty() || !needs_history() || !config_.commit_first_position) return;
+  if (assignment_.is_releasing() || assignment_.is_leaving()) return;
+  // This waits neither for a poll nor for the partitions' leaders: once a higher partition has an offset, a new member
+  // cannot always tell that a lower one was added.
+  for (auto& [where, start] : added) start = {.offset = 0, .topic = start.topic};
+  offsets_.commit(0, added, now + config_.session_timeout, subscription_.ids());
+}
+
+void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   // A member that joins earlier could mistake the first offsets of a new group for older ones. It must not even request
   // its id, because a rebalance of the other members would then wait for it.
   if (waits_for_history()) return;
@@ -214,14 +232,15 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   member_->expire(now);
   if (member_is_new_ && protocol_chosen_) resubscribe(cluster, now);
   if (error failure = subscription_.update(*member_, cluster, now)) assignment_.fail(std::move(failure));
-  assignment_.on_offsets(lookups_.receive(), cluster.view());
+  receive_offsets(cluster, now);
 
   if (auto request = coordinator_.next_request(config_.group_id, now)) {
     ask(asked::coordinator, std::move(*request), lane::control, one_key_at_a_time, short_deadline(now), next_id, out);
   }
   if (coordinator_.is_known()) {
     send_membership(next_id, now, out);
-    if (stalls_.take_status_request(now)) {
+    const auto is_status = [](const auto& one) { return one.second.what == asked::status; };
+    if (stalls_.take_status_request(now) || (history_.awaits_status() && std::ranges::none_of(in_flight_, is_status))) {
       ask(asked::status, ask_status(config_.group_id, protocol_), lane::control, protocol::no_version,
           short_deadline(now), next_id, out);
     }

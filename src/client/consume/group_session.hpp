@@ -76,8 +76,10 @@ class group_session {
   /// prevents that it does.
   void cancel(operation_id operation, const std::function<bool(request_id)>& take_back);
   /// Requests the stored offsets of partitions that start there, and retries for as long as it takes;
-  /// take_stored_positions() returns them.
-  void look_up_positions(const std::vector<topic_partition>& partitions);
+  /// take_stored_positions() returns them. With `of_whole_topics`, was_added() is up to date by then.
+  void look_up_positions(const std::vector<topic_partition>& partitions, bool of_whole_topics = false);
+  /// Whether the partition was added to a topic that the group had read.
+  [[nodiscard]] bool was_added(const topic_partition& where) const { return history_.is_new_to_group(where); }
   /// The partitions that look_up_positions() has requested so far start somewhere else, or are not read at all.
   void forget_positions() { lookups_.cancel_manual(); }
 
@@ -135,6 +137,8 @@ class group_session {
   /// Whether the offsets committed before an assignment decide which of its partitions are new.
   [[nodiscard]] bool needs_history() const;
   [[nodiscard]] bool waits_for_history() const;
+  /// Reports the assigned partitions whose offsets have arrived.
+  void receive_offsets(const metadata& cluster, steady_time now);
   /// Whether partitions cannot be read yet, because the committed offsets are not known.
   [[nodiscard]] bool lacks_offsets() const { return lookups_.partitions_waiting() > 0 || waits_for_history(); }
   /// The state in which the group may hold back the member's request in flight for minutes; empty: in none.

@@ -35,6 +35,18 @@ error refusal_in(const reply& answer) {
       answer.response);
 }
 
+/// From the reply to ask_status(). True after a temporary failure, because that assumption skips no records.
+bool may_have_members(const reply& answer) {
+  if (answer.failure) return answer.failure != client_errc::unsupported_version;
+  const auto suggests_members = [](const auto* response) {
+    if (!response || response->groups.empty()) return false;
+    return !response->groups[0].members.empty() ||
+           is_retriable(static_cast<broker_errc>(response->groups[0].error_code));
+  };
+  return suggests_members(get_if<protocol::describe_groups_response>(&answer.response)) ||
+         suggests_members(response_to<protocol::consumer_group_describe_request>(answer.response));
+}
+
 }  // namespace
 
 std::vector<node> group_session::on_coordinator(const reply& answer, steady_time now) {
@@ -87,6 +99,10 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   const asked what = sent->second.what;
   in_flight_.erase(sent);
   if (what == asked::status) {
+    if (history_.awaits_status()) {
+      history_.on_status(may_have_members(answer));
+      return {};
+    }
     stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), awaited_in());
     return {};
   }

@@ -9,7 +9,8 @@ namespace kafka::client {
 void group_subscription::set_topics(std::set<std::string> topics, metadata& cluster, steady_time now) {
   topics_ = std::move(topics);
   pattern_.clear();
-  if (std::exchange(client_matches_, false)) cluster.want_matching(nullptr, now);
+  if (client_matches_ || is_listing_) cluster.want_matching(nullptr, now);
+  client_matches_ = is_listing_ = false;
   for (const std::string& topic : topics_) cluster.want(topic, never, now);
 }
 
@@ -18,6 +19,7 @@ void group_subscription::set_pattern(std::string pattern, topic_matcher own) {
   topics_.clear();
   pattern_ = std::move(pattern);
   client_matches_ = false;
+  listed_.reset();
 }
 
 error group_subscription::pass_to(group::membership& member, metadata& cluster, steady_time now) {
@@ -25,12 +27,24 @@ error group_subscription::pass_to(group::membership& member, metadata& cluster, 
     member.subscribe(topics_, now);
     return {};
   }
-  if (coordinator_can_match_ && member.subscribe_matching(pattern_, now)) return {};
-  return match_in_client(cluster, now);
+  if (!coordinator_can_match_ || !member.subscribe_matching(pattern_, now)) return match_in_client(cluster, now);
+  if (!lists_topics_) return {};
+  std::string problem;  // only the coordinator has to understand the pattern
+  topic_matcher matcher = matcher_of(pattern_, problem);
+  is_listing_ = matcher != nullptr;
+  cluster.want_matching(std::move(matcher), now);
+  return {};
+}
+
+const std::set<std::string>* group_subscription::listed_topics(const metadata& cluster) const noexcept {
+  if (pattern_.empty()) return &topics_;
+  const auto& found = client_matches_ ? cluster.matching() : listed_;
+  return found ? &*found : nullptr;
 }
 
 error group_subscription::match_in_client(metadata& cluster, steady_time now) {
   client_matches_ = true;
+  is_listing_ = false;
   std::string problem;
   auto matcher = own_matcher_ ? own_matcher_ : matcher_of(pattern_, problem);
   if (!matcher) {
@@ -46,6 +60,11 @@ error group_subscription::match_in_client(metadata& cluster, steady_time now) {
 error group_subscription::update(group::membership& member, metadata& cluster, steady_time now) {
   error failure;
   if (!pattern_.empty() && !client_matches_ && !coordinator_can_match_) failure = match_in_client(cluster, now);
+  if (is_listing_ && cluster.matching()) {
+    is_listing_ = false;
+    listed_ = cluster.matching();
+    cluster.want_matching(nullptr, now);
+  }
   if (std::exchange(is_metadata_stale_, false)) cluster.invalidate();
   pass_metadata(member, cluster, now);
   return failure;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -22,8 +23,11 @@ namespace kafka::client {
 /// support that; from then on the client does.
 class group_subscription {
  public:
-  explicit group_subscription(const consumer_rules& rules = {})
-      : omits_deleted_(rules.revokes_deleted_topics), matches_internal_(rules.patterns_match_internal_topics) {}
+  /// With `lists_topics`, the client looks up the topics of a pattern once even if the coordinator matches it.
+  explicit group_subscription(const consumer_rules& rules = {}, bool lists_topics = false)
+      : lists_topics_(lists_topics),
+        omits_deleted_(rules.revokes_deleted_topics),
+        matches_internal_(rules.patterns_match_internal_topics) {}
 
   void set_topics(std::set<std::string> topics, metadata& cluster, steady_time now);
   /// `own` may be null. Otherwise it replaces the pattern where the client matches.
@@ -44,6 +48,8 @@ class group_subscription {
   [[nodiscard]] const std::set<std::string>& known_topics(const metadata& cluster) const noexcept {
     return client_matches_ && cluster.matching() ? *cluster.matching() : topics_;
   }
+  /// The same, or the topics of that one lookup. Null while the topics of a pattern are not known.
+  [[nodiscard]] const std::set<std::string>* listed_topics(const metadata& cluster) const noexcept;
   /// The latest id of each topic that the client has known.
   [[nodiscard]] const group::topic_ids& ids() const noexcept { return ids_; }
 
@@ -56,6 +62,9 @@ class group_subscription {
   topic_matcher own_matcher_;
   bool client_matches_ = false;
   bool coordinator_can_match_ = true;
+  bool lists_topics_;
+  bool is_listing_ = false;
+  std::optional<std::set<std::string>> listed_;
 
   bool omits_deleted_;  // the member is told that a deleted topic has no partitions
   bool matches_internal_;

@@ -95,12 +95,19 @@ std::vector<topic_partition> offset_lookups::collect(const group::offsets::found
 
 offset_lookups::positions offset_lookups::receive() {
   positions out;
-  for (const group::offsets::found& response : offsets_.take_found()) {
+  for (group::offsets::found& response : offsets_.take_found()) {
     for (call& one : calls_) {
       const std::vector<topic_partition> failed = collect(response, one.missing, one.found);
       if (!failed.empty() || one.missing.empty()) finish(one, failed.empty() ? error() : response.failed.at(failed[0]));
     }
     std::erase_if(calls_, [](const call& one) { return one.missing.empty(); });
+    if (offsets_.awaits_extent()) {
+      // The extent decides where a partition without an offset starts, so that is looked up again.
+      for (const auto& [where, stored] : response.what) {
+        if (stored.offset < 0) response.failed.try_emplace(where);
+      }
+      std::erase_if(response.what, [](const auto& one) { return one.second.offset < 0; });
+    }
     for (const topic_partition& where : collect(response, assigned_, out)) offsets_.fetch({where});
     for (const topic_partition& where : collect(response, manual_, manual_found_)) offsets_.fetch({where});
   }

@@ -7,20 +7,58 @@
 
 namespace kafka::client {
 
+void topic_history::refresh() {
+  is_requested_ = has_observed_all_ = false;
+  observed_version_ = 0;
+}
+
 void topic_history::update(group::offsets& offsets, bool is_needed) {
   if (is_needed && !std::exchange(is_requested_, true)) offsets.ask_extent();
   const auto reported = offsets.take_extent();
   if (!reported) return;
-  is_known_ = true;
+  if (is_needed && !std::exchange(is_known_, true)) gaps_ = offsets.gaps();
+  for (const auto& [topic, count] : offsets.gaps()) {
+    // No earlier client has read a topic that is newer than this member.
+    const auto first = topics_.find(topic);
+    if (first != topics_.end() && first->second.is_late) read_before_.try_emplace(topic, count);
+  }
   for (const auto& [topic, count] : *reported) {
     std::int32_t& known = read_before_[topic];
     known = std::max(known, count);
   }
 }
 
-void topic_history::on_assigned(const std::string& topic, const cluster_view& view) {
+void topic_history::on_status(bool has_members) {
+  if (has_members) read_before_.merge(gaps_);
+  gaps_.clear();
+}
+
+bool topic_history::is_new_to_group(const topic_partition& where) const {
+  const auto before = read_before_.find(where.topic);
+  return before != read_before_.end() && where.partition >= before->second;
+}
+
+void topic_history::observe(const std::set<std::string>& topics, const cluster_view& view) {
+  if (std::exchange(observed_version_, view.version) == view.version) return;
+  bool has_all = true;
+  for (const std::string& name : topics) {
+    const topic_view* known = view.find(name);
+    has_all = has_all && known;
+    if (!known || known->failure) continue;
+    first_seen& first = topics_.try_emplace(name, first_seen{known->id, {}, has_observed_all_}).first->second;
+    if (!first.partitions) first.partitions = known->partitions.size();
+  }
+  has_observed_all_ = has_observed_all_ || has_all;
+}
+
+void topic_history::on_assigned(const std::string& topic, const cluster_view& view, group::offsets& offsets) {
+  first_seen& first = topics_.try_emplace(topic, first_seen{{}, {}, has_observed_all_}).first->second;
+  if (!first.was_assigned && first.is_late) offsets.ask_extent();
   const topic_view* known = view.find(topic);
-  topics_.try_emplace(topic, known ? first_seen{known->id, known->partitions.size()} : first_seen{});
+  if (known && !first.partitions) first.partitions = known->partitions.size();
+  if (std::exchange(first.was_assigned, true) || !known) return;
+  if (!first.id.is_zero() && first.id != known->id) first.partitions = 0;  // recreated while others read it
+  first.id = known->id;
 }
 
 void topic_history::classify(assignment_change& assigned, const cluster_view& view) {
@@ -37,10 +75,8 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
       first.id = topic->id;
     }
     if (recreated.contains(where.topic)) assigned.made_again.insert(where);
-    const bool is_new_to_member = static_cast<std::size_t>(where.partition) >= first.partitions;
-    const auto before = read_before_.find(where.topic);
-    const bool is_new_to_group = before != read_before_.end() && where.partition >= before->second;
-    if (is_new_to_member || is_new_to_group) assigned.added_later.insert(where);
+    const bool is_new_to_member = first.partitions && static_cast<std::size_t>(where.partition) >= *first.partitions;
+    if (is_new_to_member || is_new_to_group(where)) assigned.added_later.insert(where);
     stored.topic = first.id;
   }
 }

@@ -2,7 +2,10 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <map>
+#include <optional>
+#include <set>
 #include <string>
 
 #include <kafka/types.hpp>
@@ -18,28 +21,44 @@ namespace kafka::client {
 class topic_history {
  public:
   /// The subscription has changed: the group's offsets are requested again.
-  void refresh() noexcept { is_requested_ = false; }
+  void refresh();
   /// Learns from the group's offsets how many partitions it has read. `is_needed`: whether to request that.
   void update(group::offsets& offsets, bool is_needed);
-  /// Whether a response has ever arrived.
-  [[nodiscard]] bool is_known() const noexcept { return is_known_; }
+  /// Whether the first responses have arrived.
+  [[nodiscard]] bool is_known() const noexcept { return is_known_ && !awaits_status(); }
 
+  /// Whether the group's offsets have gaps, which on_status() has yet to explain.
+  [[nodiscard]] bool awaits_status() const noexcept { return !gaps_.empty(); }
+  /// In a group with members, a gap may be an added partition whose owner has failed before its first commit. Otherwise
+  /// it is put down to a client that commits only partitions in which it has found records.
+  void on_status(bool has_members);
+
+  /// Whether the group's offsets show that it has read the topic without this partition.
+  [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
+
+  /// Notes the sizes of the subscribed topics, because a member's first partition of one may be an added one.
+  void observe(const std::set<std::string>& topics, const cluster_view& view);
   /// The member has got a partition of this topic.
-  void on_assigned(const std::string& topic, const cluster_view& view);
+  void on_assigned(const std::string& topic, const cluster_view& view, group::offsets& offsets);
   /// Fills in `added_later`, `made_again` and the topic ids in `stored`.
   void classify(assignment_change& assigned, const cluster_view& view);
 
  private:
-  /// Each topic as it was when this member first got partitions of it.
+  /// Each topic as it was when this member first saw it.
   struct first_seen {
     uuid id;
-    std::size_t partitions = 0;
+    std::optional<std::size_t> partitions;
+    bool is_late = false;  // it appeared after the subscription, and other members may have seen it earlier
+    bool was_assigned = false;
   };
   std::map<std::string, first_seen> topics_;
   /// How many partitions of each topic the group had read before this member joined or changed its subscription. Other
   /// members may start with a topic at the same time; offsets that they commit then do not make other partitions new
   /// ones.
   group::offsets::extent read_before_;
+  group::offsets::extent gaps_;
+  std::uint64_t observed_version_ = 0;
+  bool has_observed_all_ = false;
   bool is_requested_ = false;
   bool is_known_ = false;
 };

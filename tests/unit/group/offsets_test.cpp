@@ -457,7 +457,7 @@ TEST_CASE_METHOD(fixture, "a group has gone as far in a topic as it stored all p
   auto& topic = said.groups[0].topics.emplace_back();
   topic.name = zero.topic;
   const auto [stored, count] =
-      GENERATE(table<std::vector<std::int32_t>, int>({{{1, 0}, 2}, {{0}, 0}, {{1}, 0}, {{0, 2}, 0}}));
+      GENERATE(table<std::vector<std::int32_t>, int>({{{1, 0}, 2}, {{0}, 1}, {{1}, 0}, {{0, 2}, 0}}));
   for (const std::int32_t index : stored) {
     topic.partitions.emplace_back().partition_index = index;
     topic.partitions.back().committed_offset = 5;

@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+// kafka::consumer on topics that gain partitions, or that are unknown for a moment.
+#include <algorithm>
+#include <atomic>
+#include <memory>
+#include <set>
+#include <vector>
+
+#include "fake/group_cluster.hpp"
+
+namespace kafka {
+namespace {
+
+using namespace std::chrono_literals;
+
+/// The topic has one partition with one old record, and members start at the end.
+struct growth_fixture : group_cluster {
+  using values = std::multiset<std::string>;
+
+  growth_fixture() : group_cluster(1) { append(0, "old"); }
+
+  [[nodiscard]] consumer_config latest(const std::string& instance = {}) const {
+    consumer_config out = settings();
+    out.offset_reset = offset_reset::latest;
+    out.connection.metadata_max_age = 50ms;
+    out.group_instance_id = instance;
+    return out;
+  }
+  void with_names_and_patterns() { by_pattern = GENERATE(false, true); }
+  [[nodiscard]] consumer subscriber(const consumer_config& config) const {
+    consumer out(config);
+    by_pattern ? out.subscribe_matching("t.*") : out.subscribe({"t"});
+    return out;
+  }
+  void append(std::int32_t partition, const std::string& value, const std::string& topic = "t") {
+    cluster.append(topic, partition, {{-1, 1000, std::nullopt, value, {}}});
+  }
+  void grow(const std::string& topic = "t") {
+    cluster.add_partitions(topic, 2);
+    append(1, "added", topic);
+  }
+  bool poll_until(const std::vector<consumer*>& members, const std::function<bool()>& done) {
+    return until([&] {
+      for (consumer* one : members) {
+        error ignored;
+        for (const record_view& record : one->poll(10ms, ignored)) seen.insert(record.value().str());
+      }
+      return done();
+    });
+  }
+  void require_added_record(const std::vector<consumer*>& members) {
+    REQUIRE(poll_until(members, [&] { return !seen.empty() || stored(1) > 0; }));
+    REQUIRE(seen == values{"added"});
+  }
+  void run_first_member(const consumer_config& config) {
+    consumer first = subscriber(config);
+    REQUIRE(poll_until({&first}, [&] { return stored() == 1; }));
+    REQUIRE_FALSE(first.close());
+  }
+  [[nodiscard]] std::ptrdiff_t count(api_key key) const {
+    return std::ranges::count(cluster.requests(), key, &recorded_request::key);
+  }
+  static bool has_joined(const consumer& one) { return one.group_metadata().generation_id > 0; }
+
+  bool by_pattern = false;
+  values seen;
+};
+
+TEST_CASE_METHOD(growth_fixture, "a member that starts after a topic has grown from one partition reads the new one") {
+  with_both_protocols();
+  with_names_and_patterns();
+  run_first_member(latest());
+  grow();
+  consumer second = subscriber(latest());
+  require_added_record({&second});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a member that had no partition reads an added one from its beginning") {
+  with_both_protocols();
+  with_names_and_patterns();
+  consumer_config config = latest();
+  config.auto_commit = config.commit_first_position = false;  // so that only the members know the old size
+  consumer first = subscriber(config);
+  consumer second = subscriber(config);
+  const auto is_placed = [&](std::int32_t index) {
+    return first.position_of({"t", index}) == 1 || second.position_of({"t", index}) == 1;
+  };
+  REQUIRE(poll_until({&first, &second}, [&] { return has_joined(first) && has_joined(second) && is_placed(0); }));
+  grow();
+  REQUIRE(poll_until({&first, &second}, [&] { return is_placed(1); }));
+  REQUIRE(seen == values{"added"});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a member reads an added partition of a matching topic that it has never seen") {
+  protocol = group_protocol::consumer;
+  by_pattern = true;
+  cluster.delete_topic("t");
+  consumer first = subscriber(latest());
+  consumer second = subscriber(latest());
+  REQUIRE(poll_until({&first, &second}, [&] { return has_joined(first) && has_joined(second); }));
+  cluster.create_topic("t");
+  REQUIRE(poll_until({&first, &second}, [&] { return stored() == 0; }));
+  grow();
+  require_added_record({&first, &second});
+}
+
+TEST_CASE_METHOD(growth_fixture, "an added partition is read after a restart if only a higher one could be started") {
+  with_both_protocols();
+  run_first_member(latest());
+  grow();
+  cluster.add_partitions("t", 3);
+  cluster.control(api_key::list_offsets, [](auto& request) { return request.fail(broker_errc::leader_not_available); });
+  {
+    consumer second = member(latest());
+    REQUIRE(poll_until({&second}, [&] { return second.assigned().size() == 3; }));
+    second.commit(std::vector<group_offset>{{{"t", 2}, 0, -1, {}, {}}});
+    REQUIRE_FALSE(second.close());
+  }
+  cluster.remove_all_controls();
+  consumer third = member(latest());
+  require_added_record({&third});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a gap in the offsets counts as an added partition only if the group has members") {
+  with_both_protocols();
+  const bool has_members = GENERATE(false, true);
+  grow();
+  cluster.add_partitions("t", 3);
+  // The group keeps a static member that has closed.
+  consumer_config config = latest(has_members ? "a" : "");
+  config.auto_commit = config.commit_first_position = false;
+  consumer first = member(config);
+  REQUIRE(poll_until({&first}, [&] { return first.assigned().size() == 3; }));
+  first.commit(std::vector<group_offset>{{{"t", 0}, 1, -1, {}, {}}, {{"t", 2}, 0, -1, {}, {}}});
+  REQUIRE_FALSE(first.close());
+  consumer second = member(config);
+  REQUIRE(poll_until({&second}, [&] { return second.position_of({"t", 1}) == 1; }));
+  REQUIRE(seen == (has_members ? values{"added"} : values{}));
+}
+
+TEST_CASE_METHOD(growth_fixture, "assign_topics reads a partition that was added since the group's last commit") {
+  run_first_member(latest());
+  grow();
+  // The first request is the one for all offsets of the group.
+  const auto is_loading = [](auto& request) { return request.fail(broker_errc::coordinator_load_in_progress); };
+  if (GENERATE(false, true)) cluster.control(api_key::offset_fetch, is_loading, 1);
+  consumer reader(latest());
+  reader.assign_topics({"t"});
+  require_added_record({&reader});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a new group starts at the end of a topic that has grown before") {
+  with_both_protocols();
+  with_names_and_patterns();
+  grow();
+  consumer reader = subscriber(latest());
+  if (GENERATE(false, true)) {
+    reader.unsubscribe();
+    reader.assign_topics({"t"});
+  }
+  REQUIRE(
+      poll_until({&reader}, [&] { return reader.position_of({"t", 0}) == 1 && reader.position_of({"t", 1}) == 1; }));
+  REQUIRE(seen.empty());
+}
+
+/// Runs the rest of the test with and without SkipAssignment (KIP-814).
+struct static_growth_fixture : growth_fixture {
+  static_growth_fixture() { cluster.cap_version(api_key::join_group, GENERATE(as<std::int16_t>(), 8, 9)); }
+};
+
+TEST_CASE_METHOD(static_growth_fixture, "a static leader assigns a partition that was added during its restart") {
+  with_names_and_patterns();
+  consumer_config config = latest("a");
+  config.assignors = GENERATE(as<std::string>(), "range", "roundrobin", "sticky", "cooperative-sticky");
+  run_first_member(config);
+  grow();
+  consumer again = subscriber(config);
+  require_added_record({&again});
+}
+
+TEST_CASE_METHOD(static_growth_fixture, "a static leader restarts without a rebalance, and notices later growth") {
+  run_first_member(latest("a"));
+  cluster.clear_requests();
+  consumer again = member(latest("a"));
+  REQUIRE(poll_until({&again}, [&] { return count(api_key::heartbeat) >= 5; }));
+  REQUIRE(count(api_key::join_group) == 1);
+  grow();
+  require_added_record({&again});
+}
+
+TEST_CASE_METHOD(static_growth_fixture, "a static leader that restarts notices that another member's topic has grown") {
+  cluster.create_topic("u");
+  consumer leader = member(latest("a"));
+  REQUIRE(poll_until({&leader}, [&] { return stored() == 1; }));
+  consumer follower(latest("b"));
+  follower.subscribe({"u"});
+  REQUIRE(poll_until({&leader, &follower}, [&] { return cluster.committed_offset("g", "u", 0) == 0; }));
+  REQUIRE_FALSE(leader.close());
+  grow("u");
+  consumer again = member(latest("a"));
+  require_added_record({&again, &follower});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a consumer keeps its position and its commit while the topic is briefly unknown") {
+  with_both_protocols();
+  with_names_and_patterns();
+  cluster.cap_version(api_key::metadata, 12);  // later versions would fail as a whole
+  consumer reader = subscriber(latest());
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  append(0, "before");
+  REQUIRE(poll_until({&reader}, [&] { return !seen.empty(); }));
+  const auto rejected = std::make_shared<std::atomic<int>>(0);
+  const auto reject = [rejected](auto& request) {
+    ++*rejected;
+    return request.fail(broker_errc::unknown_topic_or_partition);
+  };
+  for (const api_key key : {api_key::metadata, api_key::offset_commit}) cluster.control(key, reject, 3);
+  reader.commit_async();
+  REQUIRE(poll_until({&reader}, [&] { return *rejected == 6 && stored() == 2; }));
+  append(0, "after");
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("after"); }));
+  REQUIRE(seen == values{"before", "after"});
+}
+
+}  // namespace
+}  // namespace kafka
