@@ -80,10 +80,10 @@ kafka_sources(asio_kafka_fast GROUP facades
   facade/async_consumer.cpp
   facade/async_producer.cpp
   facade/consumer.cpp
+  facade/transactional_loop.cpp
   facade/transactional_processor.cpp
   loops/consumer_loop.cpp
-  loops/consumer_workers.cpp
-  loops/transactional_loop.cpp)
+  loops/consumer_workers.cpp)
 kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp

@@ -2,7 +2,7 @@
 #include <kafka/transactional_processor.hpp>
 
 #include "base/process.hpp"
-#include "client/loops/transactional_loop.hpp"
+#include "client/facade/transactional_loop.hpp"
 
 namespace kafka {
 

@@ -1,0 +1,221 @@
+// SPDX-License-Identifier: Apache-2.0
+// The blocking interface of consumer_engine. It only waits.
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <exception>
+#include <thread>
+#include <tuple>
+
+#include "client/engine/consumer_arguments.hpp"
+#include "client/engine/consumer_engine.hpp"
+#include "client/loops/consumer_loop.hpp"
+#include "client/loops/consumer_workers.hpp"
+#include "system/wakeup_pipe.hpp"
+
+namespace kafka::client {
+
+/// Calls that may call the user's code hold the facade, because that code may destroy the consumer.
+class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
+ public:
+  using error_filter = consumer_engine::error_filter;
+
+  /// What the user holds. When he lets go, the consumer ends, though a call may still be in progress.
+  [[nodiscard]] static std::shared_ptr<consumer_facade> make(consumer_config config) {
+    auto whole = std::make_shared<consumer_facade>(std::move(config));
+    consumer_facade* const seen = whole.get();
+    return {seen, [whole = std::move(whole)](consumer_facade*) mutable {
+              whole->abandon();
+              whole.reset();
+            }};
+  }
+
+  explicit consumer_facade(consumer_config config) {
+    runtime_options options = runtime_options_of(config);
+    engine_ = consumer_engine::make(std::move(config), make_threaded_runtime(std::move(options)), true);
+  }
+  consumer_facade(const consumer_facade&) = delete;
+  consumer_facade& operator=(const consumer_facade&) = delete;
+  ~consumer_facade() { end(); }
+
+  records poll(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure,
+               error_filter wanted_errors = error_filter::all) {
+    failure = {};
+    if (timeout.count() <= 0 && !signal_ && !stop.stop_requested() && engine_->poll_nothing()) return {};
+    const auto self = shared_from_this();
+    const std::stop_callback wake(stop, [this] { engine_->nudge(); });
+    const auto stopped = [&] { return stop.stop_requested() || engine_->is_abandoned(); };
+    // A poll that does not wait needs neither the clock nor a system call.
+    const steady_time until = timeout.count() <= 0 ? steady_time::min() : after(timeout);
+    while (!stopped()) {
+      records out = engine_->poll_now(failure, wanted_errors);
+      if (failure && is_over_for_user(wanted_errors)) failure = {};
+      if (!out.empty() || failure) return out;
+      if (engine_->wait(until, stopped)) continue;
+      if (until == steady_time::min() || std::chrono::steady_clock::now() >= until) {
+        failure = engine_->end_of_membership();
+      }
+      break;
+    }
+    if (signal_) await_signal();
+    return {};
+  }
+
+  native_descriptor descriptor() {
+    if (!signal_) {
+      signal_ = std::make_shared<system::wakeup_pipe>();
+      await_signal();
+    }
+    return signal_->descriptor();
+  }
+
+  void commit(group::offsets::positions what, std::chrono::milliseconds timeout, const std::stop_token& stop,
+              error& failure) {
+    // The core reports a timeout itself, with the reason.
+    failure = get<error>(ask<error>(
+        never, "", stop, [&](auto done) { engine_->commit(std::move(what), after(timeout), std::move(done)); }));
+  }
+
+  group::offsets::positions committed(const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
+                                      const std::stop_token& stop) {
+    if (error bad = check_partitions(partitions)) throw bad;
+    // The core reports a timeout itself, with the reason.
+    auto [why, found] = ask<error, group::offsets::positions>(never, "", stop, [&](auto done) {
+      engine_->look_up({partitions.begin(), partitions.end()}, after(timeout), std::move(done));
+    });
+    if (why) throw why;
+    return std::move(found);
+  }
+
+  std::vector<topic_partition> partitions_of(const std::string& topic, std::chrono::milliseconds timeout,
+                                             const std::stop_token& stop) {
+    auto [why, found] = ask<error, std::vector<topic_partition>>(
+        never, "", stop, [&](auto done) { engine_->list_partitions(topic, after(timeout), std::move(done)); });
+    if (why) throw why;
+    return std::move(found);
+  }
+
+  /// One result per query, in the same order.
+  std::vector<offset_result> list_offsets(std::vector<assignment> queries, std::chrono::milliseconds timeout,
+                                          const std::stop_token& stop) {
+    const steady_time until = after(timeout);
+    // The core reports a timeout itself, with the reason.
+    auto [why, found] = ask<error, std::vector<offset_result>>(
+        never, "", stop, [&](auto done) { engine_->list_offsets(std::move(queries), until, std::move(done)); });
+    if (why) throw why;
+    return std::move(found);
+  }
+
+  void run_parallel(std::size_t threads, const consumer_workers::record_handler& handler, std::stop_token stop,
+                    const loop_progress::error_handler& on_error) {
+    const auto self = shared_from_this();
+    std::exception_ptr thrown;
+    parallel_by_ = std::this_thread::get_id();
+    try {
+      consumer_workers(*engine_, threads, handler, std::move(stop), on_error).run();
+    } catch (...) {
+      thrown = std::current_exception();
+    }
+    parallel_by_ = std::thread::id();
+    if (const auto timeout = close_then_.load(); timeout >= std::chrono::milliseconds(0)) {
+      (void)close(timeout);
+      if (!thrown) throw error(client_errc::closed, "a handler has closed the consumer");
+    }
+    if (thrown) std::rethrow_exception(thrown);
+  }
+
+  error close(std::chrono::milliseconds timeout) {
+    const std::thread::id parallel_by = parallel_by_;
+    if (parallel_by != std::thread::id() && parallel_by != std::this_thread::get_id()) {
+      // Called by a handler, for whose end the close would wait.
+      close_then_ = std::max(timeout, std::chrono::milliseconds(0));
+      engine_->stop_loops();
+      return {};
+    }
+    if (is_closing_.exchange(true)) return {};  // called by a rebalance listener that the outer call has called
+    const auto self = shared_from_this();
+    error result;
+    const steady_time until = after(timeout);
+    if (!closed_ && !engine_->running().inside()) {
+      const auto caught_up = std::make_shared<promised<bool>>();
+      engine_->catch_up([caught_up] { caught_up->set(true); });
+      (void)caught_up->wait_until(until);
+      const auto left = std::make_shared<promised<bool>>();
+      engine_->leave(until, [left] { left->set(true); });
+      if (!left->wait_until(until) && !engine_->config().group_id.empty()) {
+        result = {client_errc::timed_out, "timed out leaving the group"};
+      }
+    }
+    end(until);
+    is_closing_ = false;
+    return result;
+  }
+
+  void end(steady_time push_by = without_last_push) {
+    if (ended_) return;
+    closed_ = true;
+    if (engine_->running().inside()) return engine_->shut_down(nullptr);
+    const auto over = std::make_shared<promised<bool>>();
+    engine_->shut_down([over] { over->set(true); }, push_by);
+    (void)over->get();
+    ended_ = true;
+  }
+
+  [[nodiscard]] consumer_engine& engine() noexcept { return *engine_; }
+
+ private:
+  void abandon() {
+    engine_->abandon();
+    if (!is_closing_) end();  // a close that is under way goes on, and ends the consumer
+  }
+  /// Whether a call that would throw `closed` returns instead, because the user has destroyed the consumer inside it.
+  [[nodiscard]] bool is_over_for_user(error_filter wanted_errors) const {
+    return wanted_errors == error_filter::thrown_only && engine_->is_abandoned();
+  }
+  /// The descriptor becomes readable when a poll has something to return, which may be now.
+  void await_signal() {
+    signal_->silence();
+    engine_->on_ready([signal = signal_] { signal->wake(); });
+  }
+  /// Calls `begin`, which starts a request whose result comes on the strand, and waits for that result. The result
+  /// starts with an error: that of this wait, if it ended first.
+  template <class... Told, class Begin>
+  std::tuple<Told...> ask(steady_time until, const char* late, const std::stop_token& stop, Begin&& begin) {
+    const auto self = shared_from_this();
+    std::tuple<Told...> out;
+    error& failure = std::get<0>(out);
+    if (engine_->running().inside()) {
+      failure = {client_errc::would_deadlock, "a blocking call was made from inside a callback"};
+      return out;
+    }
+    const std::uint32_t wakeups = engine_->wakeups();
+    const auto over = std::make_shared<promised<std::tuple<Told...>>>();
+    std::forward<Begin>(begin)([over, engine = engine_.get()](Told... reported) {
+      over->set({std::move(reported)...});
+      engine->nudge();
+    });
+    switch (engine_->wait_for([&] { return over->is_set(); }, wakeups, until, stop)) {
+      case consumer_engine::ending::over:
+        return over->get();
+      case consumer_engine::ending::late:
+        failure = {client_errc::timed_out, late};
+        break;
+      case consumer_engine::ending::interrupted:
+        failure = {client_errc::cancelled, "the call was interrupted while waiting; the operation may still complete"};
+        break;
+    }
+    return out;
+  }
+
+  std::shared_ptr<consumer_engine> engine_;
+  std::shared_ptr<system::wakeup_pipe> signal_;  // null until somebody asks for a descriptor
+  std::atomic<bool> closed_{false};
+  std::atomic<bool> ended_{false};  // and the IO thread is done with everything
+  std::atomic<bool> is_closing_{false};
+  /// The thread that is in run_parallel, and the timeout of a close that follows then; -1: none.
+  std::atomic<std::thread::id> parallel_by_{};
+  std::atomic<std::chrono::milliseconds> close_then_{std::chrono::milliseconds(-1)};
+};
+
+}  // namespace kafka::client
