@@ -72,18 +72,23 @@ kafka_sources(asio_kafka_fast GROUP facades
   async/async_operation.cpp
   engine/client_base.cpp
   engine/consumer_arguments.cpp
+  engine/consumer_engine_commits.cpp
   engine/consumer_engine_group.cpp
+  engine/consumer_engine_progress.cpp
   engine/consumer_reader_calls.cpp
   engine/offering_engine.cpp
   engine/outage_watch.cpp
+  engine/partition_progress.cpp
   engine/producer_engine_calls.cpp
   facade/async_consumer.cpp
+  facade/async_poll.cpp
   facade/async_producer.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp
   facade/transactional_processor.cpp
   loops/consumer_loop.cpp
-  loops/consumer_workers.cpp)
+  loops/consumer_workers.cpp
+  loops/poll_in_hand.cpp)
 kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp

@@ -29,18 +29,19 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 
 template <class Event, class Fill>
 error consumer_engine::assign_by_application(Event event, const Fill& fill) {
-  const auto going = locked([&] { return partitions_.part_from_group(); });
-  if (config_.auto_commit) store_processed(going, nullptr);
-  {
-    const auto guard = lock();
-    if (!partitions_.begin_assignment()) {
-      return {client_errc::invalid_state,
-              "the consumer is subscribed to topics; call unsubscribe() before assigning partitions"};
-    }
-    fetched_.clear();
-    inbox_.forget_refusal();
-    fill(event);
+  commit_loop_now();
+  const auto guard = lock();
+  if (const auto going = partitions_.part_from_group(); !going.empty() && config_.auto_commit) {
+    end_processing();
+    post_automatic_commit(partitions_.processed(going));
   }
+  if (!partitions_.begin_assignment()) {
+    return {client_errc::invalid_state,
+            "the consumer is subscribed to topics; call unsubscribe() before assigning partitions"};
+  }
+  fetched_.clear();
+  inbox_.forget_refusal();
+  fill(event);
   runtime_->post(std::move(event));
   return {};
 }
@@ -72,8 +73,8 @@ error consumer_engine::assign_topics(std::vector<std::string> topics, position f
 void consumer_engine::add_found(const action::find_partitions& reported) {
   event::partitions_added event;
   event::partitions_paused paused_early{{}, true};
-  event.partitions =
-      locked([&] { return partitions_.add_found(reported.partitions, reported.assignment, paused_early.partitions); });
+  const auto guard = lock();
+  event.partitions = partitions_.add_found(reported.partitions, reported.assignment, paused_early.partitions);
   if (event.partitions.empty()) return;
   runtime_->post(std::move(event));
   if (!paused_early.partitions.empty()) runtime_->post(std::move(paused_early));
@@ -91,13 +92,11 @@ error consumer_engine::prepare_subscription(const std::set<std::string>& topics)
 }
 
 void consumer_engine::unsubscribe() {
-  const bool by_application = locked([&] {
-    const bool ends = partitions_.unsubscribe();
-    if (ends) fetched_.clear();
-    return ends;
-  });
-  if (by_application) return runtime_->post(event::partitions_assigned{});
-  runtime_->post(event::topics_subscribed{});
+  commit_loop_now();
+  const auto guard = lock();
+  if (!partitions_.unsubscribe()) return runtime_->post(event::topics_subscribed{});
+  fetched_.clear();
+  runtime_->post(event::partitions_assigned{});
 }
 
 // --- what is known
@@ -145,7 +144,7 @@ void consumer_engine::take_outage(outage&& reported) {
 // --- polls
 
 bool consumer_engine::has_ready() {
-  return !inbox_.is_empty() || consumer_reader::has_ready();
+  return !is_applying_ && (!inbox_.is_empty() || consumer_reader::has_ready());
 }
 
 bool consumer_engine::poll_nothing() {
@@ -153,14 +152,20 @@ bool consumer_engine::poll_nothing() {
   const bool is_member = !config_.group_id.empty();
   if (config_.on_partition_end || is_woken()) return false;
   if (budget_->is_full() || budget_->was_held_back()) return false;
-  if (is_member && (must_notify_poll(now) || must_store(now))) return false;
   {
     const auto guard = lock();
     if (is_closed() || inbox_.has_ended() || !inbox_.is_empty() || !fetched_.is_empty()) return false;
-    if (is_member && !giving_up_) partitions_.begin_poll();
+    if (is_member && (must_notify_poll(now) || must_store(now))) return false;
+    end_processing();
   }
   metrics_.begin_poll(now);
   return true;
+}
+
+records consumer_engine::poll_now(error& failure, error_filter wanted_errors) {
+  records out(poll_ahead(failure, wanted_errors));
+  if (!out.empty()) locked([&] { partitions_.mark_received(); });
+  return out;
 }
 
 std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size_t records_max,
@@ -168,7 +173,7 @@ std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size
   failure = {};
   const steady_time now = std::chrono::steady_clock::now();
   metrics_.begin_poll(now);
-  serve_group(now, !giving_up_);  // with giving_up_, the caller itself keeps track of what is processed
+  if (!serve_group(now, true) && !is_closed()) return {};
   report_ends();
   failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(wanted_errors); });
   if (failure) return {};

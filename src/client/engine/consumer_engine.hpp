@@ -4,6 +4,8 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -11,8 +13,19 @@
 
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
+#include "client/engine/record_loop.hpp"
 
 namespace kafka::client {
+
+class poll_operation;
+
+/// The async_poll whose handler has not been called yet; see facade/async_poll.cpp.
+struct pending_poll {
+  std::mutex mutex;
+  std::weak_ptr<poll_operation> operation;
+  /// async_close has been called, so handlers get no more records.
+  bool is_closing = false;
+};
 
 /// The common part of the blocking and the asynchronous consumer. The strand puts the group's decisions into the inbox,
 /// and the polling thread applies them to the reader.
@@ -40,9 +53,16 @@ class consumer_engine final : public consumer_reader {
   // --- polls
 
   /// Returns what is there now: records, or an error, or neither. Never blocks. Decompresses what it returns.
-  records poll_now(error& failure, error_filter wanted_errors) {
-    return records(poll_chunks(failure, config_.poll_records_max, wanted_errors, false));
+  records poll_now(error& failure, error_filter wanted_errors);
+  /// The same for records that reach the application later. Outside a loop, the next poll reads them again unless they
+  /// are passed to receive().
+  std::vector<record_chunk> poll_ahead(error& failure, error_filter wanted_errors) {
+    return poll_chunks(failure, config_.poll_records_max, wanted_errors, false);
   }
+  /// Call it directly before the application gets the result of poll_ahead(). Leaves out the partitions that were
+  /// moved, paused or given up since.
+  [[nodiscard]] records receive(std::vector<record_chunk> polled);
+  [[nodiscard]] pending_poll& async_poll() noexcept { return async_poll_; }
   /// The same for the loops of consumer::run, batch by batch. Leaves out what the group has handled beyond its
   /// committed offsets; see beyond().
   std::vector<record_chunk> poll_unhandled(error& failure, std::size_t records_max) {
@@ -52,30 +72,67 @@ class consumer_engine final : public consumer_reader {
   /// of a program that never waits. False: there may be something; call poll_now.
   [[nodiscard]] bool poll_nothing();
   /// Reports to the group that the polling thread is alive, applies rebalances, and stores positions of processed
-  /// records.
+  /// records. Inside a listener, it only does the first.
   void keep_alive();
+  /// Whether a rebalance is being applied, which includes the calls of the listener.
+  [[nodiscard]] bool is_rebalancing() const noexcept { return is_applying_ || is_leaving(); }
+
+  // --- the application's progress (consumer_engine_progress.cpp)
+
+  /// Connects a loop to the engine while it exists. Records of earlier polls count as processed. At the end, the loop's
+  /// progress is committed, and reading goes back to what it has not processed.
+  class loop_scope {
+   public:
+    loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style);
+    loop_scope(const loop_scope&) = delete;
+    loop_scope& operator=(const loop_scope&) = delete;
+    ~loop_scope();
+
+   private:
+    consumer_engine& engine_;
+  };
+  /// See partition_table::advance.
+  void advance(const topic_partition& partition, std::uint64_t seek_version, progress_report report) {
+    locked([&] { partitions_.advance(partition, seek_version, std::move(report)); });
+  }
+  /// The records of this partition that were read but not processed are read again.
+  void rewind(const topic_partition& partition) {
+    locked([&] { rewind_locked(partition); });
+  }
+  [[nodiscard]] group::offsets::positions offsets_of(const std::vector<topic_partition>& partitions,
+                                                     progress_stage stage);
+  /// The offset of the next record that the application gets, and its distance from the end. run_parallel has no next
+  /// record, so there it is the next one that the loop reads.
+  [[nodiscard]] std::optional<std::int64_t> next_offset_of(const topic_partition& partition);
+  [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition);
+
+  // --- commits of that progress (consumer_engine_commits.cpp)
+
+  using commit_callback = std::function<void(error)>;
+  /// What commit() does. `done` is called on the strand.
+  void commit_received(steady_time deadline, commit_callback done);
+  /// For a commit whose caller does not wait for the result: reports a failure like that of an automatic commit.
+  [[nodiscard]] commit_callback unattended() {
+    return [this](const error& failure) { on_automatic_commit(failure); };
+  }
+  /// Commits what the loop has reported, and seeks. If many commits are open, this follows when one of them ends.
+  void commit_progress();
+  /// Does not wait for that any longer, so that the application's next commit or lookup comes after the loop's.
+  void commit_deferred();
+  /// Commits the loop's last records of a partition that their handler has unassigned.
+  void commit_unassigned(const topic_partition& partition, progress_mark end);
+  /// The latest error of the loop's commits, once.
+  [[nodiscard]] error take_loop_failure() {
+    return locked([&] { return std::exchange(loop_failure_, {}); });
+  }
+  /// After leave(): why processed records remain uncommitted, unless a rebalance is the reason.
+  [[nodiscard]] error commit_failure() const;
 
   // --- for group members (consumer_engine_group.cpp)
 
-  /// The positions after the records that were returned so far.
-  [[nodiscard]] group::offsets::positions positions() const {
-    return locked([&] { return partitions_.returned(false); });
-  }
-  /// The same, but only for partitions with an offset stored in the group. Brokers do not forget offsets that are
-  /// stored again from time to time.
-  [[nodiscard]] group::offsets::positions known_positions() const {
-    return locked([&] { return partitions_.returned(true); });
-  }
-  /// Adds to these positions what the group has handled beyond them, so that it is stored with them.
-  void add_own_metadata(group::offsets::positions& what) const;
   /// The generation that the polling thread knows, not the newest one. The member may have joined again before a poll
   /// reports its loss. With the newer generation, a transaction with records of the lost partitions would be accepted.
   [[nodiscard]] group_metadata metadata_of_group() const;
-  /// For callers that handle records later than the next poll: positions are stored only by their calls of commit(),
-  /// never automatically. The polling thread calls `giving_up` before partitions go. `may_store` is false if nothing
-  /// can be stored any more. Null ends this.
-  using give_up_handler = std::function<void(const std::vector<topic_partition>& partitions, bool may_store)>;
-  void keep_own_progress(give_up_handler giving_up) { giving_up_ = std::move(giving_up); }
   /// Whether the group refuses this member. Unless that is final, the client keeps trying.
   [[nodiscard]] bool is_refused() const {
     return locked([&] { return inbox_.refusal() && !partitions_.is_chosen_by_application(); });
@@ -114,6 +171,37 @@ class consumer_engine final : public consumer_reader {
   std::vector<record_chunk> poll_chunks(error& failure, std::size_t records_max, error_filter wanted_errors,
                                         bool only_unhandled);
 
+  // Progress and commits
+  /// Without the lock.
+  void update_progress();
+  /// Before the application replaces its partitions.
+  void commit_loop_now();
+  /// Handles the result of an automatic commit. A failure is reported once, until a commit succeeds again.
+  void on_automatic_commit(const error& failure);
+  void on_loop_commit(const error& failure);
+  /// The same for partitions that go. Their offsets are not sent again after a timeout.
+  void on_last_commit(const error& failure);
+  void log_commit_failure(const error& failure) const;
+
+  // The same, with the lock held
+  /// Outside a loop, the records that the application has received count as processed.
+  void end_processing() noexcept {
+    if (!loop_) partitions_.mark_processed();
+  }
+  void rewind_locked(const topic_partition& partition);
+  void rewind_all();
+  [[nodiscard]] std::optional<std::int64_t> next_offset(const assigned_partition& one) const;
+  [[nodiscard]] bool loop_commits() const noexcept {
+    return loop_ && loop_style_ != record_loop::style::transactional && !config_.group_id.empty();
+  }
+  /// Offsets are read and posted under one lock, so that older ones never overtake newer ones of another thread.
+  void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
+  void post_automatic_commit(group::offsets::positions what);
+  void post_loop_commit(group::offsets::positions what);
+  /// Whether the error only means that the partitions are gone, which is reported in another way.
+  [[nodiscard]] bool is_of_rebalance(const error& failure) const;
+  void remember_for_close(const error& failure);
+
   // Group members, on the polling thread
   /// Whether the group must hear that somebody polls. With a million polls a second, an event for each would be too
   /// much.
@@ -124,29 +212,42 @@ class consumer_engine final : public consumer_reader {
   void notify_poll(steady_time now, bool is_member);
   /// Whether positions must be stored automatically.
   [[nodiscard]] bool must_store(steady_time now) const {
-    return config_.auto_commit && !giving_up_ && now >= store_at_;
+    return (config_.auto_commit || loop_commits()) && now >= store_at_;
   }
-  /// What keep_alive() does; `is_processed`: and all records returned before count as processed.
-  void serve_group(steady_time now, bool is_processed);
+  /// What keep_alive() does. `is_poll`: a poll begins. False: a listener is running, so nothing may be read now.
+  bool serve_group(steady_time now, bool is_poll);
+  void apply_all(std::vector<action::change_group>& changes);
+  /// The loop, if there is one, finishes and commits its records of partitions that go.
+  void release_from_loop(const std::vector<topic_partition>& partitions, bool may_store);
   void apply(action::change_group& change);
   void on_assigned(assignment_change& news);
   void on_going(assignment_change& news);
   void notify(const std::function<void(const std::vector<topic_partition>&)>& listener,
               const std::vector<topic_partition>& partitions);
-  /// Removes these partitions. Returns the last commit of them, which stores nothing unless `may_store`.
+  /// With the lock held. Removes these partitions. Returns the last commit of them, which stores nothing unless
+  /// `may_store`.
   [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                steady_time stored_by);
-  void store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done);
-  /// Handles the result of an automatic commit. A failure is reported once, until a commit succeeds again.
-  void on_automatic_commit(const error& failure);
 
-  group_inbox inbox_;  // with the lock
-  // Only the polling thread.
+  pending_poll async_poll_;
+  /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.
+  std::mutex loop_mutex_;
+  record_loop* loop_ = nullptr;  // the polling thread changes it, with both locks
+  record_loop::style loop_style_{};
+
+  // With the lock.
+  group_inbox inbox_;
   steady_time poll_notified_at_{};
+  steady_time store_at_{};
+  std::size_t open_loop_commits_ = 0;
+  bool is_loop_commit_deferred_ = false;
+  error loop_failure_;
+  /// Commits time out in bursts, of which a loop reports only the first.
+  steady_time report_timeout_at_{};
+
   /// The strand tells the group of a poll after its next step; see notify_poll().
   std::atomic<bool> has_unreported_poll_{false};
-  steady_time store_at_{};
-  give_up_handler giving_up_;
+  std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
   // Only the strand.
   bool reported_unstored_ = false;

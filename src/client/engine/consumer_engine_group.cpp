@@ -35,34 +35,6 @@ group_metadata consumer_engine::metadata_of_group() const {
   return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
 }
 
-// --- offsets
-
-void consumer_engine::add_own_metadata(group::offsets::positions& what) const {
-  const auto guard = lock();
-  for (auto& [where, one] : what) {
-    const assigned_partition* const found = partitions_.find(where);
-    if (found && one.metadata.empty()) one.metadata = partitions_.metadata_at(where, *found, one.offset);
-  }
-}
-
-void consumer_engine::store_processed(const std::vector<topic_partition>& partitions, std::function<void(error)> done) {
-  auto what = locked([&] { return partitions_.processed(partitions); });
-  if (!what.empty())
-    commit(std::move(what), std::chrono::steady_clock::now() + config_.session_timeout, std::move(done));
-}
-
-void consumer_engine::on_automatic_commit(const error& failure) {
-  // The loss of partitions is reported in another way.
-  const bool of_rebalance = failure == broker_errc::illegal_generation || failure == broker_errc::unknown_member_id ||
-                            failure == broker_errc::rebalance_in_progress ||
-                            failure == broker_errc::stale_member_epoch || failure == client_errc::closed;
-  if (of_rebalance) return;
-  if (std::exchange(reported_unstored_, static_cast<bool>(failure)) || !failure) return;
-  locked([&] { inbox_.add_error(failure, error_filter::all, true); });
-  if (config_.log) config_.log(log_level::warning, std::string("could not commit offsets: ") + failure.what());
-  wake_waiter();
-}
-
 // --- the polling thread
 
 void consumer_engine::keep_alive() {
@@ -80,28 +52,42 @@ void consumer_engine::notify_poll(steady_time now, bool is_member) {
   runtime_->post(event::user_polled{});
 }
 
-void consumer_engine::serve_group(steady_time now, bool is_processed) {
-  if (config_.group_id.empty()) return;
+bool consumer_engine::serve_group(steady_time now, bool is_poll) {
+  auto guard = lock();
+  if (is_closed()) return true;
+  if (is_poll && !loop_) {
+    partitions_.mark_processed();
+    if (partitions_.may_have_unreceived()) rewind_all();
+  }
+  if (config_.group_id.empty()) return true;
+  // Later changes must wait for the one whose listener is running.
+  const bool is_busy = is_rebalancing();
   std::vector<action::change_group> changes;
-  bool is_member = false;
-  {
-    const auto guard = lock();
-    if (is_processed) partitions_.begin_poll();
-    if (is_closed()) return;
-    changes = inbox_.take_changes();
-    is_member = changes.empty() && inbox_.generation() >= 0;
-  }
-  if (must_notify_poll(now)) notify_poll(now, is_member);
-  const auto self = changes.empty() ? nullptr : shared_from_this();  // a listener may destroy the consumer
-  for (action::change_group& one : changes) {
-    if (is_closed()) return;  // by a listener
-    apply(one);
-  }
-  if (!must_store(now)) return;
-  store_at_ = now + config_.auto_commit_interval;
+  if (!is_busy) changes = inbox_.take_changes();
+  if (must_notify_poll(now)) notify_poll(now, !is_busy && changes.empty() && inbox_.generation() >= 0);
+  if (is_busy) return false;
+  const bool stores = must_store(now);
+  if (stores) store_at_ = now + config_.auto_commit_interval;
+  if (changes.empty() && !stores) return true;
+  is_applying_ = !changes.empty();
+  guard.unlock();
+  const auto self = shared_from_this();  // a listener may destroy the consumer
+  if (!changes.empty()) apply_all(changes);
+  if (!stores) return true;
+  update_progress();
   // Includes positions that did not move: brokers forget an offset that is not stored again for
   // offsets.retention.minutes.
-  store_processed(assignment_now(), [this](const error& failure) { on_automatic_commit(failure); });
+  locked([&] { post_automatic_commit(partitions_.processed(partitions_.all(), !config_.auto_commit)); });
+  return true;
+}
+
+void consumer_engine::apply_all(std::vector<action::change_group>& changes) {
+  for (action::change_group& one : changes) {
+    if (is_closed()) break;  // by a listener
+    apply(one);
+  }
+  is_applying_ = false;
+  wake_waiter();
 }
 
 void consumer_engine::notify(const std::function<void(const std::vector<topic_partition>&)>& listener,
@@ -154,8 +140,8 @@ void consumer_engine::on_assigned(assignment_change& news) {
       }
       added.partitions.push_back({where, from, made.version});
     }
+    if (!added.partitions.empty()) runtime_->post(std::move(added));
   }
-  if (!added.partitions.empty()) runtime_->post(std::move(added));
   // Called even without partitions, as in Java's client, so that a listener can wait for the end of the rebalance.
   if (const auto& listener = config_.on_rebalance.on_assigned) {
     guarded(config_.log, "a rebalance listener", [&] { listener(news.partitions); });
@@ -165,16 +151,28 @@ void consumer_engine::on_assigned(assignment_change& news) {
 event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                 steady_time stored_by) {
   group::offsets::positions what;
-  ownership_ids heard;
-  {
-    const auto guard = lock();
-    if (may_store && config_.auto_commit && !giving_up_) what = partitions_.processed(partitions);
-    heard = partitions_.ownership_ids_of(what);
-    partitions_.remove(partitions);
-    fetched_.drop_unassigned();
-  }
+  if (may_store && loop_commits()) what = partitions_.take_uncommitted();  // the listener's seeks
+  if (may_store && config_.auto_commit && !loop_) what = partitions_.processed(partitions);
+  ownership_ids heard = partitions_.ownership_ids_of(what);
+  (void)partitions_.on_commit_requested(what);
+  partitions_.remove(partitions);
+  fetched_.drop_unassigned();
   if (what.empty()) return {};
-  return commit_of(std::move(what), std::move(heard), stored_by, nullptr);
+  return commit_of(std::move(what), std::move(heard), stored_by,
+                   [this](const error& failure) { on_last_commit(failure); });
+}
+
+void consumer_engine::release_from_loop(const std::vector<topic_partition>& partitions, bool may_store) {
+  if (!loop_) return;
+  loop_->give_up(partitions, may_store);
+  const auto guard = lock();
+  partitions_.withdraw(partitions);
+  if (!may_store || !loop_commits()) return;
+  // Before the listener, so that a commit of its own is the last one.
+  group::offsets::positions what = partitions_.take_uncommitted();
+  what.merge(partitions_.processed(partitions, !config_.auto_commit && open_loop_commits_ == 0));
+  if (what.empty() || is_leaving() || is_closed()) return post_automatic_commit(std::move(what));
+  post_commit(std::move(what), after(commit_wait_max()), [this](const error& failure) { on_last_commit(failure); });
 }
 
 void consumer_engine::on_going(assignment_change& news) {
@@ -182,13 +180,18 @@ void consumer_engine::on_going(assignment_change& news) {
   const bool may_store = asked_for && !news.why;
   const auto known = locked([&] { return partitions_.take_going(news.partitions); });
   if (!may_store) metrics_.count_lost(known.size());
-  if (giving_up_) giving_up_(known, may_store);
+  release_from_loop(news.partitions, may_store);
   notify(may_store ? config_.on_rebalance.on_revoked : config_.on_rebalance.on_lost, known);
   if (const auto& listener = config_.on_rebalance.on_lost_with_reason; listener && !may_store) {
     notify([&](const auto& gone) { listener(gone, news.why); }, known);
   }
   // The group waits until the offsets are stored, including those that the user committed without waiting.
   const steady_time stored_by = asked_for ? after(commit_wait_max()) : never;
+  const auto guard = lock();
+  std::erase_if(news.partitions, [&](const topic_partition& where) {
+    const assigned_partition* const one = partitions_.find(where);
+    return one && one->ownership_id == 0;  // the listener has assigned it manually
+  });
   event::commit_requested last = remove(news.partitions, may_store, stored_by);
   runtime_->post(event::partitions_given_up{std::move(news.partitions), asked_for, std::move(last), stored_by});
 }
@@ -213,10 +216,11 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
     if (one.news.what == kind::lost || is_overtaken) on_going(one.news);
   }
   const std::vector<topic_partition> all = assignment_now();
-  if (giving_up_) giving_up_(all, true);
+  release_from_loop(all, true);
   std::vector<topic_partition> given;
   {
     const auto guard = lock();
+    end_processing();
     given = partitions_.give_up_all();
     left_ = std::move(done);
     if (!config_.group_id.empty()) given = partitions_.take_going(given);
@@ -228,6 +232,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   notify(config_.on_rebalance.on_revoked, given);
   leaving_ = false;
   const steady_time stored_by = commits_deadline(deadline);
+  const auto guard = lock();
   event::commit_requested last = remove(all, true, stored_by);
   runtime_->post(event::group_left{std::move(last), stored_by});
 }

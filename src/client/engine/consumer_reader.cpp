@@ -70,31 +70,30 @@ error consumer_reader::end_of_use() const {
 
 // --- what to read
 
-error consumer_reader::seek(const topic_partition& partition, position to, const processed_ranges* rest) {
+error consumer_reader::seek(const topic_partition& partition, position to) {
   if (error ended = end_of_use()) return ended;
   if (error bad = check_position(partition, to)) return bad;
-  event::position_sought event{{partition, to, 0}};
   {
     const auto guard = lock();
-    const assigned_partition* const found = partitions_.seek(partition, to, rest);
+    const assigned_partition* const found = partitions_.seek(partition, to, nullptr);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    event.to.version = found->version;
-    event.to.topic_id = found->topic_id;
-    fetched_.drop(partition);
+    fetch_from(partition, *found, to);
   }
-  runtime_->post(std::move(event));
   open_ahead();
   return {};
 }
 
+void consumer_reader::fetch_from(const topic_partition& partition, const assigned_partition& moved, position to) {
+  fetched_.drop(partition);
+  runtime_->post(event::position_sought{
+      {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.topic_id}});
+}
+
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
-  event::partitions_paused changed{{}, suspended};
-  {
-    const auto guard = lock();
-    changed.partitions = partitions_.set_suspended(partitions, suspended);
-    fetched_.look_again();
-  }
+  const auto guard = lock();
+  event::partitions_paused changed{partitions_.set_suspended(partitions, suspended), suspended};
+  fetched_.look_again();
   if (!changed.partitions.empty()) runtime_->post(std::move(changed));
 }
 
@@ -103,8 +102,8 @@ void consumer_reader::set_paused(const std::vector<topic_partition>& partitions,
     const auto guard = lock();
     partitions_.set_paused(partitions, paused);
     fetched_.look_again();
+    runtime_->post(event::partitions_paused{partitions, paused});
   }
-  runtime_->post(event::partitions_paused{partitions, paused});
   open_ahead();
   wake_waiter();
   drop_unwanted();
@@ -132,6 +131,7 @@ void consumer_reader::take(actions& step) {
   for (completed_call& call : step.calls) {
     if (const auto done = calls_.take(call.id)) done(std::move(call));
   }
+  if (step.left_group && step.uncommitted) locked([&] { commit_failure_ = step.uncommitted; });
   if (step.left_group && left_) std::exchange(left_, nullptr)();
 }
 
@@ -152,8 +152,8 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
       }
       has_news = keep(result, *where) || has_news;
     }
+    if (!first.empty()) request_commit(std::move(first), std::move(heard), never, nullptr);
   }
-  if (!first.empty()) request_commit(std::move(first), std::move(heard), never, nullptr);
   if (!has_news) return;
   open_ahead();
   wake_waiter();
@@ -187,19 +187,16 @@ void consumer_reader::open_ahead() {
 void consumer_reader::report_ends() {
   if (!config_.on_partition_end) return;
   for (const auto& [where, end] : locked([&] { return partitions_.take_new_ends(); })) {
+    if (is_abandoned()) return;
     guarded(config_.log, "on_partition_end", [&] { config_.on_partition_end(where, end); });
   }
 }
 
 void consumer_reader::drop_unwanted() {
   if (!budget_->is_full()) return;
-  std::vector<fetch_machine::assigned> moved;
-  {
-    const auto guard = lock();
-    if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
-    moved = fetched_.drop_unwanted();
-  }
-  for (fetch_machine::assigned& one : moved) runtime_->post(event::position_sought{std::move(one)});
+  const auto guard = lock();
+  if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
+  for (fetch_machine::assigned& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
 }
 
 std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
@@ -207,14 +204,20 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
   std::vector<record_chunk> out;
   std::size_t room = std::min(records_max, config_.poll_records_max);
   group::offsets::positions removals;
+  std::uint64_t chosen = 0;
   while (room > 0 && !failure) {
     open_ahead();
-    auto next = locked([&] { return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals); });
+    auto next = locked([&]() -> std::optional<fetched_set> {
+      // One poll must not mix records from before and after another thread's seek.
+      if (std::exchange(chosen, choices()) != choices() && !out.empty()) return std::nullopt;
+      return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals);
+    });
     if (!next) break;
     const std::size_t first = out.size();
+    const auto [offset, leader_epoch] = next->reached();
     error unopened = next->open(pool_, helps_, room, out, whole_batches);
     if (only_unhandled) room += locked([&] { return partitions_.skip_handled(next->what(), out, first); });
-    failure = finish(std::move(*next), std::move(unopened), !out.empty());
+    failure = finish(std::move(*next), std::move(unopened), {offset, leader_epoch}, out, first);
   }
   if (!removals.empty()) remove_ranges(std::move(removals));
   if (out.empty() && !failure && !budget_->run_out()) drop_unwanted();
@@ -222,36 +225,36 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
   return out;
 }
 
-error consumer_reader::finish(fetched_set&& opened, error failure, bool has_records) {
+error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark from, std::vector<record_chunk>& out,
+                              std::size_t first) {
   const fetched& set = opened.what();
   const bool stops = failure && !opened.is_stopped();
   const auto [offset, leader_epoch] = opened.reached();
-  event::partition_stopped stopped;
-  {
-    const auto guard = lock();
-    fetched_.end_opening();
-    assigned_partition* const where = partitions_.current(set);
-    if (where) {
-      if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
-      where->polled_seek_version = where->seek_version;
-      if (offset >= 0) partitions_.move(*where, offset, leader_epoch);
-    }
-    if (!failure && !opened.is_over()) {
-      if (where) fetched_.put_back(std::move(opened));
-      return {};
-    }
-    if (!failure) failure = set.failure;
-    if (!failure) return {};
-    if (stops) {
-      stopped = {set.partition, set.version};
-      fetched_.drop(set.partition);
-      if (where) partitions_.renew(*where);  // later batches that are still being fetched must not be returned either
-    }
-    // The records that were opened before come first.
-    const std::uint64_t version = where ? where->version : set.version;
-    if (has_records) fetched_.add_failure(set.partition, version, std::exchange(failure, {}), true);
+  const auto guard = lock();
+  fetched_.end_opening();
+  assigned_partition* const where = partitions_.current(set);
+  if (!where) {
+    out.resize(first);
+    return {};
   }
-  if (stops) runtime_->post(std::move(stopped));
+  if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
+  where->polled_seek_version = where->seek_version;
+  if (set.failure == client_errc::topic_recreated) where->progress = {};
+  if (out.size() > first) partitions_.on_read(*where, from);
+  if (offset >= 0) partition_table::move(*where, offset, leader_epoch);
+  if (!failure && !opened.is_over()) {
+    fetched_.put_back(std::move(opened));
+    return {};
+  }
+  if (!failure) failure = set.failure;
+  if (!failure) return {};
+  if (stops) {
+    fetched_.drop(set.partition);
+    partitions_.renew(*where);  // later batches that are still being fetched must not be returned either
+    runtime_->post(event::partition_stopped{set.partition, set.version});
+  }
+  // The records that were opened before come first.
+  if (!out.empty()) fetched_.add_failure(set.partition, where->version, std::exchange(failure, {}), true);
   return failure;
 }
 

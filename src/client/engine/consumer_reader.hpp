@@ -50,11 +50,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// The same for a pattern. Returns invalid_argument for one that this client may have to match, but cannot.
   [[nodiscard]] error subscribe_matching(std::string pattern, topic_matcher own = {});
   /// Returns invalid_argument for a partition that is not assigned.
-  [[nodiscard]] error seek(const topic_partition& partition, position to) { return seek(partition, to, nullptr); }
-  /// Reads on from an earlier record, after which only what `handled` does not cover is to be handled.
-  void go_back(const topic_partition& partition, position to, const processed_ranges& handled) {
-    (void)seek(partition, to, &handled);
-  }
+  [[nodiscard]] error seek(const topic_partition& partition, position to);
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
   /// Of these partitions, polls return nothing for a while: their user has no room for more. Unlike paused ones, they
   /// are no decision of the user.
@@ -77,14 +73,12 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] std::uint64_t seek_version_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.polled_seek_version; });
   }
+  /// Where the records end that were read from the queue.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.position; });
   }
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.end_offset; });
-  }
-  [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition) const {
-    return read(partition, [this](const assigned_partition& one) { return partitions_.lag_of(one); });
   }
   /// The id of the topic that was last polled under this name; zero if that is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
@@ -162,6 +156,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// `whole_batches`: the last batch is not cut at `records_max`.
   std::vector<record_chunk> read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
                                         bool whole_batches);
+  /// With the lock held, after the table has moved this partition. Events that mirror a change of the table are posted
+  /// under its lock, so that the core sees the changes of several threads in the same order.
+  void fetch_from(const topic_partition& partition, const assigned_partition& moved, position to);
   /// Calls consumer_config::on_partition_end for the partitions that earlier polls have read to their end.
   void report_ends();
   /// What `of` returns for this partition, or a default value if it is not assigned.
@@ -203,10 +200,11 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   // With the lock of poll_waiter.
   partition_table partitions_;
   fetched_queue fetched_;
+  /// Why offsets that no caller waits for were not committed. The next successful commit clears it.
+  error commit_failure_;
   std::function<void()> left_;  // called when the consumer has left its group
 
  private:
-  [[nodiscard]] error seek(const topic_partition& partition, position to, const processed_ranges* rest);
   [[nodiscard]] error join_group(event::topics_subscribed wanted);
 
   // Strand
@@ -217,9 +215,11 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   // Polls
   /// A poll has opened batches of this set, perhaps until one failed. Moves the position, and puts back what is left.
-  /// Returns the error for the poll to return; with `has_records`, the next poll does that. Nothing after a batch that
+  /// Returns the error for the poll to return; if it has records, the next poll does that. Nothing after a batch that
   /// cannot be opened is returned until the user seeks, because continuing would silently skip its records.
-  [[nodiscard]] error finish(fetched_set&& opened, error failure, bool has_records);
+  /// The set's chunks in `out` begin at index `first`, and at offset `from`. They are removed if they are outdated.
+  [[nodiscard]] error finish(fetched_set&& opened, error failure, progress_mark from, std::vector<record_chunk>& out,
+                             std::size_t first);
   /// Starts to open sets ahead of the polls, as far as there is room.
   void open_ahead();
   /// If records of unwanted partitions fill the budget, nothing is fetched for the others. This drops such records;

@@ -55,7 +55,6 @@ std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vecto
 assigned_partition& partition_table::start(const topic_partition& where) {
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
-  made.moved_in = polls_;
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
 }
@@ -67,6 +66,7 @@ bool partition_table::begin_assignment() {
   whole_topics_ = 0;
   paused_early_.clear();
   states_.clear();
+  uncommitted_.clear();
   subscribed_.reset();
   return true;
 }
@@ -133,9 +133,10 @@ bool partition_table::unsubscribe() {
 partition_table::partitions partition_table::part_from_group() {
   partitions going;
   if (chosen_by_ != chooser::nobody) return going;
-  begin_poll();
   going = all();
-  parting_.insert(going.begin(), going.end());
+  for (const auto& [where, one] : states_) {
+    if (!one.is_going) parting_.insert(where);
+  }
   return going;
 }
 
@@ -151,7 +152,6 @@ partition_table::partitions partition_table::take_going(partitions& going) {
 }
 
 partition_table::partitions partition_table::give_up_all() {
-  begin_poll();
   whole_topics_ = 0;
   partitions out = all();
   out.insert(out.end(), parting_.begin(), parting_.end());
@@ -159,7 +159,10 @@ partition_table::partitions partition_table::give_up_all() {
 }
 
 void partition_table::remove(const partitions& which) {
-  for (const topic_partition& where : which) states_.erase(where);
+  for (const topic_partition& where : which) {
+    states_.erase(where);
+    uncommitted_.erase(where);
+  }
 }
 
 void partition_table::mark_lost(const partitions& which) {
@@ -213,11 +216,13 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
   move(*one, is_offset ? std::optional(to.value()) : std::nullopt, to.leader_epoch());
+  one->progress = {};
   one->reported_end = -1;
   one->known_topic_id = one->users_topic_id();
   one->topic_id = is_offset ? one->known_topic_id : uuid{};
   if (!rest) {
     drop_filter(*one);
+    uncommitted_.insert(where);
   } else if (one->filter || !rest->ranges.empty()) {
     if (!one->filter) one->filter.emplace(std::string(), to.value());
     one->filter->resume(*rest, to.value());
@@ -228,25 +233,16 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
 void partition_table::restart(assigned_partition& one) {
   assigned_partition fresh;
   fresh.version = one.version;
-  fresh.moved_in = polls_;
   fresh.topic = std::move(one.topic);
   fresh.paused = one.paused;
   fresh.seek_version = one.seek_version;
   fresh.polled_seek_version = one.polled_seek_version;
   fresh.ownership_id = one.ownership_id;
+  fresh.is_going = one.is_going;
+  fresh.is_lost = one.is_lost;
   fresh.topic_id = one.users_topic_id();  // until a poll reports the new one
   fresh.store_first = config_.commit_first_position && !config_.group_id.empty();
   one = std::move(fresh);
-}
-
-void partition_table::move(assigned_partition& one, std::optional<std::int64_t> to,
-                           std::int32_t leader_epoch) const noexcept {
-  if (std::exchange(one.moved_in, polls_) != polls_) {
-    one.before = one.position;
-    one.epoch_before = one.leader_epoch;
-  }
-  one.position = to;
-  one.leader_epoch = leader_epoch;
 }
 
 void partition_table::learn(assigned_partition& one, const fetched& from) const {
@@ -263,10 +259,11 @@ void partition_table::learn(assigned_partition& one, const fetched& from) const 
   if (one.filter && !one.filter->accepts(from, config_.group_id)) drop_filter(one);
 }
 
-std::optional<std::int64_t> partition_table::lag_of(const assigned_partition& one) const {
+std::optional<std::int64_t> partition_table::lag_at(const assigned_partition& one,
+                                                    std::optional<std::int64_t> offset) const {
   const auto& end = config_.read_committed ? one.stable_end : one.end_offset;
-  if (!end || !one.position) return std::nullopt;
-  return std::max<std::int64_t>(*end - *one.position, 0);
+  if (!end || !offset) return std::nullopt;
+  return std::max<std::int64_t>(*end - *offset, 0);
 }
 
 bool partition_table::pass(assigned_partition& one, const fetched& empty) {
@@ -319,6 +316,7 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
+    if (one) keep_committed(*one, offset);
     if (one && one->ranges_commit) before[where] = *one->ranges_commit;
     if (one && (one->ranges_commit || group::is_own_metadata(offset.metadata))) one->ranges_commit = offset;
   }
@@ -339,37 +337,6 @@ void partition_table::on_committed(const positions& what) {
     one->stored = offset.offset;
     if (one->ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->ranges_commit.reset();
   }
-}
-
-partition_table::positions partition_table::returned(bool only_stored) const {
-  positions out;
-  for (const auto& [where, one] : states_) {
-    if (!one.position || (only_stored && one.stored < 0)) continue;
-    out[where] = {*one.position, one.leader_epoch, metadata_at(where, one, *one.position), one.topic_id};
-  }
-  return out;
-}
-
-partition_table::positions partition_table::processed(const partitions& which) const {
-  positions out;
-  for (const topic_partition& where : which) {
-    const assigned_partition* const one = find(where);
-    if (!one) continue;
-    const bool has_moved = one->moved_in == polls_;
-    const std::optional<std::int64_t>& end = has_moved ? one->before : one->position;
-    if (!end) continue;
-    // Until the leader has responded, the topic may be another one than the stored offset was meant for.
-    if (*end == one->stored && !one->end_offset) continue;
-    out[where] = {*end, has_moved ? one->epoch_before : one->leader_epoch, metadata_at(where, *one, *end),
-                  one->topic_id};
-  }
-  return out;
-}
-
-std::string partition_table::metadata_at(const topic_partition& where, const assigned_partition& one,
-                                         std::int64_t offset) const {
-  if (!one.filter) return {};
-  return one.filter->metadata_for({config_.group_id, one.topic_id, where.partition, offset});
 }
 
 ownership_ids partition_table::ownership_ids_of(positions& what) const {

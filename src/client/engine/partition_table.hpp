@@ -19,6 +19,7 @@
 #include "client/consume/group_session.hpp"
 #include "client/consume/skip_filter.hpp"
 #include "client/consume/whole_topics.hpp"
+#include "client/engine/partition_progress.hpp"
 #include "protocol/records/record_chunk.hpp"
 
 namespace kafka::client {
@@ -28,7 +29,9 @@ struct assigned_partition {
   /// Changes whenever reading goes on elsewhere. What was fetched under another version is outdated.
   std::uint64_t version = 0;
   std::shared_ptr<const std::string> topic;
+  /// Where the records end that were read from the queue. The application may be behind that; see `progress`.
   std::optional<std::int64_t> position;
+  partition_progress progress;
   std::optional<std::int64_t> end_offset;
   std::optional<std::int64_t> stable_end;
   /// The end that was last reported to on_partition_end.
@@ -40,10 +43,6 @@ struct assigned_partition {
   /// The version under which the position was last set from outside, and the same when records were last returned.
   std::uint64_t seek_version = 0;
   std::uint64_t polled_seek_version = 0;
-  /// The number of the poll in which the position last changed, and the position and its epoch before that.
-  std::uint64_t moved_in = 0;
-  std::optional<std::int64_t> before;
-  std::int32_t epoch_before = -1;
   /// The leader epoch of the batch before `position`.
   std::int32_t leader_epoch = -1;
   /// The offset that the group has stored; -1: none that is known.
@@ -74,8 +73,8 @@ struct assigned_partition {
   [[nodiscard]] const uuid& users_topic_id() const noexcept { return topic_id.is_zero() ? known_topic_id : topic_id; }
 };
 
-/// The partitions that a consumer reads: who chose them, how far polls have read them, and what is stored of that.
-/// Guarded by the lock of its consumer_reader, except for choices().
+/// The partitions that a consumer reads: who chose them, how far polls have read them, how far the application has got,
+/// and what is stored of that. Guarded by the lock of its consumer_reader, except for choices().
 class partition_table {
  public:
   /// What the user has decided about a partition since a poll last returned records of it. `paused`: no more of them
@@ -157,8 +156,6 @@ class partition_table {
 
   // --- positions
 
-  /// A new poll means that the records of the last one are processed.
-  void begin_poll() noexcept { ++polls_; }
   /// Reading goes on elsewhere, by the user's decision. An offset is one of the topic that the user knows. With `rest`,
   /// behind the position only what `rest` does not cover is to be handled. Null if the partition is not assigned.
   assigned_partition* seek(const topic_partition& where, position to, const processed_ranges* rest);
@@ -169,10 +166,17 @@ class partition_table {
   }
   /// The topic was recreated: forgets everything about the old one.
   void restart(assigned_partition& one);
-  void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) const noexcept;
+  static void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) noexcept {
+    one.position = to;
+    one.leader_epoch = leader_epoch;
+  }
   /// Takes over what a fetch tells of its partition besides records.
   void learn(assigned_partition& one, const fetched& from) const;
-  [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const;
+  [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
+    return lag_at(one, one.position);
+  }
+  [[nodiscard]] std::optional<std::int64_t> lag_at(const assigned_partition& one,
+                                                   std::optional<std::int64_t> offset) const;
   /// Moves on where there was nothing to return. True if on_partition_end must be called for it.
   bool pass(assigned_partition& one, const fetched& empty);
   [[nodiscard]] bool has_new_end() const noexcept { return has_new_end_; }
@@ -193,16 +197,35 @@ class partition_table {
   void on_commit_cancelled(const positions& what, const positions& before);
   void on_committed(const positions& what);
 
-  // --- what to store
+  // --- the application's progress, which all commits without explicit offsets read (partition_progress.cpp)
 
-  /// The positions after the records that were returned so far. `only_stored`: only of partitions with an offset stored
-  /// in the group.
-  [[nodiscard]] positions returned(bool only_stored) const;
-  /// The positions after the records that polls before the present one returned: these may be stored automatically.
-  [[nodiscard]] positions processed(const partitions& which) const;
-  /// The metadata to commit when everything before `offset` is handled.
-  [[nodiscard]] std::string metadata_at(const topic_partition& where, const assigned_partition& one,
-                                        std::int64_t offset) const;
+  /// Records from `first` on were read from the queue. Call it before the position moves past them.
+  void on_read(assigned_partition& one, progress_mark first);
+  /// The application has all records that were read.
+  void mark_received() noexcept {
+    ++received_round_;
+    may_have_unreceived_ = false;
+  }
+  [[nodiscard]] bool may_have_unreceived() const noexcept { return may_have_unreceived_; }
+  /// The application has processed all records that it has received.
+  void mark_processed() noexcept { ++processed_round_; }
+  /// Ignored if the partition was moved, assigned again or recreated since records were read under `seek_version`.
+  void advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
+  /// The unprocessed records of these partitions are left to the next owner, so they no longer count as received.
+  void withdraw(const partitions& which);
+  /// Seeks to the first record that was read but not processed. Null if there is none.
+  assigned_partition* rewind(const topic_partition& where);
+
+  /// Empty while the position is being looked up.
+  [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
+  /// The same as offsets to commit.
+  [[nodiscard]] positions offsets_of(const partitions& which, progress_stage stage) const;
+  /// The offsets for an automatic commit. `only_stored`: only of partitions with an offset stored in the group.
+  [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
+  /// The offsets of the partitions that advance() or a seek has changed since the last call.
+  [[nodiscard]] positions take_uncommitted();
+  void forget_uncommitted() noexcept { uncommitted_.clear(); }
+
   /// The ownership ids under which the user knows these partitions. Also fills in the ids of their topics.
   [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
 
@@ -210,6 +233,17 @@ class partition_table {
   enum class chooser : std::uint8_t { nobody, application, group };
 
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
+  [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
+    return one.progress.unreceived.round == received_round_;
+  }
+  [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
+    return one.progress.unprocessed.round == processed_round_;
+  }
+  /// Keeps automatic commits from undoing this commit while its records count as unprocessed.
+  void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
+  /// Adds nothing, and returns false, if the position is not known.
+  bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
+                  positions& out) const;
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
     return lag_of(one) == 0 && one.reported_end != *one.position;
   }
@@ -219,7 +253,10 @@ class partition_table {
 
   const consumer_config& config_;
   std::map<topic_partition, assigned_partition> states_;
-  std::uint64_t polls_ = 1;
+  std::uint64_t received_round_ = 1;
+  std::uint64_t processed_round_ = 1;
+  bool may_have_unreceived_ = false;
+  std::set<topic_partition> uncommitted_;
   std::uint64_t next_version_ = 1;
   std::atomic<std::uint64_t> choices_{0};
   chooser chosen_by_ = chooser::nobody;

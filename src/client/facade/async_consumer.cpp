@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The asynchronous interface of consumer_engine. It only turns callbacks into completions.
-#include <algorithm>
-#include <atomic>
-#include <boost/asio/dispatch.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
@@ -25,101 +22,6 @@ using client::async_operation;
 using client::consumer_engine;
 using engine_ptr = std::shared_ptr<client::consumer_engine>;
 
-/// One async_poll. Everything except cancel() runs on the client's strand.
-class poll_operation : public std::enable_shared_from_this<poll_operation> {
- public:
-  using completion = async_operation<records>;
-  using error_filter = client::consumer_engine::error_filter;
-
-  poll_operation(engine_ptr engine, std::shared_ptr<completion> done, error_filter wanted_errors, steady_time until)
-      : engine_(std::move(engine)),
-        done_(std::move(done)),
-        wanted_errors_(wanted_errors),
-        until_(until),
-        timer_(client::strand_of(engine_->running())) {}
-
-  void start() {
-    asio::post(timer_.get_executor(), [self = shared_from_this()] { self->attempt(); });
-  }
-
-  /// Any thread.
-  void cancel() {
-    state now = state::waiting;
-    if (state_.compare_exchange_strong(now, state::over)) {
-      done_->fail(client::cancelled_by_user());
-      asio::post(timer_.get_executor(), [self = shared_from_this()] { self->timer_.cancel(); });
-    } else if (now == state::polling) {
-      // If the running poll gets records, they are taken back before the handler would see them.
-      state_.compare_exchange_strong(now, state::unwanted);
-    }
-  }
-
- private:
-  enum class state : std::uint8_t { waiting, polling, unwanted, over };
-
-  void attempt() {
-    state now = state::waiting;
-    if (!state_.compare_exchange_strong(now, state::polling)) return;
-    error failure;
-    records out = engine_->poll_now(failure, wanted_errors_);
-    if (!out.empty() || failure) return finish(std::move(failure), std::move(out));
-    if (engine_->take_wakeup()) return finish({}, {});
-    const steady_time moment = std::chrono::steady_clock::now();
-    error ended = engine_->end_of_membership();
-    if (!ended) {
-      fails_at_ = never;
-    } else if (fails_at_ == never) {
-      fails_at_ = moment + std::chrono::seconds(1);
-    }
-    if (moment >= std::min(until_, fails_at_)) return finish(std::move(ended), {});
-    now = state::polling;
-    if (!state_.compare_exchange_strong(now, state::waiting)) return finish(client::cancelled_by_user(), {});
-    // The group must see that somebody polls.
-    const auto pause = engine_->sign_interval();
-    const steady_time next =
-        std::min({until_, fails_at_, pause < std::chrono::hours(1) ? client::after(pause) : never});
-    if (next != never) {
-      timer_.expires_at(next);
-      timer_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
-        if (!stopped) self->attempt();
-      });
-    }
-    engine_->on_ready(
-        [self = shared_from_this()] { asio::dispatch(self->timer_.get_executor(), [self] { self->attempt(); }); });
-  }
-
-  void finish(error failure, records out) {
-    state_ = state::over;
-    timer_.cancel();
-    done_->complete(std::move(failure), std::move(out));
-  }
-
-  engine_ptr engine_;
-  std::shared_ptr<completion> done_;
-  const error_filter wanted_errors_;
-  const steady_time until_;
-  /// Once the group has refused this member for good, no records will come. A poll then fails, but not at once, because
-  /// a loop that polls again would never rest.
-  steady_time fails_at_ = never;
-  asio::steady_timer timer_;
-  std::atomic<state> state_{state::waiting};
-};
-
-/// The user cancelled a poll that has its records already: the next one returns them again. False: that is impossible
-/// because the consumer is closed.
-bool take_back(client::consumer_engine& engine, const records& polled) {
-  std::map<topic_partition, std::int64_t> begins;
-  for (const record_view& one : polled) begins.try_emplace({std::string(one.topic()), one.partition()}, one.offset());
-  for (const auto& [where, offset] : begins) {
-    const auto decided = engine.change_since_poll(where);
-    using partition_change = client::consumer_engine::partition_change;
-    if (decided == partition_change::moved || decided == partition_change::deselected)
-      continue;  // the user reads on elsewhere
-    if (engine.seek(where, position::at(offset))) return false;
-  }
-  return true;
-}
-
 /// One async_close, on the client's strand: leaves the group within its timeout, and then ends the engine. Its timer
 /// keeps it alive.
 class close_operation : public std::enable_shared_from_this<close_operation> {
@@ -128,6 +30,11 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
       : engine_(std::move(engine)), done_(std::move(done)), timer_(client::strand_of(engine_->running())) {}
 
   void start(std::chrono::milliseconds timeout) {
+    {
+      // The close commits the received records, so no handler may begin with more.
+      const std::lock_guard lock(engine_->async_poll().mutex);
+      engine_->async_poll().is_closing = true;
+    }
     engine_->catch_up([self = shared_from_this(), timeout] {
       if (self->engine_->is_closed()) return self->end({});
       const steady_time until = client::after(timeout);
@@ -143,7 +50,7 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
         if (!alive || alive->ended_) return;
         const bool is_cut_short = alive->engine_->is_closed() && alive->engine_->is_abandoned();
         alive->end(is_cut_short ? error(client_errc::closed, "the consumer shut down before it had left its group")
-                                : error());
+                                : alive->engine_->commit_failure());
       });
     });
   }
@@ -258,7 +165,7 @@ void consumer::seek(const topic_partition& partition, position to) {
   if (error failure = engine_->seek(partition, to)) throw failure;
 }
 std::optional<std::int64_t> consumer::position_of(const topic_partition& partition) const {
-  return engine_->position_of(partition);
+  return engine_->next_offset_of(partition);
 }
 uuid consumer::topic_id_of(const topic_partition& partition) const {
   return engine_->topic_of(partition);
@@ -280,7 +187,7 @@ void consumer::resume(const std::vector<topic_partition>& partitions) {
 }
 
 std::vector<group_offset> consumer::positions() const {
-  return offsets_of(engine_->positions());
+  return offsets_of(engine_->offsets_of(engine_->assignment_now(), client::progress_stage::received));
 }
 std::vector<group_offset> consumer::ends_of(const records& processed) {
   return offsets_of(client::ends_of(processed));
@@ -288,23 +195,6 @@ std::vector<group_offset> consumer::ends_of(const records& processed) {
 std::vector<group_offset> consumer::end_of(const record_view& processed) {
   return {
       {{std::string(processed.topic()), processed.partition()}, processed.offset() + 1, processed.leader_epoch(), {}}};
-}
-
-void consumer::start_poll(const engine_ptr& engine, result_handler<records> handler, std::chrono::milliseconds timeout,
-                          error* failure) {
-  const auto done = async_operation<records>::open(*engine, std::move(handler), failure);
-  const auto operation = std::make_shared<poll_operation>(
-      engine, done, failure ? poll_operation::error_filter::all : poll_operation::error_filter::thrown_only,
-      client::after(timeout));
-  if (done->may_be_cancelled()) {
-    const auto unwanted = std::make_shared<std::atomic<bool>>(false);
-    done->on_cancel([operation = std::weak_ptr(operation), unwanted] {
-      *unwanted = true;
-      if (const auto alive = operation.lock()) alive->cancel();
-    });
-    done->on_result([engine, unwanted](const records& polled) { return *unwanted && take_back(*engine, polled); });
-  }
-  operation->start();
 }
 
 void consumer::start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,

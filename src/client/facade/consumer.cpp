@@ -40,7 +40,7 @@ void consumer::seek(const topic_partition& partition, position to) {
   if (error failure = facade_->engine().seek(partition, to)) throw failure;
 }
 std::optional<std::int64_t> consumer::position_of(const topic_partition& partition) const {
-  return facade_->engine().position_of(partition);
+  return facade_->engine().next_offset_of(partition);
 }
 uuid consumer::topic_id_of(const topic_partition& partition) const {
   return facade_->engine().topic_of(partition);
@@ -71,7 +71,7 @@ native_descriptor consumer::descriptor() {
   return facade_->descriptor();
 }
 void consumer::keep_alive() {
-  facade_->engine().keep_alive();
+  facade_->keep_alive();
 }
 void consumer::wakeup() noexcept {
   facade_->engine().wakeup();
@@ -142,11 +142,11 @@ kafka::group_metadata consumer::group_metadata() const {
   return facade_->engine().metadata_of_group();
 }
 void consumer::commit(error& failure, std::chrono::milliseconds timeout, std::stop_token stop) {
-  facade_->commit(facade_->engine().positions(), timeout, stop, failure);
+  facade_->commit_received(timeout, stop, failure);
 }
 void consumer::commit(std::chrono::milliseconds timeout, std::stop_token stop) {
   error failure;
-  facade_->commit(facade_->engine().positions(), timeout, stop, failure);
+  facade_->commit_received(timeout, stop, failure);
   if (failure) throw failure;
 }
 void consumer::commit(const record_view& record, std::chrono::milliseconds timeout, std::stop_token stop) {
@@ -168,12 +168,12 @@ void consumer::commit(std::span<const group_offset> offsets, std::chrono::millis
   if (failure) throw failure;
 }
 void consumer::commit_async(std::function<void(const error& failure)> done) {
-  facade_->engine().commit(facade_->engine().positions(), never, std::move(done));
+  facade_->commit_async(std::nullopt, std::move(done));
 }
 void consumer::commit_async(std::span<const group_offset> offsets, std::function<void(const error& failure)> done) {
   group::offsets::positions what;
   if (error impossible = client::positions_of(offsets, what)) throw impossible;
-  facade_->engine().commit(std::move(what), never, std::move(done));
+  facade_->commit_async(std::move(what), std::move(done));
 }
 std::vector<group_offset> consumer::committed(const std::vector<topic_partition>& partitions,
                                               std::chrono::milliseconds timeout, std::stop_token stop) {
@@ -186,13 +186,12 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
 // NOLINTEND(performance-unnecessary-value-param)
 void consumer::run(const std::function<void(const record_view& record)>& handler, std::stop_token stop,
                    const std::function<void(const error& failure)>& on_error) {
-  const auto alive = facade_->shared_from_this();
-  client::consumer_loop(alive->engine(), std::move(stop), on_error).run(handler);
+  facade_->run("run", [&](auto& engine) { client::consumer_loop(engine, std::move(stop), on_error).run(handler); });
 }
 void consumer::run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop,
                            const std::function<void(const error& failure)>& on_error) {
-  const auto alive = facade_->shared_from_this();
-  client::consumer_loop(alive->engine(), std::move(stop), on_error).run_batches(handler);
+  facade_->run("run_batches",
+               [&](auto& engine) { client::consumer_loop(engine, std::move(stop), on_error).run_batches(handler); });
 }
 void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {

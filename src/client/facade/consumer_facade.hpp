@@ -42,8 +42,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   records poll(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure,
                error_filter wanted_errors = error_filter::all) {
     failure = {};
+    if (is_in_callback()) {
+      failure = not_permitted("poll");
+      return {};
+    }
     if (timeout.count() <= 0 && !signal_ && !stop.stop_requested() && engine_->poll_nothing()) return {};
     const auto self = shared_from_this();
+    const reading_call call(*this);
     const std::stop_callback wake(stop, [this] { engine_->nudge(); });
     const auto stopped = [&] { return stop.stop_requested() || engine_->is_abandoned(); };
     // A poll that does not wait needs neither the clock nor a system call.
@@ -62,6 +67,11 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     return {};
   }
 
+  void keep_alive() {
+    // The polling thread serves the group for these.
+    if (!is_worker() && !engine_->running().inside()) engine_->keep_alive();
+  }
+
   native_descriptor descriptor() {
     if (!signal_) {
       signal_ = std::make_shared<system::wakeup_pipe>();
@@ -73,15 +83,29 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   void commit(group::offsets::positions what, std::chrono::milliseconds timeout, const std::stop_token& stop,
               error& failure) {
     // The core reports a timeout itself, with the reason.
-    failure = get<error>(ask<error>(
-        never, "", stop, [&](auto done) { engine_->commit(std::move(what), after(timeout), std::move(done)); }));
+    failure = get<error>(
+        ask<error>(stop, [&](auto done) { engine_->commit(std::move(what), after(timeout), std::move(done)); }));
+  }
+
+  void commit_received(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure) {
+    failure =
+        get<error>(ask<error>(stop, [&](auto done) { engine_->commit_received(after(timeout), std::move(done)); }));
+  }
+
+  /// Without `what`, commits the received records.
+  void commit_async(std::optional<group::offsets::positions> what, consumer_engine::commit_callback done) {
+    const steady_time deadline = after(std::chrono::minutes(1));
+    if (!done) done = engine_->unattended();
+    if (!what) return engine_->commit_received(deadline, std::move(done));
+    engine_->commit_deferred();
+    engine_->commit(std::move(*what), deadline, std::move(done));
   }
 
   group::offsets::positions committed(const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
                                       const std::stop_token& stop) {
     if (error bad = check_partitions(partitions)) throw bad;
     // The core reports a timeout itself, with the reason.
-    auto [why, found] = ask<error, group::offsets::positions>(never, "", stop, [&](auto done) {
+    auto [why, found] = ask<error, group::offsets::positions>(stop, [&](auto done) {
       engine_->look_up({partitions.begin(), partitions.end()}, after(timeout), std::move(done));
     });
     if (why) throw why;
@@ -91,7 +115,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   std::vector<topic_partition> partitions_of(const std::string& topic, std::chrono::milliseconds timeout,
                                              const std::stop_token& stop) {
     auto [why, found] = ask<error, std::vector<topic_partition>>(
-        never, "", stop, [&](auto done) { engine_->list_partitions(topic, after(timeout), std::move(done)); });
+        stop, [&](auto done) { engine_->list_partitions(topic, after(timeout), std::move(done)); });
     if (why) throw why;
     return std::move(found);
   }
@@ -102,14 +126,25 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     const steady_time until = after(timeout);
     // The core reports a timeout itself, with the reason.
     auto [why, found] = ask<error, std::vector<offset_result>>(
-        never, "", stop, [&](auto done) { engine_->list_offsets(std::move(queries), until, std::move(done)); });
+        stop, [&](auto done) { engine_->list_offsets(std::move(queries), until, std::move(done)); });
     if (why) throw why;
     return std::move(found);
   }
 
-  void run_parallel(std::size_t threads, const consumer_workers::record_handler& handler, std::stop_token stop,
-                    const loop_progress::error_handler& on_error) {
+  /// Calls `loop` with the engine. Throws inside a callback.
+  template <class Loop>
+  void run(const char* name, const Loop& loop) {
+    if (is_in_callback()) throw not_permitted(name);
     const auto self = shared_from_this();
+    const reading_call call(*this);
+    loop(*engine_);
+  }
+
+  void run_parallel(std::size_t threads, const consumer_workers::record_handler& handler, std::stop_token stop,
+                    const loop_errors::error_handler& on_error) {
+    if (is_in_callback()) throw not_permitted("run_parallel");
+    const auto self = shared_from_this();
+    const reading_call call(*this);
     std::exception_ptr thrown;
     parallel_by_ = std::this_thread::get_id();
     try {
@@ -119,15 +154,15 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     }
     parallel_by_ = std::thread::id();
     if (const auto timeout = close_then_.load(); timeout >= std::chrono::milliseconds(0)) {
-      (void)close(timeout);
+      const error unfinished = close(timeout);
+      if (unfinished) engine_->config().log(log_level::warning, std::string("close failed: ") + unfinished.what());
       if (!thrown) throw error(client_errc::closed, "a handler has closed the consumer");
     }
     if (thrown) std::rethrow_exception(thrown);
   }
 
   error close(std::chrono::milliseconds timeout) {
-    const std::thread::id parallel_by = parallel_by_;
-    if (parallel_by != std::thread::id() && parallel_by != std::this_thread::get_id()) {
+    if (is_worker()) {
       // Called by a handler, for whose end the close would wait.
       close_then_ = std::max(timeout, std::chrono::milliseconds(0));
       engine_->stop_loops();
@@ -145,6 +180,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
       engine_->leave(until, [left] { left->set(true); });
       if (!left->wait_until(until) && !engine_->config().group_id.empty()) {
         result = {client_errc::timed_out, "timed out leaving the group"};
+      } else {
+        result = engine_->commit_failure();
       }
     }
     end(until);
@@ -165,6 +202,35 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   [[nodiscard]] consumer_engine& engine() noexcept { return *engine_; }
 
  private:
+  /// Exists during a poll or a loop.
+  class reading_call {
+   public:
+    explicit reading_call(consumer_facade& of) : of_(of) { of_.is_reading_.store(true, std::memory_order_relaxed); }
+    reading_call(const reading_call&) = delete;
+    reading_call& operator=(const reading_call&) = delete;
+    ~reading_call() { of_.is_reading_.store(false, std::memory_order_relaxed); }
+
+   private:
+    consumer_facade& of_;
+  };
+
+  [[nodiscard]] bool is_in_callback() const {
+    return is_reading_.load(std::memory_order_relaxed) || engine_->is_rebalancing() || engine_->running().inside();
+  }
+  [[nodiscard]] error not_permitted(const char* call) const {
+    if (engine_->is_closed()) return {client_errc::closed, "the consumer was closed"};
+    if (engine_->running().inside()) {
+      return {client_errc::would_deadlock,
+              std::string(call) + " was called from a callback on the consumer's IO thread"};
+    }
+    return {client_errc::invalid_state,
+            std::string(call) + " was called from a handler or listener, or during another poll or run"};
+  }
+  /// Whether another thread is in run_parallel.
+  [[nodiscard]] bool is_worker() const {
+    const std::thread::id parallel_by = parallel_by_;
+    return parallel_by != std::thread::id() && parallel_by != std::this_thread::get_id();
+  }
   void abandon() {
     engine_->abandon();
     if (!is_closing_) end();  // a close that is under way goes on, and ends the consumer
@@ -181,7 +247,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   /// Calls `begin`, which starts a request whose result comes on the strand, and waits for that result. The result
   /// starts with an error: that of this wait, if it ended first.
   template <class... Told, class Begin>
-  std::tuple<Told...> ask(steady_time until, const char* late, const std::stop_token& stop, Begin&& begin) {
+  std::tuple<Told...> ask(const std::stop_token& stop, Begin&& begin) {
     const auto self = shared_from_this();
     std::tuple<Told...> out;
     error& failure = std::get<0>(out);
@@ -189,22 +255,24 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
       failure = {client_errc::would_deadlock, "a blocking call was made from inside a callback"};
       return out;
     }
+    engine_->commit_deferred();
     const std::uint32_t wakeups = engine_->wakeups();
     const auto over = std::make_shared<promised<std::tuple<Told...>>>();
     std::forward<Begin>(begin)([over, engine = engine_.get()](Told... reported) {
       over->set({std::move(reported)...});
       engine->nudge();
     });
-    switch (engine_->wait_for([&] { return over->is_set(); }, wakeups, until, stop)) {
-      case consumer_engine::ending::over:
-        return over->get();
-      case consumer_engine::ending::late:
-        failure = {client_errc::timed_out, late};
-        break;
-      case consumer_engine::ending::interrupted:
-        failure = {client_errc::cancelled, "the call was interrupted while waiting; the operation may still complete"};
-        break;
+    if (is_worker()) {
+      // The engine wakes only one thread, the polling one. wakeup() is signal-safe, so it cannot notify the others.
+      constexpr std::chrono::milliseconds check_interval{20};
+      while (engine_->wakeups() == wakeups && !stop.stop_requested()) {
+        if (over->wait_until(after(check_interval))) break;
+      }
+    } else {
+      (void)engine_->wait_for([&] { return over->is_set(); }, wakeups, never, stop);
     }
+    if (over->is_set()) return over->get();
+    failure = {client_errc::cancelled, "the call was interrupted while waiting; the operation may still complete"};
     return out;
   }
 
@@ -212,6 +280,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   std::shared_ptr<system::wakeup_pipe> signal_;  // null until somebody asks for a descriptor
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};  // and the IO thread is done with everything
+  std::atomic<bool> is_reading_{false};
   std::atomic<bool> is_closing_{false};
   /// The thread that is in run_parallel, and the timeout of a close that follows then; -1: none.
   std::atomic<std::thread::id> parallel_by_{};

@@ -7,6 +7,8 @@
 #include <utility>
 
 #include "client/engine/client_base.hpp"
+#include "client/facade/consumer_facade.hpp"
+#include "client/loops/poll_in_hand.hpp"
 
 namespace kafka::client {
 
@@ -68,7 +70,6 @@ class raised_flag {
 transactional_loop::transactional_loop(transactional_processor_config config, std::chrono::milliseconds store_again)
     : config_(checked(std::move(config))),
       records_max_(config_.batch_records_max),
-      in_hand_(config_.consumer.max_poll_interval),
       store_again_(store_again),
       store_again_at_(clock::now() + store_again),
       random_(random_seed()) {
@@ -94,8 +95,12 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
   reader.on_rebalance.on_revoked = both(&transactional_loop::on_revoked, user.on_revoked);
   reader.on_rebalance.on_lost = both(&transactional_loop::on_lost, user.on_lost);
   producer_.emplace(config_.producer);
-  consumer_.emplace(std::move(reader));
-  consumer_->subscribe(config_.topics);
+  consumer_ = consumer_facade::make(std::move(reader));
+  if (error failure = engine().subscribe(config_.topics)) throw failure;
+}
+
+consumer_engine& transactional_loop::engine() const noexcept {
+  return consumer_->engine();
 }
 
 std::shared_ptr<transactional_loop> transactional_loop::make(transactional_processor_config config) {
@@ -103,7 +108,7 @@ std::shared_ptr<transactional_loop> transactional_loop::make(transactional_proce
   transactional_loop* const seen = whole.get();
   return {seen, [whole = std::move(whole)](transactional_loop*) mutable {
             whole->is_abandoned_ = true;
-            whole->consumer_->wakeup();
+            whole->engine().wakeup();
             whole.reset();
           }};
 }
@@ -128,7 +133,6 @@ void transactional_loop::on_lost(const std::vector<topic_partition>& partitions)
 }
 
 void transactional_loop::forget(const std::vector<topic_partition>& partitions) {
-  in_hand_.lose(partitions);
   for (const topic_partition& one : partitions) {
     fresh_.erase(one);
     restart_.erase(one);
@@ -140,15 +144,39 @@ void transactional_loop::forget(const std::vector<topic_partition>& partitions) 
 void transactional_loop::run(const transactional_processor::record_handler& handler, std::stop_token stop,
                              const transactional_processor::error_handler& on_error) {
   if (closed_) throw error(client_errc::closed, "the processor was closed");
+  if (in_hand_) throw error(client_errc::invalid_state, "run was called from a callback of the processor");
   stop_ = std::move(stop);
   stopped_at_.reset();
   on_error_ = &on_error;
+  std::exception_ptr thrown;
   try {
-    while (!stop_.stop_requested()) round(handler);
-    (void)end(true);
-    if (is_fenced(fatal_) || fatal_ == client_errc::timed_out) throw error(fatal_);
+    poll_in_hand in_hand(engine(), record_loop::style::transactional);
+    in_hand_ = &in_hand;
+    run_rounds(handler);
   } catch (const abandoned&) {
-    return;  // an open transaction ends as that of a destroyed producer
+    thrown = thrown_by_on_error_;  // an open transaction ends as that of a destroyed producer
+  } catch (...) {
+    thrown = std::current_exception();
+  }
+  in_hand_ = nullptr;
+  on_error_ = nullptr;
+  thrown_by_on_error_ = nullptr;
+  if (close_then_ && !is_abandoned_) {
+    (void)close(*close_then_);
+    if (!thrown) throw error(client_errc::closed, "a callback has closed the processor");
+  }
+  if (thrown) std::rethrow_exception(thrown);
+}
+
+void transactional_loop::run_rounds(const transactional_processor::record_handler& handler) {
+  try {
+    while (!must_stop()) {
+      round(handler);
+      check_callbacks();
+    }
+    (void)end(true);
+    check_callbacks();
+    if (is_fenced(fatal_) || fatal_ == client_errc::timed_out) throw error(fatal_);
   } catch (...) {
     if (is_abandoned_) throw;
     if (open_) {
@@ -157,17 +185,20 @@ void transactional_loop::run(const transactional_processor::record_handler& hand
     } else if (!fatal_ && ready_) {  // otherwise only the group's offsets show where to continue
       go_back();
     }
-    on_error_ = nullptr;
     throw;
   }
-  on_error_ = nullptr;
+}
+
+void transactional_loop::check_callbacks() const {
+  check_abandoned();
+  if (thrown_by_on_error_) std::rethrow_exception(thrown_by_on_error_);
 }
 
 void transactional_loop::round(const transactional_processor::record_handler& handler) {
   if (fatal_) replace_producer();
   make_ready();
   if (!ready_) return;
-  const auto is_known = [this](const topic_partition& one) { return consumer_->position_of(one).has_value(); };
+  const auto is_known = [this](const topic_partition& one) { return engine().position_of(one).has_value(); };
   const bool stores_first = must_store_first() && std::any_of(fresh_.begin(), fresh_.end(), is_known);
   if (!open_ && (stores_first || must_store_again())) (void)begin();
   read(handler);
@@ -179,7 +210,7 @@ void transactional_loop::make_ready() {
   if (ready_) return;
   if (!initialized_) {
     const error failure = insist(0s, [this](error& reported) { producer_->init_transactions(reported, attempt); });
-    if (is_open_outcome(failure)) return;  // a stop was requested
+    if (is_open_outcome(failure)) return;  // run() is ending
     if (failure) {
       fatal_ = failure;
       throw error(failure);
@@ -195,9 +226,10 @@ bool transactional_loop::ask_where_to_go_on() {
   which.reserve(restart_.size());
   for (const auto& [where, from] : restart_) which.push_back(where);
   try {
-    for (const group_offset& one : consumer_->committed(which, attempt)) {
-      restart_[one.partition].offset = one.offset;
-      restart_[one.partition].leader_epoch = one.leader_epoch;
+    for (const auto& [where, one] : consumer_->committed(which, attempt, {})) {
+      if (one.offset < 0) continue;
+      restart_[where].offset = one.offset;
+      restart_[where].leader_epoch = one.leader_epoch;
     }
   } catch (const error& failure) {
     if (!failure.retriable()) throw;
@@ -223,64 +255,72 @@ void transactional_loop::replace_producer() {
 void transactional_loop::forget_replaced() {
   const auto is_replaced = [this](const auto& one) {
     const auto& [where, offset] = one;
-    return !offset.topic_id.is_zero() && offset.topic_id != consumer_->topic_id_of(where);
+    return !offset.topic_id.is_zero() && offset.topic_id != engine().topic_of(where);
   };
   std::erase_if(restart_, is_replaced);
-  std::erase_if(done_, is_replaced);
+}
+
+std::vector<record_chunk> transactional_loop::poll(error& failure) {
+  const std::stop_callback wake(stop_, [this] { engine().nudge(); });
+  const auto is_ending = [this] { return must_stop() || is_abandoned_ || thrown_by_on_error_; };
+  const steady_time until = after(poll_timeout());
+  while (!is_ending()) {
+    std::vector<record_chunk> polled = engine().poll_ahead(failure, consumer_engine::error_filter::all);
+    if (!polled.empty() || failure) return polled;
+    if (!engine().wait(until, is_ending)) break;
+  }
+  if (!is_ending()) failure = engine().end_of_membership();
+  return {};
 }
 
 void transactional_loop::read(const transactional_processor::record_handler& handler) {
   went_back_ = false;
   error failure;
-  const records found = consumer_->poll(poll_timeout(), stop_, failure);
-  check_abandoned();
+  in_hand_->begin(poll(failure));
+  check_callbacks();
   if (failure) {
-    if (failure == client_errc::closed || consumer_->is_refused()) throw error(failure);
+    if (failure == client_errc::closed || engine().is_refused()) throw error(failure);
     if (failure == client_errc::topic_recreated) forget_replaced();
     report(failure);
+    check_callbacks();
   }
   topic_partition where;
-  for (const record_view& record : found) {
+  for (const record_view& record : in_hand_->all()) {
     if (where.partition == record.partition() && where.topic == record.topic()) continue;
     where = {std::string(record.topic()), record.partition()};
     if (!restart_.contains(where))
-      restart_[where] = {where, record.offset(), record.leader_epoch(), {}, consumer_->topic_id_of(where)};
+      restart_[where] = {where, record.offset(), record.leader_epoch(), {}, engine().topic_of(where)};
   }
-  if (fatal_) return;  // the polled records are read again as well
-  const raised_flag until_all_is_handled(in_the_middle_);
-  work_on(found, handler);
+  if (!fatal_ && !close_then_) work_on(handler);
+  in_hand_->end();
 }
 
-void transactional_loop::work_on(const records& polled, const transactional_processor::record_handler& handler) {
-  in_hand_.begin();
-  group_offset* at = nullptr;
-  for (const record_view& record : polled) {
-    if (in_hand_.is_gone(record)) continue;
+void transactional_loop::work_on(const transactional_processor::record_handler& handler) {
+  const raised_flag until_all_is_handled(in_the_middle_);
+  const topic_partition* at = nullptr;
+  for (const record_view& record : in_hand_->all()) {
+    if (!in_hand_->receive(record)) continue;
     if (!open_) at = nullptr;
     if (!begin()) return;
     if (!handle(handler, record)) return;
-    if (!at || at->partition.partition != record.partition() || at->partition.topic != record.topic()) {
-      at = &done_[{std::string(record.topic()), record.partition()}];
-      at->partition = {std::string(record.topic()), record.partition()};
-      if (at->topic_id.is_zero()) at->topic_id = consumer_->topic_id_of(at->partition);
+    in_hand_->finish();
+    if (!at || at->partition != record.partition() || at->topic != record.topic()) {
+      at = &*done_.insert({std::string(record.topic()), record.partition()}).first;
     }
-    at->offset = record.offset() + 1;
-    at->leader_epoch = record.leader_epoch();
     ++handled_count_;
-    if (stop_.stop_requested()) {
+    if (must_stop()) {
       if (end(false)) go_back();
       return;
     }
     if (is_due() && !end(false)) return;
-    if (!keep_alive()) return;
+    if (in_hand_->is_sign_due() && !keep_alive()) return;
   }
 }
 
 bool transactional_loop::keep_alive() {
-  if (!in_hand_.is_sign_due()) return true;
   const bool before = std::exchange(went_back_, false);
   consumer_->keep_alive();
-  check_abandoned();
+  check_callbacks();
   const bool all_again = went_back_ || fatal_;
   went_back_ = went_back_ || before;
   return !all_again;
@@ -343,25 +383,13 @@ std::chrono::milliseconds transactional_loop::poll_timeout() const {
 
 // --- the end of a transaction
 
-std::vector<group_offset> transactional_loop::positions(bool all_handled) const {
+std::vector<group_offset> transactional_loop::positions() const {
+  std::vector<topic_partition> which(done_.begin(), done_.end());
+  if (must_store_first()) which.insert(which.end(), fresh_.begin(), fresh_.end());
+  if (must_store_again()) which = engine().assignment_now();
   std::vector<group_offset> out;
-  for (const auto& [where, handled] : done_) {
-    group_offset& one = out.emplace_back(handled);
-    // Skips the markers of the transactions that were read.
-    if (all_handled) one.offset = std::max(one.offset, consumer_->position_of(where).value_or(-1));
-  }
-  std::set<topic_partition> others;
-  if (must_store_first()) others = fresh_;
-  if (must_store_again()) {
-    const std::vector<topic_partition> assigned = consumer_->assigned();
-    others.insert(assigned.begin(), assigned.end());
-  }
-  for (const topic_partition& where : others) {
-    if (done_.contains(where)) continue;
-    const auto waiting = restart_.find(where);
-    const auto from = waiting == restart_.end() ? consumer_->position_of(where) : std::optional(waiting->second.offset);
-    const std::int32_t leader_epoch = waiting == restart_.end() ? -1 : waiting->second.leader_epoch;
-    if (from) out.push_back({where, *from, leader_epoch, {}, consumer_->topic_id_of(where)});
+  for (const auto& [where, one] : engine().offsets_of(which, progress_stage::processed)) {
+    out.push_back({where, one.offset, one.leader_epoch, {}, engine().topic_of(where)});
   }
   return out;
 }
@@ -371,15 +399,15 @@ error transactional_loop::send_offsets(const std::vector<group_offset>& stored) 
   if (stored.empty()) return failure;
   const clock::time_point until = clock::now() + grace;
   do {
-    producer_->send_offsets(stored, consumer_->group_metadata(), failure, attempt);
-  } while (is_open_outcome(failure) && !stop_.stop_requested() && clock::now() < until);
+    producer_->send_offsets(stored, engine().metadata_of_group(), failure, attempt);
+  } while (is_open_outcome(failure) && !must_stop() && clock::now() < until);
   return failure;
 }
 
 bool transactional_loop::end(bool all_handled) {
   if (!open_) return true;
   const bool stores_all = must_store_again();
-  const std::vector<group_offset> stored = positions(all_handled);
+  const std::vector<group_offset> stored = positions();
   if (const error refused = send_offsets(stored)) {
     give_up(refused);
     return false;
@@ -410,26 +438,22 @@ bool transactional_loop::end(bool all_handled) {
 }
 
 void transactional_loop::give_up(const error& why) {
-  if (why) {
-    report(why);
-    ++failures_;
-  }
+  if (why) ++failures_;
   open_ = false;
   went_back_ = true;
   send_failure_ = {};
   done_.clear();
   fatal_ = insist(grace, [this](error& reported) { producer_->abort(reported, attempt); });
-  if (fatal_) return;
-  ++aborted_;
-  go_back();
+  if (!fatal_) {
+    ++aborted_;
+    go_back();
+  }
+  if (why) report(why);
 }
 
 void transactional_loop::go_back() {
-  const std::vector<topic_partition> assigned = consumer_->assigned();
   for (const auto& [where, from] : std::exchange(restart_, {})) {
-    if (std::find(assigned.begin(), assigned.end(), where) != assigned.end()) {
-      consumer_->seek(where, position::at(from.offset, from.leader_epoch));
-    }
+    (void)engine().seek(where, position::at(from.offset, from.leader_epoch));  // fails if the partition is gone
   }
 }
 
@@ -439,21 +463,27 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
     error failure;
     call(failure);
     if (!is_open_outcome(failure)) return failure;
-    if (stop_.stop_requested()) {
+    if (must_stop()) {
       if (!stopped_at_) stopped_at_ = clock::now();
       if (clock::now() - *stopped_at_ >= after_stop) return failure;
     }
     report(failure);
+    if (thrown_by_on_error_) return failure;
   }
 }
 
-void transactional_loop::report(const error& failure) const {
-  if (is_abandoned_ || !on_error_ || !*on_error_) return;
-  (*on_error_)(failure);
+void transactional_loop::report(const error& failure) {
+  if (is_abandoned_ || thrown_by_on_error_ || !on_error_ || !*on_error_) return;
+  try {
+    (*on_error_)(failure);
+  } catch (...) {
+    thrown_by_on_error_ = std::current_exception();
+  }
   check_abandoned();
 }
 
 void transactional_loop::pause() {
+  check_callbacks();
   const auto length = between_failures.wait(failures_, random_);
   std::mutex mutex;
   std::unique_lock lock(mutex);
@@ -465,6 +495,11 @@ transactional_processor_counts transactional_loop::counts() const noexcept {
 }
 
 error transactional_loop::close(std::chrono::milliseconds timeout) {
+  if (in_hand_) {
+    // Leaving now would commit the output of the current record without its offset.
+    close_then_ = timeout;
+    return {};
+  }
   if (std::exchange(closed_, true)) return {};
   const steady_time until = after(timeout);
   error left = consumer_->close(timeout);

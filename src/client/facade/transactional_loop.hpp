@@ -4,6 +4,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,9 +18,12 @@
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
-#include "client/loops/poll_in_hand.hpp"
 
 namespace kafka::client {
+
+class consumer_engine;
+class poll_in_hand;
+struct record_chunk;
 
 /// The loop behind transactional_processor. Everything except counts() runs on the thread that calls run(). That
 /// includes the group's changes, which consumer::poll applies.
@@ -51,6 +55,12 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void check_abandoned() const {
     if (is_abandoned_) throw abandoned();
   }
+  /// Also throws what on_error has thrown. Only for places where run() may end.
+  void check_callbacks() const;
+  [[nodiscard]] bool must_stop() const noexcept { return stop_.stop_requested() || close_then_; }
+  [[nodiscard]] consumer_engine& engine() const noexcept;
+  /// The body of run(). If it throws, no transaction is open any more.
+  void run_rounds(const transactional_processor::record_handler& handler);
 
   void on_assigned(const std::vector<topic_partition>& partitions);
   void on_revoked(const std::vector<topic_partition>& partitions);
@@ -64,8 +74,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void round(const transactional_processor::record_handler& handler);
   void make_ready();
   void read(const transactional_processor::record_handler& handler);
-  void work_on(const records& polled, const transactional_processor::record_handler& handler);
-  /// For use between two records. From time to time, reports to the group that this member polls, and applies the
+  [[nodiscard]] std::vector<record_chunk> poll(error& failure);
+  void work_on(const transactional_processor::record_handler& handler);
+  /// For use between two records. Reports to the group that this member polls, and applies the
   /// group's changes. Before partitions are revoked, the transaction is committed with the positions of the records
   /// handled so far. False: the transaction was aborted because of a change, and the records of the poll are read
   /// again.
@@ -80,7 +91,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
 
   /// Commits. If that fails, aborts and goes back. `all_handled`: no record of the last poll waits.
   bool end(bool all_handled);
-  [[nodiscard]] std::vector<group_offset> positions(bool all_handled) const;
+  [[nodiscard]] std::vector<group_offset> positions() const;
   error send_offsets(const std::vector<group_offset>& stored);
   /// Aborts a transaction that failed with `why`; its records are read again.
   void give_up(const error& why);
@@ -93,12 +104,13 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Repeats a call while its outcome is unknown, but not for longer than `after_stop` after a stop was requested.
   template <class Call>
   error insist(std::chrono::seconds after_stop, Call call);
-  void report(const error& failure) const;
+  /// Keeps an exception of on_error for check_callbacks(), so that it interrupts no change of state.
+  void report(const error& failure);
   void pause();
 
   const transactional_processor_config config_;
   std::optional<producer> producer_;
-  std::optional<consumer> consumer_;
+  std::shared_ptr<consumer_facade> consumer_;
   bool initialized_ = false;  // producer_ has ended what its predecessor left open
   bool ready_ = false;        // and the consumer is at the stored positions
   bool closed_ = false;
@@ -112,8 +124,8 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::size_t records_max_;
   /// The offset from which each partition is read again if the transaction is aborted.
   std::map<topic_partition, group_offset> restart_;
-  /// Where the handled records of the transaction end.
-  std::map<topic_partition, group_offset> done_;
+  /// The partitions of which the transaction has handled records.
+  std::set<topic_partition> done_;
   /// Assigned partitions for which no transaction has stored a position yet.
   std::set<topic_partition> fresh_;
   /// The error of a send since the transaction began.
@@ -124,7 +136,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool went_back_ = false;  // in this round: the records of the poll are read again
   /// The records of the last poll are being handled, and some of them wait.
   bool in_the_middle_ = false;
-  poll_in_hand in_hand_;
+  poll_in_hand* in_hand_ = nullptr;  // null outside run()
   const std::chrono::milliseconds store_again_;
   clock::time_point store_again_at_;
   unsigned failures_ = 0;  // transactions that failed since the last one that was committed
@@ -133,6 +145,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::stop_token stop_;
   std::optional<clock::time_point> stopped_at_;
   const transactional_processor::error_handler* on_error_ = nullptr;
+  std::exception_ptr thrown_by_on_error_;
+  /// The timeout of a close() that a callback has called. It follows at the end of run().
+  std::optional<std::chrono::milliseconds> close_then_;
 
   std::atomic<std::uint64_t> records_{0};
   std::atomic<std::uint64_t> committed_{0};

@@ -24,21 +24,23 @@ constexpr std::chrono::milliseconds closing_time{5000};
 }  // namespace
 
 consumer_workers::consumer_workers(consumer_engine& engine, std::size_t threads, const record_handler& handler,
-                                   std::stop_token stop, const loop_progress::error_handler& on_error)
-    : engine_(engine), handler_(handler), stop_(std::move(stop)), progress_(engine, on_error) {
-  engine_.keep_own_progress(
-      [this](const std::vector<topic_partition>& which, bool may_store) { give_up(which, may_store); });
+                                   std::stop_token stop, const loop_errors::error_handler& on_error)
+    : engine_(engine),
+      handler_(handler),
+      stop_(std::move(stop)),
+      errors_(engine, on_error),
+      scope_(engine, *this, style::parallel) {
+  const std::lock_guard lock(mutex_);  // a commit callback may already ask for the progress
   for (std::size_t count = 0; count < threads; ++count) workers_.emplace_back();
 }
 
 consumer_workers::~consumer_workers() {
   end();
-  engine_.keep_own_progress(nullptr);
 }
 
 void consumer_workers::run() {
   const std::stop_callback wake(stop_, [this] { engine_.nudge(); });
-  progress_.begin();
+  errors_.begin();
   choices_ = engine_.choices();
   for (worker& each : workers_) {
     each.thread = system::thread([this, &each] {
@@ -64,20 +66,41 @@ processed_ranges consumer_workers::beyond(const topic_partition& where, const re
   return out;
 }
 
-group::stored_offset consumer_workers::progress_of(const topic_partition& where, reading& one) const {
+bool consumer_workers::has_advanced(const reading& one) const {
+  return schedule_.position_of(one.number).offset != one.stored || schedule_.finished(one.number) != one.stored_count;
+}
+
+void consumer_workers::advance(const topic_partition& where, reading& one) {
   const key_schedule::position at = schedule_.position_of(one.number);
+  progress_report now{.needs_commit = has_advanced(one)};
+  // Only the polling thread knows that no records are on their way from the engine to the schedule.
+  if (std::this_thread::get_id() == polling_thread_ && at.offset >= one.polled_end) {
+    one.is_open = false;
+  } else {
+    // Running handlers do not count as received: a commit on one thread cannot vouch for the others.
+    now.received = now.processed = progress_mark{at.offset, at.leader_epoch};
+    now.beyond = beyond(where, one);
+  }
   one.stored = at.offset;
   one.stored_count = schedule_.finished(one.number);
   one.store_metadata_at = after(metadata_interval);
-  return {at.offset, at.leader_epoch,
-          text_of(beyond(where, one), {engine_.config().group_id, one.topic, where.partition, at.offset}), one.topic};
+  engine_.advance(where, one.seek_version, std::move(now));
+}
+
+void consumer_workers::report_progress() {
+  batches spent;
+  const std::lock_guard lock(mutex_);
+  for (worker& each : workers_) report(each, spent);
+  wake_threads();
+  for (auto& [where, one] : readings_) {
+    if (has_advanced(one)) advance(where, one);
+  }
 }
 
 void consumer_workers::store_handled() {
   const steady_time now = std::chrono::steady_clock::now();
   if (now < store_at_) return;
   store_at_ = now + store_interval;
-  group::offsets::positions done = progress_.due_again();
   batches spent;
   {
     const std::lock_guard lock(mutex_);
@@ -86,12 +109,11 @@ void consumer_workers::store_handled() {
     for (auto& [where, one] : readings_) {
       const bool has_moved = schedule_.position_of(one.number).offset != one.stored;
       const bool has_more = schedule_.finished(one.number) != one.stored_count && now >= one.store_metadata_at;
-      // Some of its polled records are not handled yet, or were dropped because the loop ends.
-      if (schedule_.position_of(one.number).offset < one.polled_end) done.erase(where);
-      if (has_moved || has_more) done.try_emplace(where, progress_of(where, one));
+      const bool is_finished = one.is_open && one.stored >= one.polled_end;
+      if (has_moved || has_more || is_finished) advance(where, one);
     }
   }
-  progress_.store(std::move(done));
+  engine_.commit_progress();
 }
 
 // --- the end of partitions, and of all -------------------------------------------------------------------------------
@@ -173,16 +195,14 @@ void consumer_workers::give_up(const std::vector<topic_partition>& partitions, b
   }
   await(last_moment, false,
         [&] { return all_going([&](key_schedule::line one) { return schedule_.in_hand(one) == 0; }); });
-  group::offsets::positions done;
   {
     const std::lock_guard lock(mutex_);
     each_going([&](const auto& one) {
-      if (may_store) done[one->first] = progress_of(one->first, one->second);
+      advance(one->first, one->second);
       forget(one, spent);
     });
     wake_threads();
   }
-  progress_.store(std::move(done));
 }
 
 consumer_workers::readings::iterator consumer_workers::forget(readings::iterator which, batches& spent) {
@@ -194,20 +214,12 @@ consumer_workers::readings::iterator consumer_workers::forget(readings::iterator
   return readings_.erase(which);
 }
 
-consumer_workers::readings::iterator consumer_workers::hand_back(readings::iterator which,
-                                                                 group::offsets::positions& done) {
-  const topic_partition where = which->first;
-  reading& one = which->second;
+consumer_workers::readings::iterator consumer_workers::hand_back(readings::iterator which) {
   batches spent;
-  std::unique_lock lock(mutex_);
-  const auto [from, leader_epoch] = schedule_.position_of(one.number);
-  const bool is_unfinished = from < one.polled_end;
-  const processed_ranges rest = beyond(where, one);
-  if (from != one.stored || schedule_.finished(one.number) != one.stored_count) done[where] = progress_of(where, one);
-  const auto next = forget(which, spent);
-  lock.unlock();
-  if (is_unfinished) engine_.go_back(where, position::at(from, leader_epoch), rest);
-  return next;
+  const std::lock_guard lock(mutex_);
+  advance(which->first, which->second);
+  engine_.rewind(which->first);
+  return forget(which, spent);
 }
 
 void consumer_workers::heed_choices(bool serves) {
@@ -216,11 +228,10 @@ void consumer_workers::heed_choices(bool serves) {
   if (choices == choices_ && !parts_) return;
   if (serves) engine_.keep_alive();  // partitions may be lost
   parts_ = false;
-  group::offsets::positions done;
   for (auto next = readings_.begin(); next != readings_.end();) {
     auto& [where, one] = *next;
-    const partition_change made = engine_.change_since_poll(where);
-    if (made == partition_change::moved) progress_.follow(where, done);
+    const bool is_outdated = engine_.seek_version_of(where) != one.seek_version;
+    const partition_change made = is_outdated ? partition_change::moved : engine_.change_since_poll(where);
     batches spent;
     std::unique_lock lock(mutex_);
     if (made == partition_change::lost) {
@@ -240,9 +251,9 @@ void consumer_workers::heed_choices(bool serves) {
     const bool is_done = one.is_parting && schedule_.in_hand(one.number) == 0;  // only then it is known where to go on
     parts_ = parts_ || (one.is_parting && !is_done);
     lock.unlock();
-    next = is_done ? hand_back(next, done) : std::next(next);
+    next = is_done ? hand_back(next) : std::next(next);
   }
-  progress_.store(std::move(done));
+  engine_.commit_progress();
   const std::lock_guard lock(mutex_);
   choices_ = choices;
   ready_.notify_all();
@@ -280,9 +291,7 @@ void consumer_workers::end() {
     if (each.thread.joinable()) each.thread.join();
   }
   heed_choices(false);
-  group::offsets::positions done;
-  for (auto next = readings_.begin(); next != readings_.end();) next = hand_back(next, done);
-  progress_.store(std::move(done));
+  for (auto next = readings_.begin(); next != readings_.end();) next = hand_back(next);
 }
 
 }  // namespace kafka::client

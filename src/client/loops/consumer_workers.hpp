@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <stop_token>
+#include <thread>
 #include <vector>
 
 #include <kafka/consumer.hpp>
@@ -26,17 +27,17 @@
 namespace kafka::client {
 
 /// Hands records to several threads, as key_schedule decides. The calling thread polls, so the group's changes are
-/// applied whatever the handlers do. It stores for each partition the position before which all records are handled,
+/// applied whatever the handlers do. It reports for each partition the position before which all records are handled,
 /// and with it what is handled beyond.
 ///
 /// Before partitions go, or when the loop ends, no thread begins a record behind those that were begun, and the others
 /// close the gaps before these. That has a time limit; handlers that are running are waited for.
-class consumer_workers {
+class consumer_workers final : public record_loop {
  public:
   using record_handler = std::function<void(const record_view& record)>;
 
   consumer_workers(consumer_engine& engine, std::size_t threads, const record_handler& handler, std::stop_token stop,
-                   const loop_progress::error_handler& on_error);
+                   const loop_errors::error_handler& on_error);
   consumer_workers(const consumer_workers&) = delete;
   consumer_workers& operator=(const consumer_workers&) = delete;
   ~consumer_workers();
@@ -44,10 +45,14 @@ class consumer_workers {
   /// Runs until a stop is requested or a handler throws; rethrows the handler's exception.
   void run();
 
+  void report_progress() override;
+  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
+
  private:
   using batches = std::vector<std::unique_ptr<kept_batch>>;
 
-  /// A partition from its assignment, or the last seek, on. Only for the polling thread.
+  /// A partition from its assignment, or the last seek, on. Other threads than the polling one use it only in
+  /// report_progress(), with the lock.
   struct reading {
     key_schedule::line number = 0;
     uuid topic;
@@ -59,7 +64,9 @@ class consumer_workers {
     std::int64_t suspended_before = 0;
     /// The user has paused it: it is forgotten when nothing of it runs any more.
     bool is_parting = false;
-    /// What was stored last: the position (-1: nothing yet), and how many records were handled then.
+    /// The engine does not know yet that all polled records are handled.
+    bool is_open = false;
+    /// What was reported last: the position, and how many records were handled then.
     std::int64_t stored = -1;
     std::uint64_t stored_count = 0;
     steady_time store_metadata_at{};
@@ -116,7 +123,9 @@ class consumer_workers {
   void move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent);
   void store_handled();
   /// With the lock.
-  [[nodiscard]] group::stored_offset progress_of(const topic_partition& where, reading& one) const;
+  [[nodiscard]] bool has_advanced(const reading& one) const;
+  /// With the lock: reports the progress of a partition to the engine.
+  void advance(const topic_partition& where, reading& one);
   /// With the lock: what is handled beyond the position.
   [[nodiscard]] processed_ranges beyond(const topic_partition& where, const reading& one) const;
   /// Waits until `is_over`, which is called with the lock, at most until `until`. `serves`: and serves the group.
@@ -124,11 +133,10 @@ class consumer_workers {
   void await(steady_time until, bool serves, const std::function<bool()>& is_over);
   /// Lets threads begin only what closes gaps, of all partitions.
   void begin_closing();
-  void give_up(const std::vector<topic_partition>& partitions, bool may_store);
   /// With the lock.
   readings::iterator forget(readings::iterator which, batches& spent);
-  /// Goes back to what is not handled, and forgets the partition. Adds its progress to `done`.
-  readings::iterator hand_back(readings::iterator which, group::offsets::positions& done);
+  /// Goes back to what is not handled, and forgets the partition.
+  readings::iterator hand_back(readings::iterator which);
   /// Forgets partitions that the user has moved, paused or deselected. Those of paused partitions are read again after
   /// they are resumed. `serves`: the group's changes are applied before that.
   void heed_choices(bool serves);
@@ -165,7 +173,8 @@ class consumer_workers {
   consumer_engine& engine_;
   const record_handler& handler_;
   const std::stop_token stop_;
-  loop_progress progress_;
+  loop_errors errors_;
+  const std::thread::id polling_thread_ = std::this_thread::get_id();
   steady_time store_at_{};
   readings readings_;
   bool parts_ = false;  // some reading is_parting
@@ -202,6 +211,7 @@ class consumer_workers {
   std::atomic<std::size_t> awaited_{0};
   /// consumer_engine::choices() when they were last heeded.
   std::atomic<std::uint64_t> choices_{0};
+  const consumer_engine::loop_scope scope_;  // last, because its destructor asks for the progress
 };
 
 }  // namespace kafka::client

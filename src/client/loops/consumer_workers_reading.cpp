@@ -53,7 +53,7 @@ void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
 }
 
 void consumer_workers::poll() {
-  progress_.check({});  // before the poll: if on_error throws, no record may be in hand
+  errors_.check({});  // before the poll: if on_error throws, no record may be in hand
   {
     std::unique_lock lock(mutex_);
     if (is_full()) {
@@ -69,7 +69,7 @@ void consumer_workers::poll() {
   if (!polled.empty()) return dispatch(std::move(polled));
   if (failure == client_errc::topic_recreated) drop_replaced();
   if (hold_back(failure)) return;
-  progress_.check(failure);
+  errors_.check(failure);
   if (failure) return;
   bool is_busy = parts_;
   {
@@ -111,7 +111,7 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   made.number = schedule_.open(first.offset(), first.leader_epoch());
   made.topic = engine_.topic_of(where);
   made.seek_version = seek_version;
-  made.stored = is_moved ? -1 : first.offset();
+  made.stored = first.offset();
   return made;
 }
 
@@ -139,6 +139,7 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
     auto next = batch->content.begin();
     reading* const to = &reading_of({*batch->topic, (*next).partition()}, *next);
     if ((*next).offset() < to->polled_end) rewind(*to, *next);
+    to->is_open = true;
     while (next != std::default_sentinel) {
       some.clear();
       for (; next != std::default_sentinel && some.size() < records_at_once; ++next) {

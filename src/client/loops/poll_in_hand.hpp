@@ -1,49 +1,103 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <algorithm>
 #include <chrono>
-#include <set>
-#include <string>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <thread>
 #include <vector>
 
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
 #include "base/time.hpp"
+#include "client/engine/consumer_engine.hpp"
 
 namespace kafka::client {
 
-/// The records of one poll while a loop handles them: when the member must contact the group again, and which
-/// partitions it has lost meanwhile. Only for the polling thread.
-class poll_in_hand {
+/// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
+/// wanted, and reports to the engine how far the handler has got. Only for the thread that created it.
+class poll_in_hand final : public record_loop {
  public:
-  explicit poll_in_hand(std::chrono::milliseconds max_poll_interval)
-      : interval_(std::min(interval_max, max_poll_interval / 10)) {}
+  poll_in_hand(consumer_engine& engine, style how);
+  poll_in_hand(const poll_in_hand&) = delete;
+  poll_in_hand& operator=(const poll_in_hand&) = delete;
+  ~poll_in_hand() = default;
 
-  void begin() {
-    gone_.clear();
-    due_at_ = std::chrono::steady_clock::now() + interval_;
+  /// Takes the result of a poll. Call end() before the next poll.
+  void begin(std::vector<record_chunk> polled);
+  /// Unprocessed records will be read again.
+  void end();
+  [[nodiscard]] const records& all() const noexcept { return records_; }
+
+  /// Call it for each record of all(), in order. False: skip the record. True: it counts as received.
+  [[nodiscard]] bool receive(const record_view& record) {
+    if (engine_.choices() != choices_) heed_choices();
+    if (left_in_run_ == 0) begin_run(record);
+    --left_in_run_;
+    if (current_->is_gone) return false;
+    current_->received = {{record.offset() + 1, record.leader_epoch()}, current_->received.count + 1};
+    return true;
   }
-  /// True ten times a second, or ten times within max.poll.interval.ms if that is more often.
+  /// The handler has returned from the last received record.
+  void finish() noexcept { current_->processed = current_->received; }
+  /// The same for all received records.
+  void finish_all() noexcept;
+
+  /// Whether the member must contact the group again: ten times a second, or ten times within max.poll.interval.ms if
+  /// that is more often.
   [[nodiscard]] bool is_sign_due() {
     const steady_time now = std::chrono::steady_clock::now();
     if (now < due_at_) return false;
     due_at_ = now + interval_;
     return true;
   }
-  void lose(const std::vector<topic_partition>& partitions) { gone_.insert(partitions.begin(), partitions.end()); }
-  /// Whether to skip the record. Applies even if its partition was assigned again: that is read from the stored offset.
-  [[nodiscard]] bool is_gone(const record_view& record) const {
-    return !gone_.empty() && gone_.contains({std::string(record.topic()), record.partition()});
-  }
+
+  void report_progress() override;
+  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
 
  private:
-  static constexpr std::chrono::milliseconds interval_max{100};
+  /// The first `count` records of a partition, and where they end.
+  struct prefix {
+    progress_mark end;
+    std::size_t count = 0;
+  };
+  /// The records of one partition.
+  struct part {
+    std::uint64_t seek_version = 0;
+    std::size_t count = 0;
+    prefix received;
+    prefix processed;
+    std::size_t reported_received = 0;
+    std::size_t reported_processed = 0;
+    /// Its remaining records are skipped, even if the partition is assigned again.
+    bool is_gone = false;
+  };
+  /// Consecutive records of one partition.
+  struct run {
+    part* of = nullptr;
+    std::size_t count = 0;
+  };
 
+  void begin_run(const record_view& first) noexcept;
+  void report();
+  /// Drops the records of partitions that were moved, paused, unassigned or lost.
+  void heed_choices();
+
+  consumer_engine& engine_;
+  const std::thread::id thread_ = std::this_thread::get_id();
   const std::chrono::milliseconds interval_;
   steady_time due_at_{};
-  std::set<topic_partition> gone_;
+  /// consumer_engine::choices() when they were last heeded.
+  std::uint64_t choices_ = 0;
+  records records_;
+  std::map<topic_partition, part> parts_;
+  std::vector<run> runs_;
+  std::size_t next_run_ = 0;
+  std::size_t left_in_run_ = 0;
+  part* current_ = nullptr;
+  const consumer_engine::loop_scope scope_;  // last, because its destructor asks for the progress
 };
 
 }  // namespace kafka::client

@@ -49,11 +49,13 @@ TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the ne
   REQUIRE(table.subscribe({"t"}));
   assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
   one.end_offset = 20;
-  table.begin_poll();
-  table.move(one, 12, 0);
-  CHECK(table.returned(false).at(first).offset == 12);
+  table.on_read(one, {7, 0});
+  partition_table::move(one, 12, 0);
+  CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 7);
+  table.mark_received();
+  CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 12);
   CHECK(table.processed({first}).at(first).offset == 7);
-  table.begin_poll();
+  table.mark_processed();
   CHECK(table.processed({first}).at(first).offset == 12);
 }
 

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+// Commits without explicit offsets, and who learns of their failures. Each has a deadline, because the core retries
+// without a report until then. After the deadline, the core still sends the latest offsets.
+#include <utility>
+
+#include "client/engine/consumer_engine.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// A loop may finish thousands of polls while one commit is retried.
+constexpr std::size_t open_loop_commits_max = 4;
+
+}  // namespace
+
+void consumer_engine::post_commit(group::offsets::positions what, steady_time deadline, commit_callback done) {
+  ownership_ids heard = partitions_.ownership_ids_of(what);
+  (void)partitions_.on_commit_requested(what);
+  runtime_->post(commit_of(std::move(what), std::move(heard), deadline, std::move(done)));
+}
+
+void consumer_engine::commit_received(steady_time deadline, commit_callback done) {
+  const auto self = shared_from_this();  // the callback may destroy the consumer
+  update_progress();
+  if (const auto guard = lock(); !is_closed()) {
+    // A handler that commits vouches for its own records. A listener that interrupts the handler cannot.
+    const progress_stage stage = loop_ && is_rebalancing() ? progress_stage::processed : progress_stage::received;
+    return post_commit(partitions_.offsets_of(partitions_.all(), stage), deadline, std::move(done));
+  }
+  commit({}, deadline, std::move(done));  // fails with `closed`
+}
+
+void consumer_engine::post_automatic_commit(group::offsets::positions what) {
+  if (!what.empty() && !is_closed()) post_commit(std::move(what), after(config_.session_timeout), unattended());
+}
+
+void consumer_engine::post_loop_commit(group::offsets::positions what) {
+  if (what.empty() || !loop_commits() || is_closed()) return;
+  ++open_loop_commits_;
+  post_commit(std::move(what), after(config_.session_timeout),
+              [this](const error& failure) { on_loop_commit(failure); });
+}
+
+void consumer_engine::commit_progress() {
+  const auto guard = lock();
+  if (!loop_commits()) return;
+  is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
+  if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted());
+}
+
+void consumer_engine::commit_deferred() {
+  const auto guard = lock();
+  if (std::exchange(is_loop_commit_deferred_, false)) post_loop_commit(partitions_.take_uncommitted());
+}
+
+void consumer_engine::commit_loop_now() {
+  update_progress();
+  locked([&] { post_loop_commit(partitions_.take_uncommitted()); });
+}
+
+void consumer_engine::commit_unassigned(const topic_partition& partition, progress_mark end) {
+  locked([&] { post_loop_commit({{partition, {end.offset, end.leader_epoch}}}); });
+}
+
+// --- results, on the strand
+
+bool consumer_engine::is_of_rebalance(const error& failure) const {
+  // With a manual assignment, this one lasts for as long as the group has members.
+  if (failure == broker_errc::unknown_member_id) return !partitions_.is_chosen_by_application();
+  return failure == broker_errc::illegal_generation || failure == broker_errc::rebalance_in_progress ||
+         failure == broker_errc::stale_member_epoch || failure == client_errc::closed;
+}
+
+void consumer_engine::remember_for_close(const error& failure) {
+  // Offsets that timed out are still sent, so only the core knows what becomes of them.
+  if (failure && failure != client_errc::timed_out && !is_of_rebalance(failure)) commit_failure_ = failure;
+}
+
+error consumer_engine::commit_failure() const {
+  const auto guard = lock();
+  const bool is_deleted =
+      commit_failure_ == broker_errc::unknown_topic_id || commit_failure_ == broker_errc::unknown_topic_or_partition;
+  return is_deleted || is_of_rebalance(commit_failure_) || config_.group_id.empty() ? error() : commit_failure_;
+}
+
+void consumer_engine::log_commit_failure(const error& failure) const {
+  if (config_.log) config_.log(log_level::warning, std::string("could not commit offsets: ") + failure.what());
+}
+
+void consumer_engine::on_automatic_commit(const error& failure) {
+  {
+    const auto guard = lock();
+    if (is_of_rebalance(failure) || config_.group_id.empty()) return;
+    remember_for_close(failure);
+    if (std::exchange(reported_unstored_, static_cast<bool>(failure)) || !failure) return;
+    inbox_.add_error(failure, error_filter::all, true);
+  }
+  log_commit_failure(failure);
+  wake_waiter();
+}
+
+void consumer_engine::on_last_commit(const error& failure) {
+  {
+    const auto guard = lock();
+    if (!failure || is_of_rebalance(failure)) return;
+    commit_failure_ = failure;
+    if (left_) return;  // close returns it
+    inbox_.add_error(failure, error_filter::all, true);
+  }
+  log_commit_failure(failure);
+  wake_waiter();
+}
+
+void consumer_engine::on_loop_commit(const error& failure) {
+  auto guard = lock();
+  --open_loop_commits_;
+  if (std::exchange(is_loop_commit_deferred_, false)) post_loop_commit(partitions_.take_uncommitted());
+  if (!failure || !loop_) {
+    guard.unlock();
+    return on_automatic_commit(failure);
+  }
+  if (failure == client_errc::closed) return;
+  if (failure == client_errc::timed_out) {
+    if (after({}) < report_timeout_at_) return;
+    report_timeout_at_ = after(config_.session_timeout);
+  }
+  const bool is_logged = !is_of_rebalance(failure) && failure.code() != commit_failure_.code();
+  remember_for_close(failure);
+  loop_failure_ = failure;
+  guard.unlock();
+  if (is_logged) log_commit_failure(failure);
+}
+
+}  // namespace kafka::client

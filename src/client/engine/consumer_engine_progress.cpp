@@ -1,0 +1,86 @@
+// SPDX-License-Identifier: Apache-2.0
+// How records that were read reach the application, and how loops report their progress to the table.
+#include <utility>
+
+#include "base/assertion.hpp"
+#include "client/engine/consumer_engine.hpp"
+
+namespace kafka::client {
+
+consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style)
+    : engine_(engine) {
+  const std::lock_guard attaching(engine_.loop_mutex_);
+  const auto guard = engine_.lock();
+  KAFKA_ASSERT(!engine_.loop_, "a consumer runs one loop at a time");
+  engine_.end_processing();
+  engine_.rewind_all();
+  engine_.partitions_.forget_uncommitted();
+  engine_.loop_ = &loop;
+  engine_.loop_style_ = style;
+  engine_.loop_failure_ = {};
+  engine_.report_timeout_at_ = {};
+  if (!engine_.config_.auto_commit) engine_.store_at_ = after(engine_.config_.auto_commit_interval);
+}
+
+consumer_engine::loop_scope::~loop_scope() {
+  engine_.update_progress();
+  const std::lock_guard detaching(engine_.loop_mutex_);
+  const auto guard = engine_.lock();
+  engine_.rewind_all();
+  engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
+  engine_.loop_ = nullptr;
+}
+
+void consumer_engine::update_progress() {
+  const std::lock_guard attached(loop_mutex_);
+  if (loop_) loop_->report_progress();
+}
+
+void consumer_engine::rewind_locked(const topic_partition& partition) {
+  const assigned_partition* const moved = partitions_.rewind(partition);
+  if (moved && moved->position) fetch_from(partition, *moved, position::at(*moved->position, moved->leader_epoch));
+}
+
+void consumer_engine::rewind_all() {
+  for (const auto& [where, one] : partitions_) rewind_locked(where);
+  partitions_.mark_received();
+}
+
+records consumer_engine::receive(std::vector<record_chunk> polled) {
+  const auto guard = lock();
+  topic_partition where;
+  bool is_wanted = false;
+  std::erase_if(polled, [&](const record_chunk& chunk) {
+    if (where.partition == chunk.partition && where.topic == *chunk.topic) return !is_wanted;
+    where = {*chunk.topic, chunk.partition};
+    is_wanted = partitions_.change_since_poll(where) == partition_change::none && !partitions_.find(where)->is_going;
+    if (!is_wanted) rewind_locked(where);
+    return !is_wanted;
+  });
+  partitions_.mark_received();
+  return records(std::move(polled));
+}
+
+group::offsets::positions consumer_engine::offsets_of(const std::vector<topic_partition>& partitions,
+                                                      progress_stage stage) {
+  update_progress();
+  return locked([&] { return partitions_.offsets_of(partitions, stage); });
+}
+
+std::optional<std::int64_t> consumer_engine::next_offset(const assigned_partition& one) const {
+  if (loop_ && loop_style_ == record_loop::style::parallel && !one.is_going) return one.position;
+  const auto end = partitions_.progress_of(one, progress_stage::received);
+  return end ? std::optional(end->offset) : std::nullopt;
+}
+
+std::optional<std::int64_t> consumer_engine::next_offset_of(const topic_partition& partition) {
+  if (locked([&] { return loop_ && loop_style_ != record_loop::style::parallel; })) update_progress();
+  return read(partition, [this](const assigned_partition& one) { return next_offset(one); });
+}
+
+std::optional<std::int64_t> consumer_engine::lag_of(const topic_partition& partition) {
+  if (!next_offset_of(partition)) return std::nullopt;
+  return read(partition, [this](const assigned_partition& one) { return partitions_.lag_at(one, next_offset(one)); });
+}
+
+}  // namespace kafka::client

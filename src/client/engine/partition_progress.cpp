@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of partition_table that knows how far the application has got.
+#include "client/engine/partition_progress.hpp"
+
+#include <iterator>
+#include <utility>
+
+#include "client/engine/partition_table.hpp"
+
+namespace kafka::client {
+
+void partition_table::on_read(assigned_partition& one, progress_mark first) {
+  if (one.position == first.offset && one.leader_epoch >= 0) first.leader_epoch = one.leader_epoch;
+  partition_progress& progress = one.progress;
+  const bool is_truncated = first.offset < one.position;
+  if (!has_unprocessed(one) || is_truncated) {
+    progress.committed.reset();
+    progress.beyond.reset();
+  }
+  const auto hold = [&](partition_progress::backlog& rest, std::uint64_t round) {
+    if (rest.round != round || first.offset < rest.from.offset) rest = {first, round};
+  };
+  hold(progress.unreceived, received_round_);
+  if (!has_unprocessed(one)) first = progress.unreceived.from;
+  hold(progress.unprocessed, processed_round_);
+  may_have_unreceived_ = true;
+}
+
+void partition_table::advance(const topic_partition& where, std::uint64_t seek_version, progress_report report) {
+  assigned_partition* const one = find(where);
+  if (!one || one->seek_version != seek_version || !has_unprocessed(*one)) return;
+  const bool is_truncated = report.processed && report.processed->offset < one->progress.unprocessed.from.offset;
+  if (is_truncated) one->progress.committed.reset();
+  using backlog = partition_progress::backlog;
+  one->progress.unreceived = report.received ? backlog{*report.received, received_round_} : backlog();
+  one->progress.unprocessed = report.processed ? backlog{*report.processed, processed_round_} : backlog();
+  one->progress.beyond = std::move(report.beyond);
+  if (report.needs_commit) uncommitted_.insert(where);
+}
+
+void partition_table::withdraw(const partitions& which) {
+  for (const topic_partition& where : which) {
+    assigned_partition* const one = find(where);
+    if (!one || !has_unprocessed(*one)) continue;
+    if (const auto end = progress_of(*one, progress_stage::processed))
+      one->progress.unreceived = {*end, received_round_};
+  }
+}
+
+assigned_partition* partition_table::rewind(const topic_partition& where) {
+  assigned_partition* const one = find(where);
+  if (!one || (!has_unprocessed(*one) && !has_unreceived(*one))) return nullptr;
+  const partition_progress& progress = one->progress;
+  const progress_mark to = has_unprocessed(*one) ? progress.unprocessed.from : progress.unreceived.from;
+  // A handler has committed its record, and then thrown.
+  if (progress.committed && progress.committed->offset > to.offset) uncommitted_.insert(where);
+  const processed_ranges rest = progress.beyond.value_or(one->filter ? one->filter->handled() : processed_ranges());
+  return seek(where, position::at(to.offset, to.leader_epoch), &rest);
+}
+
+void partition_table::keep_committed(assigned_partition& one, const group::stored_offset& offset) const {
+  if (!has_unprocessed(one)) return;
+  const auto received = progress_of(one, progress_stage::received);
+  const bool is_received = received && offset.offset <= received->offset;
+  one.progress.committed = is_received ? progress_mark{offset.offset, offset.leader_epoch} : received;
+}
+
+std::optional<progress_mark> partition_table::progress_of(const assigned_partition& one, progress_stage stage) const {
+  const partition_progress& progress = one.progress;
+  if (stage == progress_stage::processed && has_unprocessed(one)) {
+    const progress_mark& first = progress.unprocessed.from;
+    return progress.committed && progress.committed->offset > first.offset ? *progress.committed : first;
+  }
+  if (has_unreceived(one)) return progress.unreceived.from;
+  if (!one.position) return std::nullopt;
+  return progress_mark{*one.position, one.leader_epoch};
+}
+
+bool partition_table::add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
+                                 positions& out) const {
+  const auto end = progress_of(one, stage);
+  if (!end) return false;
+  const progress_place place{config_.group_id, one.topic_id, where.partition, end->offset};
+  std::string metadata;
+  if (has_unprocessed(one) && one.progress.beyond) {
+    metadata = text_of(*one.progress.beyond, place);
+  } else if (one.filter) {
+    metadata = one.filter->metadata_for(place);
+  }
+  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.topic_id};
+  return true;
+}
+
+partition_table::positions partition_table::offsets_of(const partitions& which, progress_stage stage) const {
+  positions out;
+  for (const topic_partition& where : which) {
+    if (const assigned_partition* const one = find(where)) add_offset(where, *one, stage, out);
+  }
+  return out;
+}
+
+partition_table::positions partition_table::processed(const partitions& which, bool only_stored) const {
+  positions out;
+  for (const topic_partition& where : which) {
+    const assigned_partition* const one = find(where);
+    if (!one || (only_stored && one->stored < 0)) continue;
+    // Until the leader has responded, the topic may be another one than the stored offset was meant for.
+    if (one->position == one->stored && !one->end_offset) continue;
+    add_offset(where, *one, progress_stage::processed, out);
+  }
+  return out;
+}
+
+partition_table::positions partition_table::take_uncommitted() {
+  positions out;
+  for (auto next = uncommitted_.begin(); next != uncommitted_.end();) {
+    const assigned_partition* const one = find(*next);
+    const bool is_taken = !one || add_offset(*next, *one, progress_stage::processed, out);
+    next = is_taken ? uncommitted_.erase(next) : std::next(next);
+  }
+  return out;
+}
+
+}  // namespace kafka::client

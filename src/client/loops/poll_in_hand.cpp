@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/loops/poll_in_hand.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace kafka::client {
+
+poll_in_hand::poll_in_hand(consumer_engine& engine, style how)
+    : engine_(engine),
+      interval_(std::min(std::chrono::milliseconds(100), engine.config().max_poll_interval / 10)),
+      scope_(engine, *this, how) {}
+
+void poll_in_hand::begin(std::vector<record_chunk> polled) {
+  const record_chunk* last = nullptr;
+  for (const record_chunk& chunk : polled) {
+    if (!last || last->partition != chunk.partition || last->topic != chunk.topic) {
+      auto& [where, one] = *parts_.try_emplace({*chunk.topic, chunk.partition}).first;
+      one.seek_version = engine_.seek_version_of(where);
+      runs_.push_back({&one, 0});
+    }
+    runs_.back().count += chunk.count;
+    runs_.back().of->count += chunk.count;
+    last = &chunk;
+  }
+  records_ = records(std::move(polled));
+  due_at_ = std::chrono::steady_clock::now() + interval_;
+}
+
+void poll_in_hand::begin_run(const record_view& first) noexcept {
+  const run& next = runs_[next_run_++];
+  current_ = next.of;
+  left_in_run_ = next.count;
+  if (current_->received.count == 0) current_->processed.end = {first.offset(), first.leader_epoch()};
+}
+
+void poll_in_hand::finish_all() noexcept {
+  for (auto& [where, one] : parts_) one.processed = one.received;
+}
+
+void poll_in_hand::end() {
+  if (engine_.choices() != choices_) heed_choices();
+  report();
+  for (const auto& [where, one] : parts_) {
+    if (one.is_gone || one.processed.count < one.count) engine_.rewind(where);
+  }
+  records_ = {};
+  parts_.clear();
+  runs_.clear();
+  next_run_ = left_in_run_ = 0;
+}
+
+void poll_in_hand::report_progress() {
+  if (std::this_thread::get_id() == thread_) report();
+}
+
+void poll_in_hand::report() {
+  for (auto& [where, one] : parts_) {
+    const bool has_received = std::exchange(one.reported_received, one.received.count) != one.received.count;
+    const bool has_processed = std::exchange(one.reported_processed, one.processed.count) != one.processed.count;
+    if (one.is_gone || (!has_received && !has_processed)) continue;
+    progress_report now{.needs_commit = has_processed};
+    if (one.received.count < one.count) now.received = one.received.end;
+    if (one.processed.count < one.count) now.processed = one.processed.end;
+    engine_.advance(where, one.seek_version, std::move(now));
+  }
+}
+
+void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
+  report();
+  for (const topic_partition& where : partitions) {
+    if (const auto found = parts_.find(where); found != parts_.end()) found->second.is_gone = true;
+  }
+}
+
+void poll_in_hand::heed_choices() {
+  using partition_change = consumer_engine::partition_change;
+  choices_ = engine_.choices();
+  report();
+  for (auto& [where, one] : parts_) {
+    if (one.is_gone) continue;
+    const partition_change made = engine_.change_since_poll(where);
+    one.is_gone = made != partition_change::none;
+    if (made == partition_change::deselected && one.processed.count > 0)
+      engine_.commit_unassigned(where, one.processed.end);
+  }
+}
+
+}  // namespace kafka::client
