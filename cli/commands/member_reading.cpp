@@ -2,6 +2,7 @@
 #include "cli/commands/member_reading.hpp"
 
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 #include "cli/text/notice.hpp"
@@ -380,12 +381,15 @@ void member_reading::store_positions() {
 }
 
 void member_reading::on_going(const std::vector<topic_partition>& partitions, bool may_store) {
-  if (may_store) {
-    if (!flushing_) {
+  std::exception_ptr thrown;  // the partitions go even if the output or the commit fails
+  try {
+    if (may_store && !flushing_) {
       work_.out.flush();
       for (auto& [where, offset] : std::exchange(buffered_, {})) printed_.insert_or_assign(where, std::move(offset));
     }
-    leaving_ ? (void)try_to_store() : store();
+    if (may_store) leaving_ ? (void)try_to_store() : store();
+  } catch (...) {
+    thrown = std::current_exception();
   }
   owned_ -= static_cast<std::int64_t>(partitions.size());
   for (const topic_partition& one : partitions) {
@@ -394,6 +398,7 @@ void member_reading::on_going(const std::vector<topic_partition>& partitions, bo
     printed_.erase(one);
     stored_.erase(one);
   }
+  if (thrown) std::rethrow_exception(thrown);
 }
 
 }  // namespace kafka::cli
