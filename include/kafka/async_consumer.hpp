@@ -113,8 +113,10 @@ class consumer {
   void keep_alive();
 
   /// Completes with the next records, however long that takes, or without records after `timeout` or wakeup(). Only one
-  /// poll may wait at a time. Cancelling it loses no records. With `failure`, it also reports problems that may resolve
-  /// themselves, such as brokers that do not respond: once for as long as they last.
+  /// poll may be pending: a second one fails with invalid_state, unless the first was cancelled or woken. Records count
+  /// as returned when the handler is called, so cancelling loses none, and seek and pause apply until then. With
+  /// `failure`, it also reports problems that may resolve themselves, such as brokers that do not respond: once for as
+  /// long as they last.
   template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
   auto async_poll(Token&& token = {}) {
     return poll((std::chrono::milliseconds::max)(), nullptr, std::forward<Token>(token));
@@ -287,7 +289,8 @@ class consumer {
 
   /// As kafka::consumer::close: all records returned so far count as processed, so do not call it while some of them
   /// are still being processed. Ends with timed_out if the consumer could not leave the group in time. A waiting poll
-  /// ends with closed. A terminal cancellation ends the consumer at once, as its destructor does.
+  /// ends with closed. A terminal cancellation ends the consumer at once, as its destructor does. A failure of the last
+  /// commit is reported as by kafka::consumer::close.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);

@@ -205,8 +205,8 @@ enum class offset_reset : std::uint8_t { earliest, latest, none, by_duration };
 enum class group_protocol : std::uint8_t { classic, consumer, automatic };
 
 /// Callbacks for changes of a group member's partitions. They only observe: the library does the assignment. The
-/// polling thread calls them, inside poll, keep_alive or run; the asynchronous client calls them on its strand. They
-/// must not throw.
+/// polling thread calls them, inside poll, keep_alive or run; the asynchronous client calls them on its strand. If one
+/// throws, the exception is logged and the rebalance continues.
 struct rebalance_listener {
   /// Partitions that were assigned; the list may be empty. Their positions are already set, so the callback may call
   /// seek.

@@ -127,6 +127,8 @@ class consumer {
   [[nodiscard]] std::vector<topic_partition> assigned() const;
 
   /// Commits the positions after all records returned so far: all of them count as processed. Waits for the result.
+  /// During a loop, it covers the records whose handler has returned. In a handler of run() or run_batches(), it also
+  /// covers that handler's own record or batch.
   ///
   /// Throws kafka::error, as the other overloads do:
   /// - illegal_generation, unknown_member_id or rebalance_in_progress: the partitions were reassigned in the meantime,
@@ -144,7 +146,8 @@ class consumer {
   void commit(std::span<const group_offset> offsets, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {});
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the
-  /// calls.
+  /// calls. After a minute, `done` gets timed_out, though the offsets may still be committed. Without `done`, a failure
+  /// is reported like that of an automatic commit.
   void commit_async(std::function<void(const error& failure)> done = {});
   /// Throws kafka::error (invalid_argument) for impossible offsets.
   void commit_async(std::span<const group_offset> offsets, std::function<void(const error& failure)> done);
@@ -178,7 +181,8 @@ class consumer {
   /// max_poll_interval.
   ///
   /// seek, pause and assign apply at once inside `handler`: it gets no more of the records that the last poll returned
-  /// of these partitions. Positions set by seek are committed as well.
+  /// of these partitions. Positions set by seek are committed as well. Inside any callback, poll and the loops fail
+  /// with invalid_state, or with would_deadlock on the IO thread.
   void run(const std::function<void(const record_view& record)>& handler, std::stop_token stop = {},
            const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If one
@@ -205,7 +209,8 @@ class consumer {
   /// to the topic that topic_id_of identifies. If that topic was recreated in the meantime, a poll reports
   /// topic_recreated.
   void seek(const topic_partition& partition, position to);
-  /// The offset of the next record that poll will return. Empty while the position is being looked up.
+  /// The offset of the next record that poll will return, or that the handler of run() or run_batches() will get. In
+  /// run_parallel(), of the next one that the loop reads. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
   /// The id of the topic that this partition is read from. If the topic is recreated, the id changes when a poll
   /// reports topic_recreated, or after a seek to a position without an offset. Zero if the partition is not assigned,
@@ -243,7 +248,8 @@ class consumer {
   /// Call this during long processing. It does what `poll` does, but returns no records. It keeps the consumer in its
   /// group, and it applies rebalances: partitions may be revoked and assigned, and the listener is called inside this
   /// call. The records of the last poll do not count as processed yet. It is cheap enough to call for every record.
-  /// Call it on the polling thread. Does nothing without a group. Never throws.
+  /// Call it on the polling thread. Does nothing without a group, and applies no rebalances inside a listener, a
+  /// commit callback or a handler of run_parallel(). Never throws.
   void keep_alive();
 
   /// Makes the waiting poll, or the next one, return at once. Any other call that is waiting (commit, committed,
@@ -297,7 +303,8 @@ class consumer {
   /// members get the partitions at once, and ends the consumer. Later calls fail with closed. Returns timed_out if the
   /// consumer could not leave the group in time; the consumer is closed anyway. A rebalance listener may call it, too.
   /// If the commit has not succeeded shortly before `timeout` expires, the consumer leaves without it, so the next
-  /// owners of its partitions read some records again.
+  /// owners of its partitions read some records again. Returns the error of that commit, or of a loop's last one,
+  /// unless a rebalance or a deleted topic is the reason. In a handler, the current record or batch is not committed.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

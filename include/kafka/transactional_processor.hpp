@@ -91,7 +91,8 @@ class transactional_processor {
   /// down to once a second.
   ///
   /// Rethrows what the handler throws, after aborting the transaction; the next run() processes its records again.
-  /// Throws kafka::error:
+  /// The same holds for `on_error`. Throws kafka::error:
+  /// - invalid_state: one of its callbacks has called run().
   /// - producer_fenced or invalid_producer_epoch: another producer uses this transactional id now.
   /// - The group's error, if the group rejects this member.
   /// - An error that persists with a new producer.
@@ -101,7 +102,8 @@ class transactional_processor {
 
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
   /// Leaves the group, so that other members get the partitions at once, and ends the processor. Returns timed_out if
-  /// it could not leave in time; the processor is closed anyway. run() then throws closed.
+  /// it could not leave in time; the processor is closed anyway. run() then throws closed. Inside a callback of run(),
+  /// it stops that call as `stop` does, and the close follows at its end.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
