@@ -3,15 +3,13 @@
 
 #include <kafka/async.hpp>
 
-#include "random/operations/polled_records.hpp"
-
 namespace kafka::test {
 namespace {
 
 using handler = operation_handler;
 
 millis any_timeout() {
-  return up_to(6s);
+  return chance(10) ? 0ms : up_to(6s);
 }
 
 class producer_client final : public async_client {
@@ -22,7 +20,10 @@ class producer_client final : public async_client {
     if (!config_.transactional_id.empty() && !has_open(role::exclusive) && chance(60)) return transact();
     const std::string value(one_of<std::size_t>({10, 3000}), 'v');
     const message record{.topic = one_of({"t", "t", "missing"}), .value = value};
-    switch (between(0, 3)) {
+    if (chance(15)) return flush_within(any_timeout());
+    const int call = between(0, 3);
+    has_sent_ |= call > 0;
+    switch (call) {
       case 0:
         start("async_flush", role::any, config_.max_block + config_.delivery_timeout,
               [&](handler done) { client_.async_flush(std::move(done)); });
@@ -55,9 +56,16 @@ class producer_client final : public async_client {
     note({"client ", number(), " is a producer", config_.transactional_id.empty() ? "" : " with transactions"});
     last_call_ = nullptr;
     next_call_ = 0;
+    has_sent_ = false;
     return {site_.executor, config_};
   }
   void replace() override { client_ = make(); }
+
+  void flush_within(millis timeout) {
+    operation& flush =
+        start("async_flush", role::any, timeout, [&](handler done) { client_.async_flush(timeout, std::move(done)); });
+    flush.is_trivial = !has_sent_;
+  }
 
   /// Mostly in the right order.
   void transact() {
@@ -82,6 +90,7 @@ class producer_client final : public async_client {
   producer_config config_;
   const operation* last_call_ = nullptr;
   int next_call_ = 0;
+  bool has_sent_ = false;
   async::producer client_;
 };
 
@@ -91,8 +100,8 @@ class consumer_client final : public async_client {
 
   void start_any() override {
     if (has_open(role::exclusive)) return;
-    if (!has_open(role::poll)) polled_->judge_commit();
-    if (!has_open(role::poll) && chance(60)) {
+    polled_->judge_commit();
+    if (chance(has_open(role::poll) ? 10 : 75)) {
       const millis timeout = chance(40) ? never : any_timeout();
       start("async_poll", role::poll, timeout, [&](handler done) {
         done.on_records = [polled = polled_](const records& found) { polled->judge_poll(found); };
@@ -100,13 +109,15 @@ class consumer_client final : public async_client {
       });
       return;
     }
+    if (!has_open(role::close) && chance(50)) return call_directly();
     const std::vector<topic_partition> partitions{{"t", 0}};
-    const int call = between(0, 5);
+    const int call = chance(30) ? 0 : between(0, 5);
     const millis timeout = call < 2 ? 1min : any_timeout();
     constexpr const char* names[] = {"async_commit",        "async_committed",
                                      "async_partitions_of", "async_beginning_offsets",
                                      "async_end_offsets",   "async_offsets_for_times"};
     start(names[call], role::exclusive, timeout, [&](handler done) {
+      if (call == 0 && chance(70)) return client_.async_commit(std::move(done));
       if (call == 0) return client_.async_commit(std::vector<group_offset>{{partitions[0], 0}}, std::move(done));
       if (call == 1) return client_.async_committed(partitions, std::move(done));
       if (call == 2) return client_.async_partitions_of("t", timeout, std::move(done));
@@ -125,18 +136,40 @@ class consumer_client final : public async_client {
   }
 
  private:
+  void call_directly() {
+    const topic_partition first{"t", 0};
+    switch (between(0, 5)) {
+      case 0:
+        return polled_->judge_position(client_.position_of(first).value_or(0));
+      case 1:
+        return void(timed({"keep_alive"}, 0ms, [&] { client_.keep_alive(); }));
+      case 2:
+        note({"pause and resume"});
+        client_.pause({first});
+        pass(up_to(5ms));
+        return client_.resume({first});
+      default:
+        const std::int64_t offset = polled_->any_earlier_offset();
+        if (!timed({"client ", number(), " seeks to ", offset}, 0ms,
+                   [&] { client_.seek(first, position::at(offset)); }))
+          polled_->sought(offset);
+    }
+  }
+
   async::consumer make() {
     consumer_config config{.bootstrap_servers = site_.bootstrap_servers, .connection = watched_connection()};
     config.group_id = joined({"client ", number()});
     config.group_protocol = one_of({group_protocol::classic, group_protocol::consumer});
     config.offset_reset = offset_reset::earliest;
-    config.poll_records_max = one_of<std::size_t>({1, 500});
+    config.poll_records_max = one_of<std::size_t>({1, 3, 500});
+    config.auto_commit_interval = one_of({100ms, 5000ms});
     config.fetch_wait_max = 1s;
     config.log = log_as("consumer");
     note({"client ", number(), " is a consumer"});
     async::consumer out(site_.executor, config);
     const bool subscribes = chance(50);
     polled_ = std::make_shared<polled_records>(site_.cluster, config.group_id, subscribes);
+    site_.polled.push_back(polled_);
     subscribes ? out.subscribe({"t"}) : out.assign_topics({"t"});
     return out;
   }
@@ -152,12 +185,23 @@ class share_client final : public async_client {
 
   void start_any() override {
     const millis timeout = any_timeout();
-    if (has_open(role::poll) || chance(30)) {
-      start("async_flush", role::any, timeout, [&](handler done) { client_.async_flush(timeout, std::move(done)); });
+    if (client_.metrics().accepted > *accepted_) broken("false-decision", {"a job is accepted, but by no handler"});
+    if (chance(has_open(role::poll) ? 80 : 30)) {
+      operation& flush = start("async_flush", role::any, timeout,
+                               [&](handler done) { client_.async_flush(timeout, std::move(done)); });
+      flush.is_trivial = !has_polled_;
       return;
     }
+    has_polled_ = true;
     const millis wait = chance(40) ? never : timeout;
-    start("async_poll", role::poll, wait, [&](handler done) { client_.async_poll(wait, std::move(done)); });
+    start("async_poll", role::poll, wait, [&](handler done) {
+      done.on_jobs = [accepted = accepted_](const acquired_records& found) {
+        for (const acquired_record& job : found) {
+          if (chance(50) && job.accept()) ++*accepted;
+        }
+      };
+      client_.async_poll(wait, std::move(done));
+    });
   }
 
   void inspect() override { inspect_client(client_); }
@@ -174,12 +218,16 @@ class share_client final : public async_client {
     config.fetch_wait_max = 1s;
     config.log = log_as("share consumer");
     note({"client ", number(), " is a share consumer"});
+    has_polled_ = false;
+    accepted_ = std::make_shared<std::uint64_t>(0);
     async::share_consumer out(site_.executor, config);
     out.subscribe({"t"});
     return out;
   }
   void replace() override { client_ = make(); }
 
+  bool has_polled_ = false;
+  std::shared_ptr<std::uint64_t> accepted_;
   async::share_consumer client_;
 };
 
@@ -239,8 +287,8 @@ connection_config async_client::watched_connection() {
   return out;
 }
 
-const operation& async_client::start(const char* name, role its_role, millis limit,
-                                     const std::function<void(operation_handler)>& initiate) {
+operation& async_client::start(const char* name, role its_role, millis limit,
+                               const std::function<void(operation_handler)>& initiate) {
   operation& one = site_.book.add(number_, name, its_role, limit);
   initiate({one, site_.strand, site_.handlers_own_clients ? shared_from_this() : nullptr});
   one.is_starting = false;
@@ -248,7 +296,7 @@ const operation& async_client::start(const char* name, role its_role, millis lim
 }
 
 std::shared_ptr<async_client> make_any_client(operation_site& site) {
-  const int kind = between(0, 3);
+  const int kind = one_of({0, 1, 1, 2, 3});
   if (kind == 0) return std::make_shared<producer_client>(site);
   if (kind == 1) return std::make_shared<consumer_client>(site);
   if (kind == 2) return std::make_shared<share_client>(site);

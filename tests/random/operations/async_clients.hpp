@@ -9,6 +9,7 @@
 
 #include "random/frame/client_watch.hpp"
 #include "random/operations/operation_book.hpp"
+#include "random/operations/polled_records.hpp"
 
 namespace kafka::test {
 
@@ -25,6 +26,8 @@ struct operation_site {
   int clients_made = 0;
   /// Operations that create a topic, with its name.
   std::vector<std::pair<const operation*, std::string>> creations = {};
+  /// One for each consumer that there has been.
+  std::vector<std::shared_ptr<polled_records>> polled = {};
 };
 
 /// One of the four asynchronous clients, which uses the topic `t`.
@@ -55,8 +58,8 @@ class async_client : public std::enable_shared_from_this<async_client> {
       client.async_instance_id(timeout, std::move(done));
     });
   }
-  const operation& start(const char* name, role its_role, millis limit,
-                         const std::function<void(operation_handler)>& initiate);
+  operation& start(const char* name, role its_role, millis limit,
+                   const std::function<void(operation_handler)>& initiate);
   [[nodiscard]] bool has_open(role wanted) const { return site_.book.has_open(number_, wanted); }
 
   operation_site& site_;

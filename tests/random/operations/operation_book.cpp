@@ -8,9 +8,23 @@ namespace kafka::test {
 namespace {
 
 void judge_time(operation& one) {
+  const auto is_open_poll = [](const operation* other) { return other->role == role::poll && !other->is_complete; };
+  if (one.role == role::poll && now() > one.began + slack && std::ranges::any_of(one.earlier, is_open_poll))
+    broken("second-poll", {one.name, " waits together with an earlier poll"});
   if (now() <= one.due + slack) return;
   broken(one.promise, {one.name, " has not completed ", now() - one.due, " after it was due"});
   one.due = never;
+}
+
+void judge_result(const operation& one, std::error_code code) {
+  if (one.is_trivial && code == client_errc::timed_out) broken("idle-timeout", {one.name, " had nothing to wait for"});
+  if (one.role == role::poll && code == client_errc::invalid_state &&
+      std::ranges::count(one.earlier, role::poll, &operation::role) == 0)
+    broken("false-outcome", {one.name, " is rejected, but was the only poll"});
+  if (one.role != role::close) return;
+  for (const operation* other : one.earlier) {
+    if (!other->is_complete && other->role != role::close) broken("close-overtakes", {one.name, ", ", other->name});
+  }
 }
 
 void hasten(operation& one, const char* promise) {
@@ -33,6 +47,7 @@ void operation_handler::complete(boost::system::error_code code) const {
   if (code == boost::asio::error::operation_aborted && !of_->is_cancelled && !of_->is_aborted)
     broken("false-outcome", {of_->name, " was not cancelled"});
   judge_time(*of_);
+  judge_result(*of_, code);
   of_->is_complete = true;
   of_->result = code;
 }
@@ -40,6 +55,7 @@ void operation_handler::complete(boost::system::error_code code) const {
 operation& operation_book::add(int client, const std::string& name, role its_role, millis limit) {
   operation& one = operations_.emplace_back();
   one.name = joined({name, " #", operations_.size(), " of client ", client});
+  one.earlier = open(client);
   one.client = client;
   one.role = its_role;
   one.due = now() + limit;

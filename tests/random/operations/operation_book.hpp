@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include <kafka/acquired_records.hpp>
 #include <kafka/record.hpp>
 
 #include "random/frame/program.hpp"
@@ -33,6 +34,11 @@ struct operation {
   /// An abort of its transaction cancels a record, too.
   bool is_aborted = false;
   bool is_complete = false;
+  /// Nothing is left that it would have to wait for, so no timeout is too short.
+  bool is_trivial = false;
+  millis began = now();
+  /// The operations of its client that had not completed then.
+  std::vector<operation*> earlier = {};
   boost::system::error_code result = {};
   /// Expires when the handler is destroyed.
   std::weak_ptr<void> handler = {};
@@ -54,6 +60,10 @@ class operation_handler {
     on_records(found);
     complete(code);
   }
+  void operator()(boost::system::error_code code, const acquired_records& found) const {
+    on_jobs(found);
+    complete(code);
+  }
   void operator()(boost::system::error_code code, const uuid& id) const {
     if (!of_->is_cancelled) on_id(code, id);
     complete(code);
@@ -63,6 +73,8 @@ class operation_handler {
   std::function<void(std::error_code, const uuid&)> on_id;
   /// Required for the polls of a consumer.
   std::function<void(const records&)> on_records;
+  /// Required for the polls of a share consumer.
+  std::function<void(const acquired_records&)> on_jobs;
 
  private:
   void complete(boost::system::error_code code) const;

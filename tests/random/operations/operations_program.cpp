@@ -29,9 +29,10 @@ class operations_program {
                    50);
     may_switch_off_ = trouble.is_calm();
     if (may_switch_off_ && chance(40)) switch_cluster();
+    if (chance(60)) append(between(1, 30));
     start_context();
     for (int steps = between(5, 40); steps > 0; --steps) {
-      on_strand([this] { step(); });
+      on_strand([this] { use(any_in(clients_)); });
       if (chance(40)) idle(up_to(2s));
     }
     if (off_since_ && chance(10)) idle(62s);  // beyond the longest default timeout of a consumer
@@ -39,6 +40,7 @@ class operations_program {
     idle(up_to(3s));
     site_.handlers_own_clients || chance(20) ? stop_context() : drain_context();
     site_.book.judge_handlers();
+    for (const auto& consumer : site_.polled) consumer->judge_commit();
     for (const std::string& topic : never_sent_) {
       if (cluster_.topic_id(topic)) broken("sent-after-cancellation", {"topic ", topic, " was created"});
     }
@@ -50,7 +52,7 @@ class operations_program {
     site_.executor = context_->get_executor();
     site_.strand = asio::make_strand(*context_);
     work_.emplace(context_->get_executor());
-    const int threads = one_of({0, 0, 1, 3});
+    const int threads = one_of({0, 1, 2, 3});
     note({threads, " other threads run the context", site_.handlers_own_clients ? "; handlers own their clients" : ""});
     for (int left = threads; left > 0; --left) runners_.emplace_back([this] { context_->run(); });
   }
@@ -71,17 +73,33 @@ class operations_program {
     on_strand([this] { site_.book.judge_waiting(); });
   }
 
-  void step() {
-    std::shared_ptr<async_client>& client = any_in(clients_);
+  /// While this occupies the handlers' strand, other threads complete operations whose handlers cannot run yet.
+  void use(std::shared_ptr<async_client>& client) {
+    for (int steps = one_of({1, 1, 2, 4}); steps > 0; --steps) {
+      step(client);
+      if (chance(40)) pass(up_to(8ms));
+    }
+    if (!client || !chance(4)) return;
+    // As a service shuts down.
+    for (operation* one : site_.book.open(client->number())) operation_book::cancel(*one);
+    client->close();
+    pass(up_to(8ms));
+  }
+
+  void append(int count) {
+    cluster_.append("t", 0, std::vector<fake_record>(static_cast<std::size_t>(count), {.value = "v"}));
+  }
+
+  void step(std::shared_ptr<async_client>& client) {
     if (!client) client = make_any_client(site_);
     const int choice = between(0, 99);
-    if (choice < 50) return client->start_any();
-    if (choice < 57) return client->inspect();
-    if (choice < 77) return cancel_one(*client);
-    if (choice < 80) return client->close();
-    if (choice < 83) return client->assign_over();
-    if (choice < 87) return destroy(client);
-    if (choice < 96) return void(cluster_.append("t", 0, {{.value = "v"}}));
+    if (choice < 60) return client->start_any();
+    if (choice < 65) return client->inspect();
+    if (choice < 80) return cancel_one(*client);
+    if (choice < 82) return client->close();
+    if (choice < 85) return client->assign_over();
+    if (choice < 88) return destroy(client);
+    if (choice < 98) return append(between(1, 4));
     if (may_switch_off_) switch_cluster();
   }
 
