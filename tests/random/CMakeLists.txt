@@ -33,6 +33,8 @@ add_executable(random_programs
   producing/sent_records_callbacks.cpp
   producing/sent_records_calls.cpp
   sharing/job_board.cpp
+  sharing/member_client.cpp
+  sharing/share_member.cpp
   sharing/share_program.cpp)
 set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 11
   UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")

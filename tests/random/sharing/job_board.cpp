@@ -41,7 +41,7 @@ void job_board::starts(int member, int threads) {
 
 void job_board::stops(int member) {
   const std::lock_guard lock(mutex_);
-  note({"member ", member, " is stopped"});
+  note({"worker ", member, " is stopped"});
   workers_[member].stopped = std::min(now(), workers_[member].stopped);
 }
 
@@ -52,13 +52,13 @@ void job_board::shown(const acquired_record& record) {
   one.seen = now();
 }
 
-job_result job_board::work(int member, const acquired_record& record) {
+millis job_board::begin(int member, const acquired_record& record) {
   shown(record);
   const int number = number_in(record.value());
-  std::unique_lock lock(mutex_);
+  const std::lock_guard lock(mutex_);
   job& one = jobs_.at(static_cast<std::size_t>(number));
   worker& by = workers_[member];
-  note({"member ", member, " begins attempt ", record.attempt(), " of job ", number});
+  note({"worker ", member, " begins attempt ", record.attempt(), " of job ", number});
   if (is_calm_ && (one.is_done || one.is_in_work))
     broken("repeated-job", {"job ", number, one.is_done ? " is done already" : " is in work already"});
   if (const worker& before = workers_[one.member]; is_calm_ && one.calls > 0 && !one.is_done && before.threads > 0 &&
@@ -68,10 +68,14 @@ job_result job_board::work(int member, const acquired_record& record) {
   one.is_in_work = true;
   if (++by.busy == by.threads) by.free_since = never;
   if (by.threads > 0 && by.busy > by.threads) broken("too-many-handlers", {"member ", member, " has ", by.busy});
+  return one.plan.duration;
+}
+
+job_result job_board::end(int member, const acquired_record& record) {
+  const std::lock_guard lock(mutex_);
+  job& one = jobs_.at(static_cast<std::size_t>(number_in(record.value())));
+  worker& by = workers_[member];
   const bool fails = one.calls++ < one.plan.failures;
-  lock.unlock();
-  pass(one.plan.duration);
-  lock.lock();
   if (by.busy-- == by.threads) by.free_since = now();
   one.is_in_work = false;
   one.ended = now();

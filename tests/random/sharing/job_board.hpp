@@ -51,8 +51,9 @@ class job_board {
   void stops(int member);
   /// A poll has returned the record.
   void shown(const acquired_record& record);
-  /// Takes the time of the job.
-  [[nodiscard]] job_result work(int member, const acquired_record& record);
+  /// Returns how long the job takes.
+  [[nodiscard]] millis begin(int member, const acquired_record& record);
+  [[nodiscard]] job_result end(int member, const acquired_record& record);
 
   void decided(const decided_range& range);
   /// Takes a line of a member's log, which may name jobs that closing has given up.
