@@ -16,8 +16,11 @@ namespace {
 std::shared_ptr<client::admin_engine> make_engine(admin_config config) {
   client::runtime_options options = client::runtime_options_of(config);
   const auto engine = client::admin_engine::make(std::move(config), client::make_threaded_runtime(std::move(options)));
-  return {engine.get(),
-          [engine](client::admin_engine* ending) { client::shut_down_and_wait(*ending, client::closed_by_user()); }};
+  return {engine.get(), [engine](client::admin_engine* ending) {
+            client::shut_down_and_wait(*ending, client::closed_by_user());
+            // Inside a callback, the end is still to come.
+            ending->running().meter().silence();
+          }};
 }
 
 }  // namespace
@@ -56,7 +59,8 @@ uuid admin::instance_id(error& failure, std::chrono::milliseconds timeout) {
 error admin::close(std::chrono::milliseconds timeout) {
   const auto over = std::make_shared<client::promised<error>>();
   const bool may_wait = !engine_->running().inside();
-  engine_->close(client::after(timeout), [over](error result) { over->set(std::move(result)); });
+  const auto engine = engine_->shared_from_this();  // a callback may destroy the client
+  engine->close(client::after(timeout), [over](error result) { over->set(std::move(result)); });
   return may_wait ? over->get() : error();
 }
 

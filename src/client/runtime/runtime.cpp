@@ -267,10 +267,9 @@ class driver final : public runtime, public net::connection_observer, public std
 class threaded_runtime final : public runtime {
  public:
   explicit threaded_runtime(runtime_options options)
-      : loop_(std::make_shared<runtime_loop>()),
-        driver_(std::make_shared<driver>(loop_->context().get_executor(), options)) {
-    thread_ = system::thread([loop = loop_, running = std::weak_ptr(driver_), config = std::move(options.connection)] {
-      begin_thread(config, "io");
+      : loop_(make_loop(options.connection)),
+        driver_(std::make_shared<driver>(loop_->context().get_executor(), std::move(options))) {
+    thread_ = system::thread([loop = loop_, running = std::weak_ptr(driver_)] {
       loop->run([&] {
         const auto alive = running.lock();
         return alive && alive->is_quiet(runtime_loop::patience);
@@ -339,6 +338,15 @@ class threaded_runtime final : public runtime {
   }
 
  private:
+  /// on_thread_start is the loop's first handler, so that its blocking calls are rejected like those of other
+  /// callbacks.
+  static std::shared_ptr<runtime_loop> make_loop(const connection_config& config) {
+    auto loop = std::make_shared<runtime_loop>();
+    if (config.on_thread_start)
+      asio::post(loop->context(), std::function<void()>([config] { begin_thread(config, "io"); }));
+    return loop;
+  }
+
   std::shared_ptr<runtime_loop> loop_;
   std::shared_ptr<driver> driver_;
   system::thread thread_;
