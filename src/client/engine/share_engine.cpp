@@ -113,9 +113,7 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   poll_result out;
   hears_problems_ = request.hears_problems;
   if (hears_problems_ && !problems_.empty()) {
-    out.failure = std::move(problems_.front());
-    problems_.pop_front();
-    if (problems_.empty()) unreported_ = {};
+    out.failure = next_problem();
     return out;
   }
   const steady_time now = std::chrono::steady_clock::now();
@@ -134,8 +132,6 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
 
 share_engine::poll_result share_engine::poll(poll_request request, steady_time until,
                                              const std::function<bool()>& interrupted) {
-  if (runtime_->inside())
-    return {{}, {client_errc::would_deadlock, "poll was called from inside a consumer callback"}, true};
   request.demand.until = until;
   poll_result out;
   while (!interrupted() && !take_wakeup()) {
@@ -154,16 +150,25 @@ void share_engine::end_demand() noexcept {
 
 void share_engine::end_poll() noexcept {
   end_demand();
-  is_polled_ = false;
+  allow_next_poll();
 }
 
-void share_engine::put_back(acquired_records taken, bool was_handed_over) {
+void share_engine::put_back(acquired_records taken) {
   {
     const auto guard = lock();
-    if (!is_closed()) queue_.put_back(std::move(taken), was_handed_over);
+    // Also while closing, which reports a last delivery only if nothing has released it before.
+    queue_.put_back(std::move(taken), false);
     queue_.keep(topics_);
   }
   wake_waiter();
+}
+
+bool share_engine::take_back(acquired_records& taken) {
+  const auto guard = lock();
+  if (is_closed()) return false;
+  queue_.put_back(std::exchange(taken, {}), true);
+  queue_.keep(topics_);
+  return true;
 }
 
 // --- loops
@@ -172,7 +177,7 @@ void share_engine::begin_loop(int letter_attempts, std::function<void()> on_inte
   if (letter_attempts > 0) machine_.expect_letters(letter_attempts);
   const auto guard = lock();
   on_interrupt_ = std::move(on_interrupt);
-  is_in_loop_ = true;
+  ++loops_;
 }
 
 void share_engine::interrupt_loop() {
@@ -180,7 +185,7 @@ void share_engine::interrupt_loop() {
 }
 
 void share_engine::stop_loops() noexcept {
-  if (is_in_loop_) machine_.stop();
+  if (loops_ > 0) machine_.stop();
   poll_waiter::stop_loops();
 }
 
@@ -197,7 +202,7 @@ acquired_records share_engine::take_rest() {
 void share_engine::end_loop() {
   const auto guard = lock();
   on_interrupt_ = nullptr;
-  is_in_loop_ = false;
+  --loops_;
 }
 
 // --- flushing and closing
@@ -259,6 +264,25 @@ void share_engine::shut_down(error why, std::function<void()> done, steady_time 
 }
 
 // --- results
+
+std::vector<decided_range> share_engine::take_failed() {
+  const auto guard = lock();
+  if (!is_closed()) unreported_ = {};
+  return std::exchange(failed_, {});
+}
+
+error share_engine::take_problem() {
+  const auto guard = lock();
+  return next_problem();
+}
+
+error share_engine::next_problem() {
+  if (problems_.empty()) return {};
+  error out = std::move(problems_.front());
+  problems_.pop_front();
+  if (problems_.empty() && !is_closed()) unreported_ = {};
+  return out;
+}
 
 void share_engine::keep(share_results& results) {
   for (decided_range& one : results.decided) {

@@ -50,13 +50,19 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   [[nodiscard]] share_demand usual_demand(steady_time until = never) const noexcept;
   /// If nothing is there, records are asked for until some arrive, or until end_poll().
   [[nodiscard]] poll_result poll_now(const poll_request& request);
-  /// The same, but waits; see poll_waiter::wait. Its demand ends with it.
+  /// The same, but waits, so not on the strand; see poll_waiter::wait. Its demand ends with it.
   [[nodiscard]] poll_result poll(poll_request request, steady_time until, const std::function<bool()>& interrupted);
-  /// For callers that wait without a thread. False if another poll has begun and not ended.
+  /// False if another poll or loop has begun and not ended.
   [[nodiscard]] bool begin_poll() noexcept { return !is_polled_.exchange(true); }
   void end_poll() noexcept;
-  /// For the result of the last poll: the records that the user has not got go to the next one, at the same attempt.
-  void put_back(acquired_records taken, bool was_handed_over = true);
+  /// The two halves of end_poll().
+  void end_demand() noexcept;
+  void allow_next_poll() noexcept { is_polled_ = false; }
+  /// For a loop's last poll: the records that it has not started go to the next one, at the same attempt.
+  void put_back(acquired_records taken);
+  /// The same for all records of a cancelled poll. If the consumer is closed, returns false and leaves `taken` as it
+  /// is: closing counts these records as received, so the application must get them.
+  [[nodiscard]] bool take_back(acquired_records& taken);
 
   /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes.
   /// `letter_attempts`: of the handler's dead letters, if it is known to write them.
@@ -77,8 +83,9 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// The same for all flushes, with `why`.
   void fail_flushes(const error& why);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
-  [[nodiscard]] std::vector<decided_range> take_failed() { return report_all(failed_); }
-  [[nodiscard]] std::deque<error> take_problems() { return report_all(problems_); }
+  [[nodiscard]] std::vector<decided_range> take_failed();
+  /// No error if none is left.
+  [[nodiscard]] error take_problem();
   [[nodiscard]] share_metrics metrics() const {
     return runtime_->meter().added_to(locked([&] { return metrics_; }));
   }
@@ -95,16 +102,10 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
  private:
   bool has_ready() override;
-  template <class List>
-  List report_all(List& from) {
-    const auto guard = lock();
-    if (!is_closed()) unreported_ = {};
-    return std::exchange(from, {});
-  }
   /// Calls the machine on the strand, and lets a step follow.
   void command(std::function<void(share_machine&)> what);
-  void end_demand() noexcept;
-  /// With the lock held.
+  /// These two with the lock held.
+  [[nodiscard]] error next_problem();
   void keep(share_results& results);
 
   const consumer_config config_;
@@ -114,7 +115,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   pending_calls<error> flushes_;
   std::atomic<std::size_t> poll_records_max_{config_.poll_records_max};
   std::atomic<bool> is_polled_{false};
-  std::atomic<bool> is_in_loop_{false};
+  /// A handler may run a loop of its own.
+  std::atomic<int> loops_{0};
 
   // Under the lock.
   std::set<std::string> topics_;

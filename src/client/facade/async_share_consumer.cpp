@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
+#include <mutex>
 
 #include "client/async/async_operation.hpp"
 #include "client/engine/share_engine.hpp"
@@ -13,6 +14,62 @@ namespace kafka::async {
 namespace {
 
 using client::share_engine;
+
+/// The records of an async_poll on their way to its handler. No other poll may begin until the handler has them or a
+/// cancellation has returned them to the engine. Thread-safe.
+class poll_delivery {
+ public:
+  explicit poll_delivery(const std::shared_ptr<share_engine>& engine) : engine_(engine) {}
+  poll_delivery(const poll_delivery&) = delete;
+  poll_delivery& operator=(const poll_delivery&) = delete;
+  ~poll_delivery() { release_engine(); }
+
+  /// Returns the poll's outcome, or nothing if it has to wait.
+  [[nodiscard]] std::optional<error> attempt(share_engine& engine, const share_engine::poll_request& request) {
+    const std::lock_guard lock(mutex_);
+    if (is_cancelled_) return client::cancelled_by_user();
+    if (engine.take_wakeup()) return error();
+    auto polled = engine.poll_now(request);
+    if (polled.records.empty() && !polled.failure) return std::nullopt;
+    records_ = std::move(polled.records);
+    return std::move(polled.failure);
+  }
+  /// Unless the poll has failed, deliver() follows.
+  void stop_waiting(bool has_failed) {
+    const std::lock_guard lock(mutex_);
+    end_demand();
+    if (has_failed) release_engine();
+  }
+  /// Takes effect at once, so that a poll or close that follows finds the records in the engine.
+  void cancel() {
+    const std::lock_guard lock(mutex_);
+    const auto engine = engine_.lock();
+    is_cancelled_ = records_.empty() || (engine && engine->take_back(records_));
+    end_demand();
+    release_engine();
+  }
+  /// False if the poll was cancelled.
+  [[nodiscard]] bool deliver(acquired_records& into) {
+    const std::lock_guard lock(mutex_);
+    release_engine();
+    into = std::move(records_);
+    return !is_cancelled_;
+  }
+
+ private:
+  void end_demand() {
+    if (const auto engine = engine_.lock(); engine && std::exchange(is_waiting_, false)) engine->end_demand();
+  }
+  void release_engine() noexcept {
+    if (const auto engine = std::exchange(engine_, {}).lock()) engine->allow_next_poll();
+  }
+
+  std::mutex mutex_;  // guards what follows; taken before the engine's lock
+  std::weak_ptr<share_engine> engine_;
+  acquired_records records_;
+  bool is_waiting_ = true;
+  bool is_cancelled_ = false;
+};
 
 /// One async_poll, on the client's strand. Its timer keeps it alive.
 class share_poll : public std::enable_shared_from_this<share_poll> {
@@ -26,6 +83,8 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   void start(steady_time until) {
     if (!engine_->begin_poll()) return void(done_->fail({client_errc::invalid_state, "another poll is in progress"}));
     until_ = until;
+    delivery_ = std::make_shared<poll_delivery>(engine_);
+    done_->on_result([delivery = delivery_](acquired_records& into) { return !delivery->deliver(into); });
     if (done_->may_be_cancelled()) allow_cancellation();
     boost::asio::post(timer_.get_executor(), [self = shared_from_this(), until] {
       self->attempt();
@@ -36,42 +95,33 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   }
 
  private:
-  /// If the poll has its records already, the next one gets them, at the same attempt.
   void allow_cancellation() {
-    const auto unwanted = std::make_shared<std::atomic<bool>>(false);
-    done_->on_cancel([unwanted, end = on_strand(&share_poll::cancel)] {
-      *unwanted = true;
-      end();
-    });
-    done_->on_result([unwanted, engine = engine_](acquired_records& polled) {
-      if (!*unwanted) return false;
-      if (!polled.empty()) engine->put_back(std::move(polled));
-      return true;
+    done_->on_cancel([weak = std::weak_ptr(delivery_), wake = waker()] {
+      if (const auto delivery = weak.lock()) delivery->cancel();
+      wake();
     });
   }
-  std::function<void()> on_strand(void (share_poll::*what)()) {
-    return [weak = weak_from_this(), what] {
-      if (const auto self = weak.lock())
-        boost::asio::post(self->timer_.get_executor(), [self, what] { std::invoke(what, *self); });
+  std::function<void()> waker() {
+    return [weak = weak_from_this()] {
+      if (const auto self = weak.lock()) boost::asio::post(self->timer_.get_executor(), [self] { self->attempt(); });
     };
   }
   void attempt() {
     if (done_->over()) return;
-    if (engine_->take_wakeup()) return finish({});
-    auto polled = engine_->poll_now({engine_->usual_demand(until_), hears_problems_});
-    if (!polled.records.empty() || polled.failure) return finish(std::move(polled));
-    engine_->on_ready(on_strand(&share_poll::attempt));
+    if (auto outcome = delivery_->attempt(*engine_, {engine_->usual_demand(until_), hears_problems_}))
+      return finish(std::move(*outcome));
+    engine_->on_ready(waker());
   }
-  void cancel() { finish({.failure = client::cancelled_by_user()}); }
-  void finish(share_engine::poll_result polled) {
+  void finish(error failure) {
     if (done_->over()) return;
     timer_.cancel();
-    engine_->end_poll();
-    done_->complete(std::move(polled.failure), std::move(polled.records));
+    delivery_->stop_waiting(static_cast<bool>(failure));
+    done_->complete(std::move(failure), {});
   }
 
   std::shared_ptr<share_engine> engine_;
   std::shared_ptr<client::async_operation<acquired_records>> done_;
+  std::shared_ptr<poll_delivery> delivery_;
   bool hears_problems_;
   steady_time until_ = never;
   boost::asio::steady_timer timer_;

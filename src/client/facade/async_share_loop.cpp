@@ -117,6 +117,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   static boost::asio::awaitable<void> call(const share_consumer::record_handler& handler,
                                            const acquired_record& record) {
     co_await handler(record);
+    // Not in end_job, which runs later: a close in between would release a job that is done.
+    record.accept();
   }
 
   void start_jobs() {
@@ -145,7 +147,6 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (thrown) {
       report(client::retry_after(*ended->record, thrown));
     } else {
-      ended->record->accept();
       ++succeeded_;
     }
     jobs_.erase(ended);
@@ -191,7 +192,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       if (!supply_->is_used_up()) return;
     }
     if (options_.on_error) {
-      for (const error& problem : engine_->take_problems()) report(problem);
+      while (const error problem = engine_->take_problem()) report(problem);
     }
     ends_at_once_ = true;
   }

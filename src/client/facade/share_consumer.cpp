@@ -10,8 +10,46 @@ namespace kafka {
 
 namespace {
 
-client::share_engine::poll_result poll_once(client::share_engine& engine, std::chrono::milliseconds timeout,
-                                            const std::stop_token& stop, bool hears_problems) {
+/// The engine of the single-threaded loop that this thread runs.
+thread_local const client::share_engine* looping_alone = nullptr;
+
+/// The right to wait for records, for one call of poll or run. Two waiting threads would end each other's demand. A
+/// single-threaded loop does not wait while it calls the application, so its callbacks share its right.
+class poll_permit {
+ public:
+  /// Owns the engine, because a callback may destroy the consumer.
+  poll_permit(std::shared_ptr<client::share_engine> engine, const char* call, bool is_single_threaded_loop)
+      : engine_(std::move(engine)),
+        outer_(std::exchange(looping_alone, is_single_threaded_loop ? engine_.get() : nullptr)) {
+    if (engine_->running().inside()) {
+      failure_ = {client_errc::would_deadlock, std::string(call) + " was called from inside a consumer callback"};
+    } else if (outer_ != engine_.get() && !engine_->begin_poll()) {
+      failure_ = {client_errc::invalid_state,
+                  std::string(call) + " was called while another poll or loop is in progress"};
+    }
+  }
+  poll_permit(const poll_permit&) = delete;
+  poll_permit& operator=(const poll_permit&) = delete;
+  ~poll_permit() {
+    looping_alone = outer_;
+    if (!failure_ && outer_ != engine_.get()) engine_->allow_next_poll();
+  }
+
+  [[nodiscard]] const error& failure() const noexcept { return failure_; }
+  [[nodiscard]] client::share_engine& engine() const noexcept { return *engine_; }
+
+ private:
+  std::shared_ptr<client::share_engine> engine_;
+  const client::share_engine* outer_;
+  error failure_;
+};
+
+client::share_engine::poll_result poll_once(const std::shared_ptr<client::share_engine>& of,
+                                            std::chrono::milliseconds timeout, const std::stop_token& stop,
+                                            bool hears_problems) {
+  const poll_permit permit(of, "poll", false);
+  if (permit.failure()) return {.failure = permit.failure()};
+  client::share_engine& engine = permit.engine();
   const std::stop_callback wake(stop, [&] { engine.nudge(); });
   const steady_time until = timeout.count() <= 0 ? steady_time::min() : client::after(timeout);
   return engine.poll({engine.usual_demand(), hears_problems}, until, [&] { return stop.stop_requested(); });
@@ -36,6 +74,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
 share_consumer::~share_consumer() {
   if (!engine_ || is_inherited(engine_)) return;
   close(client::share_engine::closing_wait_max);
+  engine_->running().meter().silence();
   engine_->abandon();
 }
 
@@ -44,25 +83,27 @@ void share_consumer::subscribe(const std::vector<std::string>& topics) {
 }
 
 acquired_records share_consumer::poll(std::chrono::milliseconds timeout, const std::stop_token& stop) {
-  auto polled = poll_once(*engine_, timeout, stop, false);
+  auto polled = poll_once(engine_, timeout, stop, false);
   if (polled.failure) throw polled.failure;
   return std::move(polled.records);
 }
 acquired_records share_consumer::poll(std::chrono::milliseconds timeout, error& failure, const std::stop_token& stop) {
-  auto polled = poll_once(*engine_, timeout, stop, true);
+  auto polled = poll_once(engine_, timeout, stop, true);
   failure = std::move(polled.failure);
   return std::move(polled.records);
 }
 
 std::vector<decided_range> share_consumer::flush(std::chrono::milliseconds timeout, const std::stop_token& stop) {
-  if (error failure = engine_->flush_and_wait(client::after(timeout), stop)) throw failure;
-  return engine_->take_failed();
+  const auto engine = engine_;  // a callback may destroy the consumer
+  if (error failure = engine->flush_and_wait(client::after(timeout), stop)) throw failure;
+  return engine->take_failed();
 }
 
 void share_consumer::run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop,
                                   const error_handler& on_error) {
-  const auto engine = engine_;  // a handler may destroy the consumer
-  client::share_workers(*engine, handler, stop, on_error).run(threads);
+  const poll_permit permit(engine_, "run", threads == 1);
+  if (permit.failure()) throw permit.failure();
+  client::share_workers(permit.engine(), handler, stop, on_error).run(threads);
 }
 
 void share_consumer::set_poll_records_max(std::size_t count) noexcept {
@@ -93,9 +134,10 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
   }
   const auto over = std::make_shared<client::promised<error>>();
   const steady_time until = client::after(timeout);
-  engine_->leave(until, [over](error why) { over->set(std::move(why)); });
+  const auto engine = engine_;  // a callback may destroy the consumer
+  engine->leave(until, [over](error why) { over->set(std::move(why)); });
   error outcome = over->get();
-  client::shut_down_and_wait(*engine_, client_errc::closed, until);
+  client::shut_down_and_wait(*engine, client_errc::closed, until);
   return outcome;
 }
 

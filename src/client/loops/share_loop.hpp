@@ -23,7 +23,7 @@ struct share_supply {
     return nullptr;
   }
   /// Returns the records that nobody has taken to the engine. No taken one may still be in work.
-  void put_back(share_engine& engine) { engine.put_back(std::move(owner_), false); }
+  void put_back(share_engine& engine) { engine.put_back(std::move(owner_)); }
 
  private:
   acquired_records owner_;

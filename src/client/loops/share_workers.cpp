@@ -29,10 +29,11 @@ void share_workers::run(std::size_t threads) {
   const error late = finish(threads);
   engine_.end_loop();
   if (late && !has_failed_) report(late);
-  if (on_error_ && !has_failed_) {
-    for (const error& problem : engine_.take_problems()) {
-      if (!has_failed_) report(problem);
-    }
+  // One at a time: if on_error throws, the next poll or close reports the rest.
+  while (on_error_ && !has_failed_) {
+    const error problem = engine_.take_problem();
+    if (!problem) break;
+    report(problem);
   }
   if (thrown_) std::rethrow_exception(thrown_);
 }
@@ -102,7 +103,6 @@ error share_workers::finish(std::size_t threads) noexcept {
   try {
     if (supply_) supply_->put_back(engine_);
     error late = flush();
-    if (engine_.running().inside()) return late;
     acquired_records last = engine_.take_rest();
     if (last.empty()) return late;
     threads = std::min(threads, last.size());

@@ -10,6 +10,8 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
   std::vector<record_chunk> chunks;
   for (; count > 0 && !waiting_.empty(); waiting_.pop_front()) {
     leased_chunk& next = waiting_.front();
+    // A loop takes all of a last delivery. If its handler polled the rest, the loop's part would count as received.
+    if (!hands_over && next.lease->may_be_last()) count = std::max(count, next.chunk.count);
     const std::size_t taken = std::min(count, next.chunk.count);
     const std::int64_t first = next.first_offset();
     // The ledger withdraws records whose locks are lost.
