@@ -106,6 +106,23 @@ TEST_CASE("a second share poll fails until the handler of the first has its reco
   REQUIRE(service.first.found->size() == 2);
 }
 
+TEST_CASE("destroying a share consumer ends async_instance_id without waiting for the brokers") {
+  job_queue jobs(1);
+  const auto swallow = [](fake_request& request) { return request.swallow(); };
+  jobs.cluster.subscribe_to_telemetry({});
+  jobs.cluster.control(api_key::get_telemetry_subscriptions, swallow);
+  jobs.cluster.control(api_key::share_acknowledge, swallow);
+  boost::asio::io_context context;
+  std::optional<async::share_consumer> worker(std::in_place, context, jobs.config());
+  worker->subscribe({"t"});
+  error failure;
+  worker->async_instance_id(60s, failure, [](boost::system::error_code, const uuid&) {});
+  worker->async_poll([&](boost::system::error_code, const acquired_records&) { worker.reset(); });
+  while (worker) context.run_one();
+  context.poll();
+  REQUIRE(failure == client_errc::closed);
+}
+
 TEST_CASE("async_run accepts a job if the consumer closes directly after its handler has returned") {
   const job_queue jobs(1);
   boost::asio::io_context context;

@@ -226,7 +226,19 @@ void share_engine::cancel_flush(operation_id id) {
   done(cancelled_by_user());
 }
 
-void share_engine::fail_flushes(const error& why) {
+operation_id share_engine::ask_instance_id(steady_time until, const runtime::instance_id_callback& done,
+                                           const std::stop_token& stop) {
+  const operation_id id = id_calls_.add(done);
+  const auto report = [weak = weak_from_this(), id, done](error why, uuid found) {
+    if (const auto self = weak.lock()) (void)self->id_calls_.take(id);
+    done(std::move(why), found);
+  };
+  runtime_->ask_instance_id({id, until}, report, stop);
+  return id;
+}
+
+void share_engine::fail_calls(const error& why) {
+  for (const auto& [id, done] : id_calls_.take_all()) done(why, {});
   for (const auto& [id, done] : flushes_.take_all()) done(why);
 }
 

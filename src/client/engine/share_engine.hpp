@@ -80,8 +80,12 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   operation_id flush(steady_time until, std::function<void(error)> done);
   /// Calls its `done` now, with `cancelled`. The decisions are sent all the same.
   void cancel_flush(operation_id id);
-  /// The same for all flushes, with `why`.
-  void fail_flushes(const error& why);
+  /// As runtime::ask_instance_id, but fail_calls() does not wait for the runtime's end. Only the first call of `done`
+  /// counts.
+  operation_id ask_instance_id(steady_time until, const runtime::instance_id_callback& done,
+                               const std::stop_token& stop);
+  /// Ends all flushes and calls of ask_instance_id now.
+  void fail_calls(const error& why);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<decided_range> take_failed();
   /// No error if none is left.
@@ -113,6 +117,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   share_machine machine_;
   const std::shared_ptr<runtime> runtime_;
   pending_calls<error> flushes_;
+  pending_calls<error, uuid> id_calls_;
   std::atomic<std::size_t> poll_records_max_{config_.poll_records_max};
   std::atomic<bool> is_polled_{false};
   /// A handler may run a loop of its own.

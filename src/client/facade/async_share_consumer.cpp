@@ -175,7 +175,7 @@ share_consumer::~share_consumer() {
   engine_->running().meter().silence();
   engine_->abandon();
   close_soon(*engine_);
-  engine_->fail_flushes({client_errc::closed, "the consumer was destroyed"});
+  engine_->fail_calls({client_errc::closed, "the consumer was destroyed"});
 }
 
 void share_consumer::subscribe(const std::vector<std::string>& topics) {
@@ -209,7 +209,12 @@ void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::v
 
 void share_consumer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
                                        std::chrono::milliseconds timeout, error* failure) {
-  client::start_instance_id(engine, std::move(handler), timeout, failure);
+  client::start_call<uuid>(
+      engine, std::move(handler), failure,
+      [](share_engine& of, client::operation_id id) { of.running().post(client::event::operation_cancelled{id}); },
+      [&](const auto& done, const std::stop_token& stop) {
+        return engine->ask_instance_id(client::after(timeout), done, stop);
+      });
 }
 
 void share_consumer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
