@@ -72,8 +72,9 @@ class share_consumer {
     return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// Only one poll may wait at a time; another one fails with invalid_state. With `failure`, it also reports failed
-  /// acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next one.
+  /// Until its handler runs or it is cancelled, another poll fails with invalid_state. With `failure`, it also reports
+  /// failed acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next
+  /// one; if the consumer is closed by then, its handler receives them.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(std::chrono::milliseconds timeout = (std::chrono::milliseconds::max)(), Token&& token = {}) {
     return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);

@@ -28,7 +28,8 @@ class producer;
 /// it. An IO thread sends these acknowledgements. It also renews the locks of unacknowledged records, for
 /// max_poll_interval after a poll returned them.
 ///
-/// One thread at a time may poll or run. Any thread may call everything else.
+/// One thread at a time may poll or run; other calls of these fail with invalid_state, as do those from the callbacks
+/// of a loop with several threads. Any thread may call everything else.
 class share_consumer {
  public:
   using record_handler = std::function<void(const acquired_record& record)>;
