@@ -37,6 +37,8 @@ TEST_CASE("rd_kafka_purge takes a message that is being partitioned and spares a
   rd_kafka_topic_conf_t* const conf = rd_kafka_topic_conf_new();
   rd_kafka_topic_conf_set_partitioner_cb(
       conf, [](const rd_kafka_topic_t*, const void*, size_t, int32_t, void*, void*) { return hold.pass(), 0; });
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "known", 1, 1) == 0);
+  sender.deliver("first", 0, "known");
   REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
   const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(sender.get(), "t", conf));
   hold.arm();
@@ -44,13 +46,13 @@ TEST_CASE("rd_kafka_purge takes a message that is being partitioned and spares a
   REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 1) == 0);
   REQUIRE(hold.wait_until_held());
   REQUIRE(rd_kafka_purge(sender.get(), RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_NON_BLOCKING) == 0);
-  REQUIRE(sender.send("later") == 0);
+  REQUIRE(sender.send("later", 0, "known") == 0);
   hold.release();
   const std::vector<delivery_report> reports = sender.flush();
   REQUIRE(reports.size() == 2);
   CHECK(reports[0].code == RD_KAFKA_RESP_ERR__PURGE_QUEUE);
   CHECK(reports[1].code == RD_KAFKA_RESP_ERR_NO_ERROR);
-  CHECK(reports[1].offset == 0);
+  CHECK(sender.deliver().offset == 0);
 }
 
 TEST_CASE("a flush or commit without a timeout fails inside a delivery callback and leaves the transaction open") {
