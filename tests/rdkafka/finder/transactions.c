@@ -131,8 +131,9 @@ static void run_transaction(dice* random) {
   for (int faults = has_faults ? below(random, 3) : 0; faults > 0; --faults) cause_fault(random);
   dice ending = split(random);  // how often it is rolled depends on timing
   const bool aborts_early = compresses && chance(&ending, 50);
-  if (aborts_early) abort_early(&ending);
+  if (aborts_early && !is_reference) abort_early(&ending);
   for (int at = 0; at < count; ++at) pthread_join(senders[at].thread, NULL);
+  if (aborts_early && is_reference) abort_early(&ending);  // only this library promises an abort during sends
   if (aborts_early) return;
 
   const int64_t offset = chance(&ending, 40) ? between(&ending, 1, 1000) : RD_KAFKA_OFFSET_INVALID;
