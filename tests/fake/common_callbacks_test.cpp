@@ -77,6 +77,8 @@ TEST_CASE("a client that on_thread_start destroys releases its callbacks") {
 
 TEST_CASE("on_request is not called again after it has destroyed its admin client") {
   admin_with_callback used("on_request", [](std::optional<admin>& client) { client.reset(); });
+  // Two requests are still in flight when the third broker responds.
+  used.cluster.control(api_key::list_groups, [](fake_request& request) { return request.swallow(); }, 2);
   error ignored;
   (void)used.client->list_groups({}, ignored);
   used.released.wait();
