@@ -22,6 +22,8 @@ void judge_result(const operation& one, std::error_code code) {
       std::ranges::count(one.earlier, role::poll, &operation::role) == 0)
     broken("false-outcome", {one.name, " is rejected, but was the only poll"});
   if (one.role != role::close) return;
+  // A second close keeps its own timeout, while the first goes on delivering.
+  if (code == client_errc::timed_out && std::ranges::count(one.earlier, role::close, &operation::role) > 0) return;
   for (const operation* other : one.earlier) {
     if (!other->is_complete && other->role != role::close) broken("close-overtakes", {one.name, ", ", other->name});
   }
