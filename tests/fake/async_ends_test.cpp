@@ -89,6 +89,8 @@ struct operation {
   at_timeout late = at_timeout::fails;
   /// Requests that only this operation would cause.
   std::set<api_key> sends = {};
+  /// The clients' own timeouts must not expire before that of the operation.
+  bool waits_for_other_calls = false;
 };
 
 // NOLINTNEXTLINE(cppcoreguidelines-macro-usage): a row names its function once
@@ -150,11 +152,13 @@ std::vector<operation> admin_operations() {
       KAFKA_ADMIN_ROW(async_request, raw_request{api_key::list_groups}),
       {"admin async_instance_id",
        [](clients& all, milliseconds limit, const any_handler& done) { all.admin.async_instance_id(limit, done); }},
-      {"admin async_close",
-       [](clients& all, milliseconds limit, const any_handler& done) {
-         all.admin.async_list_topics(any_handler());
-         all.admin.async_close(limit / 2, done);
-       }},
+      {.name = "admin async_close",
+       .start =
+           [](clients& all, milliseconds limit, const any_handler& done) {
+             all.admin.async_list_topics(any_handler());
+             all.admin.async_close(limit, done);
+           },
+       .waits_for_other_calls = true},
   };
 }
 
@@ -278,7 +282,7 @@ std::vector<operation> all_operations() {
 /// An operation that has begun, and that waits because the cluster does not respond.
 struct waiting_operation {
   waiting_operation(const operation& what, milliseconds limit, bool handler_owns_clients = false)
-      : all(std::make_shared<clients>(*context, cluster.bootstrap_servers(), limit)) {
+      : all(std::make_shared<clients>(*context, cluster.bootstrap_servers(), what.waits_for_other_calls ? 1h : limit)) {
     cluster.create_topic("t");
     prepare(what.before);
     any_handler handler{seen, signal.slot()};
