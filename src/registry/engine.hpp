@@ -12,6 +12,7 @@
 #include <string>
 
 #include "base/time.hpp"
+#include "client/runtime/completion_order.hpp"
 #include "registry/bounded_cache.hpp"
 #include "registry/lookup.hpp"
 #include "registry/transport.hpp"
@@ -39,6 +40,10 @@ class engine : public std::enable_shared_from_this<engine> {
   void cancel(call_id id);
   /// Ends all calls with client_errc::closed.
   void close();
+
+  /// For the asynchronous operations, which may outlive the engine.
+  const std::shared_ptr<kafka::client::completion_order> completions =
+      std::make_shared<kafka::client::completion_order>();
 
  private:
   struct open_call {
