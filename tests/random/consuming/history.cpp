@@ -55,9 +55,9 @@ void history::change() {
   append(partition, between(1, one_of({3, 40})));
 }
 
-void history::grow() {
+void history::grow(int added) {
   const int before = partition_count_;
-  const int count = std::min(before + one_of({1, 1, 2}), partitions_max);
+  const int count = std::min(before + added, partitions_max);
   if (count == before) return;
   try {
     cluster_.add_partitions(topic, count);
@@ -67,6 +67,10 @@ void history::grow() {
   partition_count_ = count;
   note({"the topic grows from ", before, " to ", count, " partitions"});
   for (int partition = before; partition < count; ++partition) append(partition, between(1, 5));
+}
+
+void history::grow_without_gap(const std::string& group) {
+  if (cluster_.committed_offset(group, topic, partition_count_ - 1)) grow(1);
 }
 
 void history::write_transactions() {

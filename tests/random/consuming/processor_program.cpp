@@ -118,7 +118,7 @@ class processor_program {
       pass(up_to(2s));
       judge_commits();
       if (chance(50)) history_.append(history_.any_partition().partition, between(1, 10));
-      if (grows_ && chance(20)) history_.grow();
+      if (grows_ && chance(20)) resets_to_latest_ ? history_.grow_without_gap(group) : history_.grow();
     }
     trouble.heal();
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, 1);
