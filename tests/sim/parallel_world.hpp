@@ -266,7 +266,10 @@ class parallel_member {
       const reading& one = found->second;
       const auto at = schedule_.position_of(one.number);
       const client::assigned_partition& state = *table_.find(where);
-      out[where] = {at.offset, at.leader_epoch, table_.metadata_at(where, state, at.offset), state.topic_id};
+      out[where] = {at.offset, at.leader_epoch, {}, state.topic_id};
+      if (state.filter)
+        out[where].metadata =
+            state.filter->metadata_for({config_.group_id, state.topic_id, where.partition, at.offset});
       if (loop_ != loop::run_parallel) continue;
       client::processed_ranges beyond = schedule_.beyond(one.number);
       if (state.filter) beyond.extend(state.filter->handled(), schedule_.end(one.number));
