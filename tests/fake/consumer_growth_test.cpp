@@ -149,6 +149,47 @@ TEST_CASE_METHOD(growth_fixture, "assign_topics reads a partition that was added
   require_added_record({&reader});
 }
 
+/// Both partitions have an old record, and the consumer commits only the partition in which it finds a new one.
+struct idle_partition_fixture : growth_fixture {
+  idle_partition_fixture() {
+    grow();
+    manual.auto_commit = false;
+  }
+  void require_start_at_end(consumer& reader) {
+    REQUIRE(poll_until({&reader}, [&] { return reader.position_of({"t", 0}) && reader.position_of({"t", 1}) == 1; }));
+    REQUIRE(seen.empty());
+  }
+  void commit_first_partition(consumer& reader) {
+    require_start_at_end(reader);
+    append(0, "new");
+    reader.commit(reader.poll(1min));
+    REQUIRE(stored() == 2);
+  }
+
+  consumer_config manual = latest();
+};
+
+TEST_CASE_METHOD(idle_partition_fixture, "assign_topics with manual commits reads no old records after a restart") {
+  consumer reader(manual);
+  reader.assign_topics({"t"});
+  commit_first_partition(reader);
+  reader = consumer(manual);
+  reader.assign_topics({"t"});
+  require_start_at_end(reader);
+}
+
+TEST_CASE_METHOD(idle_partition_fixture, "a member that subscribes again reads no old records of an idle partition") {
+  with_both_protocols();
+  manual = latest();
+  manual.auto_commit = manual.commit_first_position = false;
+  consumer reader = member(manual);
+  commit_first_partition(reader);
+  reader.unsubscribe();
+  REQUIRE(poll_until({&reader}, [&] { return reader.assigned().empty(); }));
+  reader.subscribe({"t"});
+  require_start_at_end(reader);
+}
+
 TEST_CASE_METHOD(growth_fixture, "a new group starts at the end of a topic that has grown before") {
   with_both_protocols();
   with_names_and_patterns();

@@ -76,7 +76,12 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
     }
     if (recreated.contains(where.topic)) assigned.made_again.insert(where);
     const bool is_new_to_member = first.partitions && static_cast<std::size_t>(where.partition) >= *first.partitions;
-    if (is_new_to_member || is_new_to_group(where)) assigned.added_later.insert(where);
+    if (is_new_to_member || is_new_to_group(where)) {
+      assigned.added_later.insert(where);
+    } else if (stored.offset < 0 && first.partitions) {
+      // The group starts with these partitions. Later commits of only the first few do not make the others added ones.
+      read_before_.try_emplace(where.topic, static_cast<std::int32_t>(*first.partitions));
+    }
     stored.topic = first.id;
   }
 }
