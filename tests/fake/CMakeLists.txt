@@ -30,7 +30,8 @@ kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share 
 kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp)
 kafka_add_test(fake_offsets SOURCES consumer_offsets_test.cpp)
 kafka_trust_strings(fake_offsets)
-kafka_add_test(fake_callbacks SOURCES async_poll_test.cpp consumer_callbacks_test.cpp processor_callbacks_test.cpp)
+kafka_add_test(fake_callbacks SOURCES async_poll_test.cpp consumer_callbacks_test.cpp processor_callbacks_test.cpp
+    running_handler_test.cpp)
 kafka_trust_strings(fake_callbacks)
 kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
 kafka_add_test(fake_registry SOURCES registry_test.cpp

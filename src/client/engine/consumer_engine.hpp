@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <functional>
 #include <memory>
@@ -47,6 +48,11 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] error assign(std::vector<assignment> partitions);
   /// The same for all partitions that these topics have, or will have.
   [[nodiscard]] error assign_topics(std::vector<std::string> topics, position from);
+
+  [[nodiscard]] bool has_paused_all() const {
+    const auto guard = lock();
+    return std::ranges::all_of(partitions_, [](const auto& one) { return one.second.paused; });
+  }
 
   [[nodiscard]] consumer_metrics metrics() const;
 

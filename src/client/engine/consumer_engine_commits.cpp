@@ -24,8 +24,9 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
   const auto self = shared_from_this();  // the callback may destroy the consumer
   update_progress();
   if (const auto guard = lock(); !is_closed()) {
-    // A handler that commits vouches for its own records. A listener that interrupts the handler cannot.
-    const progress_stage stage = loop_ && is_rebalancing() ? progress_stage::processed : progress_stage::received;
+    // A handler that commits vouches for its own records. A listener or a commit callback cannot.
+    const bool interrupts_processing = is_rebalancing() || (loop_ && runtime_->inside());
+    const progress_stage stage = interrupts_processing ? progress_stage::processed : progress_stage::received;
     return post_commit(partitions_.offsets_of(partitions_.all(), stage), deadline, std::move(done));
   }
   commit({}, deadline, std::move(done));  // fails with `closed`

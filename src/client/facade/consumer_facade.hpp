@@ -43,7 +43,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
                error_filter wanted_errors = error_filter::all) {
     failure = {};
     if (is_in_callback()) {
-      failure = not_permitted("poll");
+      failure = poll_in_callback(after(timeout), stop);
       return {};
     }
     if (timeout.count() <= 0 && !signal_ && !stop.stop_requested() && engine_->poll_nothing()) return {};
@@ -205,17 +205,20 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   /// Exists during a poll or a loop.
   class reading_call {
    public:
-    explicit reading_call(consumer_facade& of) : of_(of) { of_.is_reading_.store(true, std::memory_order_relaxed); }
+    explicit reading_call(consumer_facade& of) : of_(of) {
+      of_.reading_by_.store(std::this_thread::get_id(), std::memory_order_relaxed);
+    }
     reading_call(const reading_call&) = delete;
     reading_call& operator=(const reading_call&) = delete;
-    ~reading_call() { of_.is_reading_.store(false, std::memory_order_relaxed); }
+    ~reading_call() { of_.reading_by_.store({}, std::memory_order_relaxed); }
 
    private:
     consumer_facade& of_;
   };
 
   [[nodiscard]] bool is_in_callback() const {
-    return is_reading_.load(std::memory_order_relaxed) || engine_->is_rebalancing() || engine_->running().inside();
+    return reading_by_.load(std::memory_order_relaxed) != std::thread::id() || engine_->is_rebalancing() ||
+           engine_->running().inside();
   }
   [[nodiscard]] error not_permitted(const char* call) const {
     if (engine_->is_closed()) return {client_errc::closed, "the consumer was closed"};
@@ -225,6 +228,20 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     }
     return {client_errc::invalid_state,
             std::string(call) + " was called from a handler or listener, or during another poll or run"};
+  }
+  /// A handler may pause all partitions and poll to stay in its group, as is usual with other clients. Any other poll
+  /// could return records out of order.
+  [[nodiscard]] error poll_in_callback(steady_time until, const std::stop_token& stop) {
+    if (engine_->is_closed() || engine_->is_rebalancing() || reading_by_ != std::this_thread::get_id() ||
+        !engine_->has_paused_all())
+      return not_permitted("poll");
+    constexpr std::chrono::milliseconds check_interval{100};
+    const auto is_closed = [this] { return engine_->is_closed(); };
+    for (const std::uint32_t wakeups = engine_->wakeups();;) {
+      engine_->keep_alive();
+      if (engine_->take_wakeup() || stop.stop_requested() || is_closed() || after({}) >= until) return {};
+      (void)engine_->wait_for(is_closed, wakeups, std::min(until, after(check_interval)), stop);
+    }
   }
   /// Whether another thread is in run_parallel.
   [[nodiscard]] bool is_worker() const {
@@ -280,7 +297,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   std::shared_ptr<system::wakeup_pipe> signal_;  // null until somebody asks for a descriptor
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};  // and the IO thread is done with everything
-  std::atomic<bool> is_reading_{false};
+  std::atomic<std::thread::id> reading_by_{};
   std::atomic<bool> is_closing_{false};
   /// The thread that is in run_parallel, and the timeout of a close that follows then; -1: none.
   std::atomic<std::thread::id> parallel_by_{};
