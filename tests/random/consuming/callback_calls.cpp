@@ -25,7 +25,10 @@ void make_forbidden_call(consumer& client, const std::string& caller) {
       return expect_rejection({caller, " calls run_parallel"},
                               [&] { client.run_parallel(2, ignore, stop.get_token()); });
     default:
-      return expect_rejection({caller, " calls poll"}, [&] { client.poll(one_of({0ms, 50ms})); });
+      // While all partitions are paused, it may succeed without records.
+      error failure;
+      if (!client.poll(one_of({0ms, 50ms}), failure).empty()) broken("forbidden-call", {caller, " polls records"});
+      if (failure) expect_rejection({caller, " calls poll"}, [&] { throw error(failure); });
   }
 }
 
