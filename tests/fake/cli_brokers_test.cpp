@@ -111,6 +111,31 @@ TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a grou
   CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
 }
 
+TEST_CASE_METHOD(read_by_group, "consume stops printing a revoked partition even if its last commit is rejected") {
+  // A rebalance begins while the commit of the first record times out, so the next commit is the listener's.
+  enum class step : std::uint8_t { reading, committing, rejoined };
+  const auto now = std::make_shared<step>(step::reading);
+  const captured_errors reported;
+  cluster.control(api_key::heartbeat, [now](fake_request& one) {
+    return *now == step::committing ? one.fail(broker_errc::rebalance_in_progress) : one.pass();
+  });
+  cluster.control(api_key::join_group, [now](fake_request& one) {
+    if (*now == step::committing) *now = step::rejoined;
+    return one.pass();
+  });
+  const auto failing = cluster.control(api_key::offset_commit, [now, &reported](fake_request& one) {
+    if (*now == step::rejoined || one.body_json().find("\"committedOffset\":1") == std::string::npos) return one.pass();
+    *now = step::committing;
+    const bool has_timed_out = reported.file.text().find("commit failed") != std::string::npos;
+    return one.fail(has_timed_out ? broker_errc::topic_authorization_failed
+                                  : broker_errc::coordinator_load_in_progress);
+  });
+  CHECK(run({"consume", "t", "-g", "g", "-n", "4", "-X", "heartbeat.interval.ms=50"}) == "a\na\nb\nc\n");
+  cluster.remove_control(failing);
+  CHECK_FALSE(failure);
+  CHECK(cluster.committed_offset("g", "t", 0) == 3);
+}
+
 TEST_CASE_METHOD(read_by_group, "a sum of lags is not known while one of them is not") {
   CHECK(run({"groups", "lag", "g", "-s"}) == "g\t3\n");
   CHECK(run({"groups", "lag", "g", "--by-topic"}) == "g\tt\t3\n");
