@@ -121,5 +121,24 @@ TEST_CASE_METHOD(posted_poll, "an async_poll directly after a cancellation or wa
   CHECK(posted->code.failed() == cancels);
 }
 
+TEST_CASE_METHOD(group_cluster, "async_commit in a listener that keep_alive calls leaves out the last poll's records") {
+  cluster.append("t", 0, std::vector<fake_record>(10, {.value = "v"}));
+  boost::asio::io_context context;
+  std::optional<async::consumer> reader;
+  bool is_committed = false;
+  consumer_config config = settings();
+  config.on_rebalance.on_revoked = [&](const auto&) {
+    reader->async_commit([&](boost::system::error_code code) { is_committed = !code; });
+  };
+  reader.emplace(context, config);
+  reader->subscribe({"t"});
+  std::size_t received = 0;
+  reader->async_poll([&](boost::system::error_code, const records& polled) { received = polled.size(); });
+  REQUIRE(until([&] { return context.poll(), received == 10; }));
+  reader->unsubscribe();
+  REQUIRE(until([&] { return context.poll(), reader->keep_alive(), is_committed; }));
+  CHECK(stored() == 0);
+}
+
 }  // namespace
 }  // namespace kafka

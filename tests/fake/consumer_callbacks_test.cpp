@@ -315,5 +315,81 @@ TEST_CASE_METHOD(callbacks_fixture, "commit in a listener that interrupts a hand
   CHECK(seen == 10);
 }
 
+TEST_CASE_METHOD(callbacks_fixture, "commit in a listener that keep_alive calls leaves out the last poll's records") {
+  with_both_protocols();
+  consumer_config config = settings();
+  config.auto_commit = false;
+  config.poll_records_max = 20;
+  bool is_revoked = false;
+  config.on_rebalance.on_revoked = [&](const auto&) {
+    reader->commit();
+    is_revoked = true;
+  };
+  start(config);
+  REQUIRE(reader->poll(1min).size() == 20);
+  REQUIRE(reader->poll(1min).size() == 20);
+  reader->unsubscribe();
+  const bool polls = GENERATE(false, true);
+  REQUIRE(until([&] { return polls ? (void)reader->poll(0ms) : reader->keep_alive(), is_revoked; }));
+  CHECK(stored() == (polls ? 40 : 20));
+}
+
+TEST_CASE_METHOD(callbacks_fixture, "a handler's seek stays committed when it then unassigns the partition") {
+  cluster.create_topic("other");
+  const bool assigns = GENERATE(false, true);
+  start_assigned(settings());
+  run(GENERATE("run", "run_batches", "run_parallel"), [&](std::int64_t offset) {
+    if (offset != 10) return;
+    reader->seek(only, position::at(10));
+    assigns ? reader->assign({{"other", 0}}) : reader->unsubscribe();
+    reader->stop();
+  });
+  CHECK(committed() == 10);
+}
+
+TEST_CASE_METHOD(callbacks_fixture, "a worker that seeks back to its record skips no unfinished record before it") {
+  cluster.append("t", 0, {{.key = "other", .value = "v"}});
+  const bool both_seek = GENERATE(false, true);
+  start(settings());
+  std::atomic<bool> is_held = false;
+  std::atomic<bool> has_sought = false;
+  std::atomic<bool> has_begun = false;
+  run("run_parallel", [&](std::int64_t offset) {
+    if (offset == 10) {
+      (void)until([&] { return has_begun.load(); });
+      if (both_seek) reader->seek(only, position::at(10));
+      is_held = true;
+      (void)until([&] { return has_sought.load(); });
+    } else if (offset == 100) {
+      has_begun = true;
+      (void)until([&] { return is_held.load(); });
+      reader->seek(only, position::at(100));
+      reader->stop();
+      has_sought = true;
+    }
+  });
+  CHECK(committed() == 10);
+  CHECK(reader->poll(1min).size() > 80);
+}
+
+TEST_CASE_METHOD(callbacks_fixture, "a revocation waits for a worker whose partition was moved by a seek") {
+  with_both_protocols();
+  consumer_config config = settings();
+  std::atomic<bool> is_revoked = false;
+  config.on_rebalance.on_revoked = [&](const auto&) { is_revoked = true; };
+  start(config);
+  bool was_overtaken = false;
+  run("run_parallel", [&](std::int64_t offset) {
+    if (offset != 10) return;
+    reader->unsubscribe();
+    reader->seek(only, position::at(10));
+    was_overtaken = until([&] { return is_revoked.load(); }, 500ms);
+    reader->stop();
+  });
+  CHECK_FALSE(was_overtaken);
+  REQUIRE_FALSE(reader->close());
+  CHECK(stored() == 10);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -187,7 +187,9 @@ void consumer::resume(const std::vector<topic_partition>& partitions) {
 }
 
 std::vector<group_offset> consumer::positions() const {
-  return offsets_of(engine_->offsets_of(engine_->assignment_now(), client::progress_stage::received));
+  // keep_alive may call a listener in the middle of a poll's records.
+  const auto stage = engine_->is_rebalancing() ? client::progress_stage::processed : client::progress_stage::received;
+  return offsets_of(engine_->offsets_of(engine_->assignment_now(), stage));
 }
 std::vector<group_offset> consumer::ends_of(const records& processed) {
   return offsets_of(client::ends_of(processed));

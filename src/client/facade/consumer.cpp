@@ -37,7 +37,7 @@ void consumer::assign_topics(std::vector<std::string> topics, position from) {
   if (error failure = facade_->engine().assign_topics(std::move(topics), from)) throw failure;
 }
 void consumer::seek(const topic_partition& partition, position to) {
-  if (error failure = facade_->engine().seek(partition, to)) throw failure;
+  if (error failure = client::consumer_workers::seek(facade_->engine(), partition, to)) throw failure;
 }
 std::optional<std::int64_t> consumer::position_of(const topic_partition& partition) const {
   return facade_->engine().next_offset_of(partition);

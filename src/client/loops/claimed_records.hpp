@@ -52,6 +52,12 @@ class claimed_records {
     for (std::uint32_t index = next_in(now); index < end_of(now); ++index) returned(entries_[index].ticket);
   }
 
+  /// The record whose handler is running; null if there is none. The thread itself needs no lock for this.
+  [[nodiscard]] const record_view* running() const noexcept {
+    const std::uint32_t index = finished_.load();
+    return index < next_in(open_.load()) ? &entries_[index].record : nullptr;
+  }
+
   /// Whether more than the record that is being handled would be found by report() and take_back().
   [[nodiscard]] bool hides_more() const noexcept {
     return end_of(open_.load(std::memory_order_relaxed)) > reported_ + 1;

@@ -193,8 +193,9 @@ void consumer_workers::give_up(const std::vector<topic_partition>& partitions, b
     freeze();
     wake_threads();
   }
-  await(last_moment, false,
-        [&] { return all_going([&](key_schedule::line one) { return schedule_.in_hand(one) == 0; }); });
+  await(last_moment, false, [&] {
+    return all_going([&](key_schedule::line one) { return schedule_.in_hand(one) == 0; }) && !is_handling(partitions);
+  });
   {
     const std::lock_guard lock(mutex_);
     each_going([&](const auto& one) {

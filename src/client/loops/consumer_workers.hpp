@@ -45,6 +45,10 @@ class consumer_workers final : public record_loop {
   /// Runs until a stop is requested or a handler throws; rethrows the handler's exception.
   void run();
 
+  /// What consumer::seek does, on any thread. A handler that seeks back to its own record, or further, cannot know
+  /// which earlier records are unfinished. Reading then continues at the first of these.
+  [[nodiscard]] static error seek(consumer_engine& engine, const topic_partition& partition, position to);
+
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
 
@@ -158,6 +162,8 @@ class consumer_workers final : public record_loop {
 
   // --- with the lock
 
+  /// Whether a handler has a record of these partitions, even one from before a seek, which is in no reading.
+  [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const;
   void release(key_schedule::ticket one, batches& spent);
   void release(const std::vector<key_schedule::ticket>& dropped, batches& spent);
   void report(worker& of, batches& spent);
@@ -184,6 +190,8 @@ class consumer_workers final : public record_loop {
   buffer_pool copies_{0};
   kept_memory memory_;
 
+  /// Makes each handler that seeks see the seeks of the others. Taken before all other locks.
+  std::mutex seek_mutex_;
   std::mutex mutex_;  // guards everything below
   std::condition_variable ready_;
   std::condition_variable polling_wakeup_;

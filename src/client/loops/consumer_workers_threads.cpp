@@ -18,9 +18,45 @@ constexpr std::size_t call_part = 10;
 /// How long records may wait behind one that takes unexpectedly long, though a thread is free.
 constexpr std::chrono::milliseconds held_up_max{1};
 
+/// Empty on all other threads than those of run_parallel.
+struct worker_identity {
+  consumer_workers* loop = nullptr;
+  const claimed_records* taken = nullptr;
+};
+worker_identity& this_worker() noexcept {
+  thread_local worker_identity identity;
+  return identity;
+}
+
+bool is_record_of(const record_view* record, const topic_partition& partition) {
+  return record && record->partition() == partition.partition && record->topic() == partition.topic;
+}
+
 }  // namespace
 
+error consumer_workers::seek(consumer_engine& engine, const topic_partition& partition, position to) {
+  const auto [loop, taken] = this_worker();
+  if (!loop || &loop->engine_ != &engine) return engine.seek(partition, to);
+  const std::lock_guard lock(loop->seek_mutex_);
+  const record_view* const own = taken->running();
+  if (to.what() == position::kind::absolute && is_record_of(own, partition) && to.value() <= own->offset()) {
+    for (const auto& [where, unfinished] : engine.offsets_of({partition}, progress_stage::processed)) {
+      if (unfinished.offset < to.value()) to = position::at(unfinished.offset, unfinished.leader_epoch);
+    }
+  }
+  return engine.seek(partition, to);
+}
+
+bool consumer_workers::is_handling(const std::vector<topic_partition>& partitions) const {
+  return std::any_of(workers_.begin(), workers_.end(), [&](const worker& each) {
+    const record_view* const record = each.taken.running();
+    return std::any_of(partitions.begin(), partitions.end(),
+                       [&](const auto& one) { return is_record_of(record, one); });
+  });
+}
+
 void consumer_workers::work(worker& self) {
+  this_worker() = {this, &self.taken};
   std::unique_lock lock(mutex_);
   while (take(self, lock)) {
     lock.unlock();

@@ -51,7 +51,13 @@ void poll_in_hand::end() {
 }
 
 void poll_in_hand::report_progress() {
-  if (std::this_thread::get_id() == thread_) report();
+  if (std::this_thread::get_id() != thread_) return;
+  report();
+  if (engine_.choices() == choices_) return;
+  // The handler may be about to unassign a partition that it has moved. Afterwards, its seek could not be detected.
+  for (auto& [where, one] : parts_) {
+    if (engine_.change_since_poll(where) == consumer_engine::partition_change::moved) one.is_gone = true;
+  }
 }
 
 void poll_in_hand::report() {
