@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A transactional processor writes each output once, whatever its callbacks call or throw.
+#include <atomic>
 #include <kafka/transactional_processor.hpp>
 #include <optional>
 #include <stdexcept>
@@ -13,11 +14,11 @@ namespace {
 using namespace std::chrono_literals;
 
 struct copying_fixture : group_cluster {
-  copying_fixture() : group_cluster(1) {
+  explicit copying_fixture(group_protocol by = group_protocol::classic) : group_cluster(1) {
     cluster.create_topic("copy");
     cluster.append("t", 0, std::vector<fake_record>(10, {.value = "v"}));
     copier.emplace(transactional_processor_config{
-        .consumer = settings(),
+        .consumer = settings(by),
         .producer = {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "copier"},
         .topics = {"t"},
         .batch_time_max = 30s});
@@ -79,6 +80,36 @@ TEST_CASE_METHOD(copying_fixture, "run inside a processor's handler fails and le
   });
   CHECK(outputs() == 10);
   CHECK(stored() == 10);
+}
+
+TEST_CASE("a processor that loses and regains its partition while it sends offsets writes each output once") {
+  enum class phase : std::uint8_t { copying, sending_offsets, fenced, rejoined };
+  std::atomic<phase> now = phase::copying;
+  const auto advance = [&now](phase from, phase to) { return now.compare_exchange_strong(from, to); };
+  copying_fixture scene(group_protocol::consumer);
+  scene.cluster.control(api_key::txn_offset_commit, [&](fake_request& request) {
+    advance(phase::copying, phase::sending_offsets);
+    return now == phase::rejoined ? request.pass() : request.fail(broker_errc::coordinator_load_in_progress);
+  });
+  scene.cluster.control(api_key::consumer_group_heartbeat, [&](fake_request& request) {
+    return advance(phase::sending_offsets, phase::fenced) ? request.fail(broker_errc::unknown_member_id)
+                                                          : request.pass();
+  });
+  scene.cluster.control(api_key::offset_fetch, [&](fake_request& request) {
+    advance(phase::fenced, phase::rejoined);
+    return request.pass();
+  });
+
+  const auto stop_at = [&scene](std::int64_t last) {
+    return [&scene, last](std::int64_t offset) {
+      if (offset == last) scene.stop.request_stop();
+    };
+  };
+  scene.copy(stop_at(9));
+  scene.cluster.append("t", 0, {{.value = "v"}});
+  scene.copy(stop_at(10));
+  CHECK(now == phase::rejoined);
+  CHECK(scene.outputs() == 11);
 }
 
 }  // namespace

@@ -15,6 +15,8 @@ struct failed_seed {
 constexpr failed_seed failed_seeds[] = {
     {"share", 1798371721844},     // a closing member releases a job on its last delivery
     {"producer", 1798410415354},  // a rejected batch without callbacks leaves a sequence gap
+    {"producer", 2306},           // a record times out early after a stall
+    {"processor", 891},           // partitions are lost between send_offsets and the commit
 };
 
 }  // namespace kafka::test
