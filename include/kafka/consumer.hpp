@@ -128,7 +128,7 @@ class consumer {
 
   /// Commits the positions after all records returned so far: all of them count as processed. Waits for the result.
   /// During a loop, it covers the records whose handler has returned. In a handler of run() or run_batches(), it also
-  /// covers that handler's own record or batch.
+  /// covers that handler's own record or batch. In a listener that keep_alive() calls, it leaves out the last poll.
   ///
   /// Throws kafka::error, as the other overloads do:
   /// - illegal_generation, unknown_member_id or rebalance_in_progress: the partitions were reassigned in the meantime,
@@ -182,7 +182,8 @@ class consumer {
   ///
   /// seek, pause and assign apply at once inside `handler`: it gets no more of the records that the last poll returned
   /// of these partitions. Positions set by seek are committed as well. Inside any callback, poll and the loops fail
-  /// with invalid_state, or with would_deadlock on the IO thread.
+  /// with invalid_state, or with would_deadlock on the IO thread. But while all partitions are paused, the handler may
+  /// poll, which acts like keep_alive().
   void run(const std::function<void(const record_view& record)>& handler, std::stop_token stop = {},
            const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If one
@@ -208,6 +209,7 @@ class consumer {
   /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset. An offset refers
   /// to the topic that topic_id_of identifies. If that topic was recreated in the meantime, a poll reports
   /// topic_recreated.
+  /// If a handler of run_parallel() seeks back to its record, earlier unfinished records are read again too.
   void seek(const topic_partition& partition, position to);
   /// The offset of the next record that poll will return, or that the handler of run() or run_batches() will get. In
   /// run_parallel(), of the next one that the loop reads. Empty while the position is being looked up.
