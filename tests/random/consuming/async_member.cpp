@@ -63,7 +63,7 @@ class async_member final : public group_member {
     const std::lock_guard lock(destruction_mutex_);
     if (!client_) return;
     if (habits_.has_slow_callbacks && chance(30)) pass(up_to(1s));
-    if (habits_.commits_in_listener && !has_polled_records_) commit(joined({callback, " of ", name_}));
+    if (habits_.commits_in_listener) commit(joined({callback, " of ", name_}));
   }
 
   void commit(const std::string& caller) {
@@ -91,7 +91,6 @@ class async_member final : public group_member {
 
   void receive(const records& found) {
     if (found.empty()) return;
-    has_polled_records_ = true;
     for_each_owned(found, [this](const record_view& record) {
       judge_seek(record);
       if (!is_ending_ && retries(record)) return false;
@@ -99,7 +98,6 @@ class async_member final : public group_member {
       if (habits_.keeps_alive && !is_ending_ && chance(15)) client_->keep_alive();
       return true;
     });
-    has_polled_records_ = false;
     if (--polls_left_ == 0) post(&async_member::end);
     if (!role_.is_reliable && chance(40)) post(&async_member::act);
   }
@@ -184,8 +182,6 @@ class async_member final : public group_member {
   int polls_left_ = role_.is_reliable || !chance(plan_.failing_percent) ? -1 : between(1, 4);
   /// Operations and posted steps.
   std::atomic<int> pending_ = 0;
-  /// The handler has records that are not all processed. async_commit() would rightly commit them.
-  std::atomic<bool> has_polled_records_ = false;
   std::atomic<bool> is_ending_ = false;
   std::mutex destruction_mutex_;
   std::optional<async::consumer> client_;

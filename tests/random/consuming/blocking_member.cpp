@@ -191,9 +191,8 @@ class blocking_member final : public group_member {
     if (chance(20)) rewind();
     if (habits_.pauses && chance(30)) pause(caller);
     if (chance(10)) interrupt();
-    if (has_polled_records_) return;
     if (commits && chance(70)) commit(caller);
-    if (!habits_.ends_in_callback || !chance(15)) return;
+    if (has_polled_records_ || !habits_.ends_in_callback || !chance(15)) return;
     is_ending_ = true;
     if (chance(50)) return close(caller);
     note({caller, " calls stop"});
@@ -251,7 +250,7 @@ class blocking_member final : public group_member {
   std::atomic<int> calls_until_failure_ = any_calls_until_failure();
   std::atomic<int> stalls_ = role_.is_reliable ? 0 : one_of({0, 1, 1, 2});
   std::atomic<int> delays_ = 3;
-  /// poll has returned records that are not all processed. commit() and close() would rightly commit them.
+  /// poll has returned records that are not all processed. close() would rightly commit them.
   std::atomic<bool> has_polled_records_ = false;
   std::atomic<bool> is_ending_ = false;
   std::atomic<bool> is_closed_ = false;

@@ -95,13 +95,8 @@ bool group_member::try_seek(std::int32_t partition, std::int64_t offset) {
 
 bool group_member::retries(const record_view& record, bool is_parallel) {
   if (!habits_.retries || !chance(15) || retries_left_-- <= 0) return false;
-  std::int64_t offset = record.offset();
-  if (is_parallel) {
-    // A seek to this record would skip the earlier ones that other threads have not processed yet.
-    offset = std::min(offset, plan_.judge.first_unprocessed(record.partition()).value_or(offset));
-    plan_.judge.excuse_key_order(record.partition());
-  }
-  if (!try_seek(record.partition(), offset)) return false;
+  if (is_parallel) plan_.judge.excuse_key_order(record.partition());
+  if (!try_seek(record.partition(), record.offset())) return false;
   pass(up_to(2s));
   return true;
 }
