@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "cli/schemas/avro_logical.hpp"
 #include "cli/schemas/avro_reader.hpp"
 #include "cli/schemas/avro_scalars.hpp"
 #include "cli/schemas/avro_writer.hpp"
