@@ -138,6 +138,25 @@ TEST_CASE_METHOD(growth_fixture, "a gap in the offsets counts as an added partit
   REQUIRE(seen == (has_members ? values{"added"} : values{}));
 }
 
+TEST_CASE_METHOD(growth_fixture, "a gap in the offsets counts as added if the group's members use the other protocol") {
+  grow();
+  cluster.add_partitions("t", 3);
+  protocol = group_protocol::classic;
+  consumer_config config = latest();
+  config.auto_commit = config.commit_first_position = false;
+  consumer first = member(config);
+  REQUIRE(poll_until({&first}, [&] { return first.assigned().size() == 3; }));
+  first.commit(std::vector<group_offset>{{{"t", 0}, 1, -1, {}, {}}, {{"t", 2}, 0, -1, {}, {}}});
+  cluster.control(api_key::consumer_group_heartbeat,
+                  [](fake_request& request) { return request.fail(broker_errc::coordinator_load_in_progress); });
+  protocol = group_protocol::consumer;
+  consumer second = member(latest());
+  CHECK(poll_until({&second}, [&] { return count(api_key::consumer_group_heartbeat) > 0; }));
+  CHECK_FALSE(first.close());
+  cluster.remove_all_controls();
+  require_added_record({&second});
+}
+
 TEST_CASE_METHOD(growth_fixture, "assign_topics reads a partition that was added since the group's last commit") {
   run_first_member(latest());
   grow();

@@ -47,6 +47,18 @@ bool may_have_members(const reply& answer) {
          suggests_members(response_to<protocol::consumer_group_describe_request>(answer.response));
 }
 
+void learn_status(topic_history& history, const reply& answer) {
+  using membership = topic_history::membership;
+  if (may_have_members(answer)) return history.on_status(membership::now);
+  const auto* const classic = get_if<protocol::describe_groups_response>(&answer.response);
+  if (answer.failure || !classic || classic->groups.empty()) return history.on_status(membership::earlier);
+  const auto& group = classic->groups[0];
+  // The group has offsets, so it exists. Before version 6, DescribeGroups calls groups of other types dead.
+  if (static_cast<broker_errc>(group.error_code) == broker_errc::group_id_not_found || group.group_state == "Dead")
+    return history.on_no_classic_group();
+  history.on_status(group.error_code == 0 && group.protocol_type.empty() ? membership::never : membership::earlier);
+}
+
 }  // namespace
 
 std::vector<node> group_session::on_coordinator(const reply& answer, steady_time now) {
@@ -100,7 +112,7 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   in_flight_.erase(sent);
   if (what == asked::status) {
     if (history_.awaits_status()) {
-      history_.on_status(may_have_members(answer));
+      learn_status(history_, answer);
       return {};
     }
     stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), awaited_in());

@@ -16,20 +16,23 @@ void topic_history::update(group::offsets& offsets, bool is_needed) {
   if (is_needed && !std::exchange(is_requested_, true)) offsets.ask_extent();
   const auto reported = offsets.take_extent();
   if (!reported) return;
-  if (is_needed && !std::exchange(is_known_, true)) gaps_ = offsets.gaps();
+  const bool is_before_joining = is_needed && !std::exchange(is_known_, true);
+  if (is_before_joining) gaps_ = offsets.gaps();
   for (const auto& [topic, count] : offsets.gaps()) {
     // No earlier client has read a topic that is newer than this member.
     const auto first = topics_.find(topic);
     if (first != topics_.end() && first->second.is_late) read_before_.try_emplace(topic, count);
   }
   for (const auto& [topic, count] : *reported) {
-    std::int32_t& known = read_before_[topic];
+    std::int32_t& known = (is_before_joining && count == 1 ? only_first_ : read_before_)[topic];
     known = std::max(known, count);
   }
 }
 
-void topic_history::on_status(bool has_members) {
-  if (has_members) read_before_.merge(gaps_);
+void topic_history::on_status(membership members) {
+  if (members == membership::now) read_before_.merge(gaps_);
+  if (members != membership::never) read_before_.merge(only_first_);
+  only_first_.clear();
   gaps_.clear();
 }
 

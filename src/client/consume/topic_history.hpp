@@ -8,6 +8,7 @@
 #include <set>
 #include <string>
 
+#include <kafka/config.hpp>
 #include <kafka/types.hpp>
 
 #include "client/cluster/cluster_view.hpp"
@@ -27,11 +28,16 @@ class topic_history {
   /// Whether the first responses have arrived.
   [[nodiscard]] bool is_known() const noexcept { return is_known_ && !awaits_status(); }
 
-  /// Whether the group's offsets have gaps, which on_status() has yet to explain.
-  [[nodiscard]] bool awaits_status() const noexcept { return !gaps_.empty(); }
+  enum class membership : std::uint8_t { never, earlier, now };
+  /// Whether the group's offsets are ambiguous until on_status() is called.
+  [[nodiscard]] bool awaits_status() const noexcept { return !gaps_.empty() || !only_first_.empty(); }
   /// In a group with members, a gap may be an added partition whose owner has failed before its first commit. Otherwise
-  /// it is put down to a client that commits only partitions in which it has found records.
-  void on_status(bool has_members);
+  /// it is attributed to a client that commits only partitions in which it has found records. An offset for only the
+  /// first partition means that the topic had no others, unless the group has never had a member.
+  void on_status(membership members);
+  /// The protocol whose request describes the group. It need not be that of this member.
+  [[nodiscard]] group_protocol status_protocol() const noexcept { return status_protocol_; }
+  void on_no_classic_group() noexcept { status_protocol_ = group_protocol::consumer; }
 
   /// Whether the group's offsets show that it has read the topic without this partition.
   [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
@@ -57,6 +63,8 @@ class topic_history {
   /// ones.
   group::offsets::extent read_before_;
   group::offsets::extent gaps_;
+  group::offsets::extent only_first_;
+  group_protocol status_protocol_ = group_protocol::classic;
   std::uint64_t observed_version_ = 0;
   bool has_observed_all_ = false;
   bool is_requested_ = false;
