@@ -56,5 +56,15 @@ TEST_CASE_METHOD(handler_fixture, "a commit from a commit callback leaves out th
   });
 }
 
+TEST_CASE_METHOD(handler_fixture, "a close in a handler keeps the offset that the handler has committed") {
+  run(GENERATE("run", "run_batches"), [&](std::int64_t offset) {
+    if (offset != 10) return;
+    reader.commit(std::vector<group_offset>{{only, 11}});
+    reader.stop();
+    CHECK_FALSE(reader.close());
+  });
+  CHECK(stored() == 11);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -32,6 +32,11 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
   commit({}, deadline, std::move(done));  // fails with `closed`
 }
 
+void consumer_engine::commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done) {
+  update_progress();
+  commit(std::move(what), deadline, std::move(done));
+}
+
 void consumer_engine::post_automatic_commit(group::offsets::positions what) {
   if (!what.empty() && !is_closed()) post_commit(std::move(what), after(config_.session_timeout), unattended());
 }

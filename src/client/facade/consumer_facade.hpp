@@ -83,8 +83,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   void commit(group::offsets::positions what, std::chrono::milliseconds timeout, const std::stop_token& stop,
               error& failure) {
     // The core reports a timeout itself, with the reason.
-    failure = get<error>(
-        ask<error>(stop, [&](auto done) { engine_->commit(std::move(what), after(timeout), std::move(done)); }));
+    failure = get<error>(ask<error>(
+        stop, [&](auto done) { engine_->commit_offsets(std::move(what), after(timeout), std::move(done)); }));
   }
 
   void commit_received(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure) {
@@ -98,7 +98,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     if (!done) done = engine_->unattended();
     if (!what) return engine_->commit_received(deadline, std::move(done));
     engine_->commit_deferred();
-    engine_->commit(std::move(*what), deadline, std::move(done));
+    engine_->commit_offsets(std::move(*what), deadline, std::move(done));
   }
 
   group::offsets::positions committed(const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
