@@ -88,8 +88,10 @@ class async_operation final : public open_operation {
   void on_cancel_with_type(std::function<void(boost::asio::cancellation_type)> cancel) {
     auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
     if (!slot.is_connected()) return;
-    slot.assign([cancel = std::move(cancel)](boost::asio::cancellation_type type) {
-      if (type != boost::asio::cancellation_type::none) cancel(type);
+    slot.assign([cancel = std::move(cancel), order = order_](boost::asio::cancellation_type type) {
+      if (type == boost::asio::cancellation_type::none) return;
+      const completion_order::reservation place(*order);
+      cancel(type);
     });
   }
   /// The same for an operation that reacts to all of `types` alike, and to no others.

@@ -259,9 +259,9 @@ void share_engine::leave(steady_time until, std::function<void(error)> done) {
   close();
   machine_.mark_closed();
   leaving_.push_back(std::move(done));
-  command([until](share_machine& machine) { machine.close(until); });
   guard.unlock();
-  wake_waiter();
+  wake_waiter();  // first, so that a pending async_poll completes before the close
+  command([until](share_machine& machine) { machine.close(until); });
   interrupt_loop();
 }
 

@@ -15,9 +15,39 @@ namespace kafka::client {
 /// if several threads run the context. Unlike a strand, it never waits for a handler to return. Thread-safe.
 class completion_order {
  public:
-  [[nodiscard]] std::uint64_t take_number() noexcept { return issued_++; }
+  /// Keeps a number for the next operation that this thread completes. A cancellation first removes its operation from
+  /// the engine, which may let a flush or a close complete on another thread.
+  class reservation {
+   public:
+    explicit reservation(completion_order& of) noexcept
+        : order_(&of), number_(of.issued_++), outer_(std::exchange(current(), this)) {}
+    reservation(const reservation&) = delete;
+    reservation& operator=(const reservation&) = delete;
+    ~reservation() {
+      current() = outer_;
+      if (order_) order_->when_next(number_, nullptr);
+    }
+
+   private:
+    friend completion_order;
+    static reservation*& current() noexcept {
+      thread_local reservation* innermost = nullptr;  // NOLINT(cppcoreguidelines-avoid-non-const-global-variables)
+      return innermost;
+    }
+
+    completion_order* order_;  // null once the number is taken
+    std::uint64_t number_;
+    reservation* outer_;
+  };
+
+  [[nodiscard]] std::uint64_t take_number() noexcept {
+    reservation* const held = reservation::current();
+    if (!held || held->order_ != this) return issued_++;
+    held->order_ = nullptr;
+    return held->number_;
+  }
   [[nodiscard]] bool is_next(std::uint64_t number) const noexcept { return next_ == number; }
-  /// Calls `resume` once the number is next: inside this call, or inside pass().
+  /// Calls `resume` once the number is next: inside this call, or inside pass(). If it is null, skips the number.
   void when_next(std::uint64_t number, std::function<void()> resume) {
     {
       const std::lock_guard lock(mutex_);
@@ -35,11 +65,14 @@ class completion_order {
  private:
   void wake(std::uint64_t number) {
     std::unique_lock lock(mutex_);
-    const auto found = waiting_.extract(number);
-    if (!found) return;
-    --waiting_count_;
-    lock.unlock();
-    found.mapped()();
+    while (const auto found = waiting_.extract(number)) {
+      --waiting_count_;
+      if (found.mapped()) {
+        lock.unlock();
+        return found.mapped()();
+      }
+      next_ = ++number;
+    }
   }
 
   std::atomic<std::uint64_t> issued_{0};
