@@ -125,5 +125,23 @@ TEST_CASE_METHOD(producer_scene,
   CHECK_FALSE(flushed.get());
 }
 
+TEST_CASE("a commit that timed out and is retried after close reports an unknown outcome") {
+  test::producer_scene scene;
+  scene.config.transactional_id = "id";
+  scene.cluster.control(api_key::end_txn, [](auto& request) { return request.fail(broker_errc::request_timed_out); });
+  producer writer(scene.config);
+  writer.init_transactions();
+  writer.begin();
+  writer.send(test::producer_scene::keyed("a"), detached);
+  REQUIRE_FALSE(writer.flush());
+  error failure;
+  writer.commit(failure, 20ms);
+  REQUIRE(failure == client_errc::timed_out);
+  (void)writer.close();
+  writer.commit(failure);
+  CHECK(failure == client_errc::closed);
+  CHECK(failure.outcome() == write_outcome::unknown);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -17,6 +17,12 @@ constexpr failed_seed failed_seeds[] = {
     {"producer", 1798410415354},  // a rejected batch without callbacks leaves a sequence gap
     {"producer", 2306},           // a record times out early after a stall
     {"processor", 891},           // partitions are lost between send_offsets and the commit
+    {"group", 570105042},         // keep_alive takes back the explicit commit of a batch handler
+    {"group", 570107079},         // close does the same
+    {"operations", 570100446},    // async_close overtakes a cancelled send
+    {"operations", 570110064},    // async_close overtakes a share consumer's poll
+    {"producer", 570115091},      // a second close waits for the terminating push of the first
+    {"transaction", 570100595},   // a commit that is retried after close claims that nothing was written
 };
 
 }  // namespace kafka::test

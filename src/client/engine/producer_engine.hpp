@@ -284,7 +284,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// With the lock; see producer_config::transactions_optional. False if records were sent without a transaction.
   [[nodiscard]] bool choose_transactions();
   void on_begin_result(const error& failure);
-  void on_end_result(const error& failure);
+  void on_end_result(error& failure, bool is_commit);
 
   struct destination {
     /// Null: the status and the failure say why not.

@@ -120,8 +120,9 @@ void producer_engine::on_begin_result(const error& failure) {
   admission_.on_begin_result(!failure);
 }
 
-void producer_engine::on_end_result(const error& failure) {
+void producer_engine::on_end_result(error& failure, bool is_commit) {
   const std::lock_guard lock(mutex_);
+  failure = admission_.with_known_outcome(std::move(failure), is_commit);
   // The outcome of its records is decided, so the next transaction's flush must not report their failures.
   if (!failure) kept_failure_ = {};
   // Only the core reports these two, on the strand.
@@ -139,11 +140,12 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   }
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
   const auto* const end = admission_.uses_transactions() ? std::get_if<transaction_call::end>(&call) : nullptr;
-  const operation_id id = calls_.add([this, begins, ends = end != nullptr, done = std::move(done)](error failure) {
-    if (begins) on_begin_result(failure);
-    if (ends) on_end_result(failure);
-    done(std::move(failure));
-  });
+  const operation_id id = calls_.add(
+      [this, begins, ends = end != nullptr, commits = end && end->commit, done = std::move(done)](error failure) {
+        if (begins) on_begin_result(failure);
+        if (ends) on_end_result(failure, commits);
+        done(std::move(failure));
+      });
   if (begins) admission_.on_begin_call();
   if (end == nullptr) {
     lock.unlock();
@@ -213,6 +215,8 @@ void producer_engine::shut_down(error why, std::function<void()> done, steady_ti
   {
     const std::lock_guard lock(mutex_);
     over_ = true;
+    // Deferred calls, such as a second close, end only after the terminating push.
+    for (const auto& [id, call] : deferred_) push_by = std::min(push_by, call.deadline);
     if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
   }
   runtime_->shut_down(

@@ -65,6 +65,17 @@ void transaction_admission::on_end_result(bool stays_open) {
   if (stays_open) open();
 }
 
+error transaction_admission::with_known_outcome(error result, bool is_commit) {
+  if (!result || result.severity() == error_class::abortable) {
+    is_commit_in_doubt_ = false;
+  } else if (is_commit && (result == client_errc::timed_out || result.outcome() == write_outcome::unknown)) {
+    is_commit_in_doubt_ = true;
+  } else if (is_commit_in_doubt_ && result == client_errc::closed) {
+    return result.with_outcome(write_outcome::unknown);
+  }
+  return result;
+}
+
 void transaction_admission::fail(error why) {
   failure_ = std::move(why);
   has_failed_ = true;

@@ -52,6 +52,9 @@ class transaction_admission {
   /// When this returns, the transaction has all its records, and its permits are void.
   void stop_appends();
   void on_end_result(bool stays_open);
+  /// The result to report for a commit or an abort. A commit that timed out continues in the core, so a later call that
+  /// finds the producer closed cannot claim that nothing was written.
+  [[nodiscard]] error with_known_outcome(error result, bool is_commit);
   void fail(error why);
   /// Valid while has_failed().
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
@@ -69,6 +72,7 @@ class transaction_admission {
   std::uint64_t transaction_ = send_permit::untransacted;
   int running_ends_ = 0;
   bool uses_transactions_;
+  bool is_commit_in_doubt_ = false;
   bool has_lost_record_ = false;
   std::atomic<std::uint64_t> open_;  // transaction_, or denied
   std::atomic<bool> is_closing_{false};
