@@ -393,16 +393,11 @@ TEST_CASE_METHOD(fixture, "megabytes of a paused partition wait while the others
   constexpr std::size_t mib = std::size_t{1} << 20U;
   cluster.create_topic("t", 2);
   for (int index = 0; index < 10; ++index) write({std::string(mib, 'p')}, 0);
-  int fetches = 0;
-  std::promise<void> ahead;
-  const auto counting = cluster.control(api_key::fetch, [&](fake_request& request) {
-    if (++fetches == 9) ahead.set_value();
-    return request.pass();
-  });
   consumer reader(config);
   reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
-  ahead.get_future().wait();
-  cluster.remove_control(counting);
+  const auto end = std::chrono::steady_clock::now() + 30s;
+  while (reader.metrics().prefetch_bytes_used < 8 * mib && std::chrono::steady_clock::now() < end)
+    std::this_thread::yield();
   reader.pause({first});
   write({"q"}, 1);
   REQUIRE(read(reader, 1) == strings{"q"});
