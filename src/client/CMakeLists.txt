@@ -36,8 +36,10 @@ kafka_sources(asio_kafka_fast GROUP client
   produce/partition_chooser.cpp
   produce/partition_line.cpp
   produce/partitioners.cpp
+  produce/produce_flow.cpp
   produce/produce_machine.cpp
   produce/produce_machine_answers.cpp
+  produce/produce_machine_flow.cpp
   produce/produce_machine_stalls.cpp
   produce/produce_machine_status.cpp
   produce/produce_metrics.cpp

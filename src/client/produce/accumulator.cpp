@@ -16,13 +16,13 @@ constexpr steady_time not_yet_woken = never - steady_time::duration(1);
 /// No permit is valid for this transaction.
 constexpr std::uint64_t while_paused = UINT64_MAX;
 constexpr std::size_t first_capacity = 16U << 10U;
-/// How much longer a batch may linger while its broker is busy: seven times as long, and at most this.
-constexpr auto busy_linger_max = std::chrono::milliseconds(35);
 /// How long beyond its linger time a batch that is held up accepts records: this part of the delivery timeout, within
 /// these limits.
 constexpr int open_fraction = 50;
-constexpr std::chrono::milliseconds open_min = busy_linger_max + std::chrono::milliseconds(5);
+constexpr std::chrono::milliseconds open_min = std::chrono::milliseconds(40);
 constexpr std::chrono::milliseconds open_max = std::chrono::seconds(2);
+/// The most that a slow broker extends it to.
+constexpr int slow_open_fraction = 10;
 /// For a partition whose batches are not known to be larger, once a quarter of the memory is used or its own batches
 /// pile up before they are full: the unused ends of many buffers would fill the memory.
 constexpr std::size_t crowded_capacity = 1U << 10U;
@@ -79,8 +79,15 @@ void accumulator::configure(const std::string& topic, const topic_settings& sett
     at->second->settings_ = &kept;
 }
 
-std::chrono::milliseconds accumulator::open_time(const topic_settings& settings) noexcept {
-  return std::clamp(settings.delivery_timeout / open_fraction, open_min, open_max);
+std::chrono::milliseconds accumulator::open_time(const topic_settings& settings, steady_time::duration service_time) noexcept {
+  return std::max(std::clamp(settings.delivery_timeout / open_fraction, open_min, open_max),
+                  std::min(std::chrono::floor<std::chrono::milliseconds>(2 * service_time),
+                           settings.delivery_timeout / slow_open_fraction));
+}
+
+std::atomic<steady_time::duration>& accumulator::slowness_of(std::int32_t node_id) {
+  const std::lock_guard lock(mutex_);
+  return slowness_.try_emplace(node_id, steady_time::duration()).first->second;
 }
 
 accumulator::queue& accumulator::queue_of(std::string_view topic, std::int32_t partition) {
@@ -436,7 +443,7 @@ std::vector<accumulator::queue*> accumulator::take_changes() {
   return std::exchange(changed_, {});
 }
 
-accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, lingering waits) {
+accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, lingering waits, steady_time::duration service_time) {
   head out;
   {
     const std::lock_guard lock(from.mutex_);
@@ -451,13 +458,16 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     if (!from.open_) return out;
     note_records(*from.open_, now, hooks_.clock);
     const steady_time due = from.open_->opened_at + from.settings_->linger;
-    steady_time until = waits == lingering::none ? now : due;
-    if (waits == lingering::busy) until += std::min(7 * from.settings_->linger, busy_linger_max);
-    if (waits == lingering::blocked) until += open_time(*from.settings_);
     flush_before = std::max(flush_before, hurried_before_.load(std::memory_order_relaxed));
-    if (from.open_->id >= flush_before && !from.open_->urgent && until > now) {
-      out.linger_until = until;
-      out.waits_for_broker = waits == lingering::busy && due <= now;
+    const bool is_awaited = from.open_->id < flush_before || from.open_->urgent;
+    steady_time until = is_awaited || waits == lingering::none ? std::min(now, from.open_->opened_at) : due;
+    if (waits == lingering::queued || (waits == lingering::blocked && !is_awaited))
+      until += open_time(*from.settings_, service_time);
+    if (until > now) {
+      // At the end of its linger time, a queued batch takes its place among those that wait for the broker.
+      const bool is_due = is_awaited || due <= now;
+      out.waits_for_broker = waits == lingering::queued && is_due;
+      out.linger_until = waits == lingering::queued && !is_due ? due : until;
       return out;
     }
     out.has_lingered = due <= now;
@@ -471,7 +481,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
   return out;
 }
 
-steady_time accumulator::close_if_old(queue& of, steady_time now) {
+steady_time accumulator::close_if_old(queue& of, steady_time now, steady_time::duration service_time) {
   batch_ptr old;
   {
     const std::lock_guard lock(of.mutex_);
@@ -479,7 +489,7 @@ steady_time accumulator::close_if_old(queue& of, steady_time now) {
     note_records(*of.open_, now, hooks_.clock);
     // A blocking send promises to return after the delivery timeout, however long the linger time is.
     const auto linger = of.open_->urgent ? std::chrono::milliseconds(0) : of.settings_->linger;
-    const steady_time due = of.open_->opened_at + linger + open_time(*of.settings_);
+    const steady_time due = of.open_->opened_at + linger + open_time(*of.settings_, service_time);
     if (now < due) return due;
     old = close_early(of, now);
   }

@@ -192,6 +192,9 @@ class accumulator {
   /// The queue of a partition, created on first use.
   [[nodiscard]] queue& queue_of(std::string_view topic, std::int32_t partition);
 
+  /// Where the strand tells the partitioners produce_flow::slowness. Lives as long as the accumulator.
+  [[nodiscard]] std::atomic<steady_time::duration>& slowness_of(std::int32_t node_id);
+
   /// Encodes the records into the queue's open batch, one after the other. Records without a timestamp get `now`.
   /// `done` (for a single record; may be null) is moved from only if the record was appended. `urgent`: the caller
   /// waits for the records, so the batch does not linger.
@@ -223,8 +226,10 @@ class accumulator {
   [[nodiscard]] const produce_limits& limits() const noexcept { return limits_; }
   [[nodiscard]] const produce_rules& rules() const noexcept { return rules_; }
   /// How long beyond its linger time a batch that is held up accepts records. Its first record may fail so much later
-  /// than its timeout says.
-  [[nodiscard]] static std::chrono::milliseconds open_time(const topic_settings& settings) noexcept;
+  /// than its timeout says. `service_time`: what the broker needs per request. A request holds one batch per partition,
+  /// so batches would pile up if they were closed more often.
+  [[nodiscard]] static std::chrono::milliseconds open_time(const topic_settings& settings,
+                                                           steady_time::duration service_time = {}) noexcept;
   /// The batches that are open now do not linger.
   void hurry();
   /// Open batches with lower ids do not linger.
@@ -292,7 +297,7 @@ class accumulator {
     batch_ptr ready;
     /// When the open batch's linger ends; `never` if there is none.
     steady_time linger_until = never;
-    /// The open batch waits only because the broker is busy.
+    /// The open batch is due, and waits only because it is `queued`.
     bool waits_for_broker = false;
     /// `ready` was the open batch, and its linger time is over.
     bool has_lingered = false;
@@ -301,16 +306,17 @@ class accumulator {
   enum class lingering : std::uint8_t {
     none,     ///< A request leaves for its broker anyway.
     usual,    ///< For its linger time.
-    busy,     ///< Somewhat longer, because the broker has enough to do.
-    blocked,  ///< For open_time() longer, because it could not be sent now.
+    blocked,  ///< For open_time() longer, because its partition may send no more now.
+    queued,   ///< The same, because its broker takes no more; even if somebody waits for it.
   };
   /// Takes the queue's oldest batch if it is sealed. If no batch is closed, takes the open one when its linger time is
   /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand.
+  /// `service_time`: see open_time().
   [[nodiscard]] head take_head(queue& from, std::uint64_t flush_before, steady_time now,
-                               lingering waits = lingering::usual);
+                               lingering waits = lingering::usual, steady_time::duration service_time = {});
   /// For a queue whose earlier batches are held up. Closes the open batch once it is so old that further records would
   /// delay the timeout of its first ones noticeably. Returns when to call it again.
-  [[nodiscard]] steady_time close_if_old(queue& of, steady_time now);
+  [[nodiscard]] steady_time close_if_old(queue& of, steady_time now, steady_time::duration service_time = {});
   /// The queues that may hold batches.
   [[nodiscard]] std::vector<queue*> all_queues() const;
   /// The result of the batch was reported to the user: no flush waits for it any more.
@@ -374,6 +380,7 @@ class accumulator {
   mutable std::mutex mutex_;  // guards the members below; lock it after a queue's mutex, never before
   std::map<topic_partition, std::unique_ptr<queue>> queues_;
   std::map<std::string, topic_settings, std::less<>> topics_;
+  std::map<std::int32_t, std::atomic<steady_time::duration>> slowness_;
   std::vector<queue*> changed_;
   std::multiset<std::uint64_t> live_batches_;  // the parts of a batch share its id
   std::uint64_t next_batch_ = 1;

@@ -10,15 +10,8 @@ namespace kafka::client {
 
 namespace {
 
-/// The maximum size of a request without its batches and topic names, and of what each batch adds to it.
+/// The maximum size of a request without its batches and topic names.
 constexpr std::size_t request_framing = 512;
-constexpr std::size_t batch_framing = 48;
-/// The limit for bytes in flight to one broker. Further batches wait in the accumulator, where they still fill, and not
-/// in the socket.
-constexpr std::size_t node_bytes_max = 24U << 20U;
-/// A broker handles the requests of a connection one after the other. With this many waiting there, larger batches are
-/// worth more than another request.
-constexpr std::size_t busy_requests = 5;
 /// A broker forgets an idle producer (after producer.id.expiration.ms, by default a day) and then accepts any first
 /// number. After a pause this long, one batch is sent alone, which costs a burst at most one round trip.
 constexpr auto rest_max = std::chrono::seconds(5);
@@ -26,6 +19,8 @@ constexpr auto rest_max = std::chrono::seconds(5);
 /// twice as long as a record may take, and at least this, therefore ends its connection. Not earlier, because the
 /// batches behind it, which may still have time, then fail too.
 constexpr std::chrono::milliseconds produce_timeout_min = std::chrono::seconds(1);
+/// From this time per request on, a timeout calls the broker slow.
+constexpr auto slow_service = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -50,13 +45,10 @@ std::vector<request_id> produce_machine::requests_to(std::int32_t node_id) const
 }
 
 produce_machine::sent_request produce_machine::take_request(
-    std::unordered_map<request_id, sent_request>::iterator found) {
+    std::unordered_map<request_id, sent_request>::iterator found, produce_flow::ending how, steady_time now) {
   sent_request request = std::move(found->second);
+  load_of(request.node_id).flow.on_ended(found->first, how, now);
   in_flight_.erase(found);
-  broker_load& load = loads_[request.node_id];
-  load.bytes -= request.bytes;
-  --load.requests;
-  answered_ = true;
   for (const sent_batch& sent : request.batches) sent.state->rests = false;
   return request;
 }
@@ -64,7 +56,7 @@ produce_machine::sent_request produce_machine::take_request(
 bool produce_machine::recall(request_id id, steady_time now) {
   const auto found = in_flight_.find(id);
   if (found == in_flight_.end() || !take_back_ || !take_back_(id)) return false;
-  const sent_request request = take_request(found);
+  const sent_request request = take_request(found, produce_flow::ending::other, now);
   for (const sent_batch& sent : request.batches) {
     sent.state->line.not_written(*sent.batch);
     sent.state->wake_at = now;
@@ -114,13 +106,19 @@ void produce_machine::expire(produce_state& state, steady_time now) {
       cause += "; broker " + std::to_string(oldest->node_id) + " has not responded";
     } else if (asked != line.end()) {
       cause += "; broker " + std::to_string((*asked)->node_id) + " has not responded to an earlier request";
+    } else if (state.waits_for >= 0) {
+      cause += "; broker " + std::to_string(state.waits_for) + " has not responded to an earlier request";
     }
     const error* last = oldest->last_error ? &oldest->last_error : &identity_.last_error();
     if (!*last && connection_failure_) last = connection_failure_;
     if (*last) cause += "; last error: " + last->message();
-    const auto paused = paused_until_.find(oldest->node_id);
+    const std::int32_t node_id = oldest->node_id >= 0 ? oldest->node_id : state.waits_for;
+    const auto paused = paused_until_.find(node_id);
     if (paused != paused_until_.end() && paused->second > oldest->opened_at) {
-      cause += "; broker " + std::to_string(oldest->node_id) + " is throttling this client (quota exceeded)";
+      cause += "; broker " + std::to_string(node_id) + " is throttling this client (quota exceeded)";
+    } else if (const auto slow = service_time(node_id); slow >= slow_service) {
+      cause += "; broker " + std::to_string(node_id) + " or the link to it is slow: each request takes " +
+               std::to_string(std::chrono::floor<std::chrono::milliseconds>(slow).count()) + " ms";
     }
     const auto shared =
         std::find_if(line.begin(), line.end(), [&](const batch_ptr& one) { return one.get() == oldest; });
@@ -143,30 +141,27 @@ void produce_machine::end_failed_batches(produce_state& state, steady_time now) 
   if (identity_.producer_id() == ended.producer_id && identity_.epoch() == ended.epoch) identity_.bump();
 }
 
-accumulator::lingering produce_machine::lingering_of(const produce_state& state) const {
+produce_machine::next_step produce_machine::next_batch(produce_state& state, const metadata& cluster, const plans& out,
+                                                       steady_time now, bool ends_linger) {
   using enum accumulator::lingering;
-  // A batch that was closed now would only make later records wait for one more response.
-  if (!state.line.may_send(config_.in_flight_max) && state.line.oldest_unreported()) return blocked;
-  const auto load = loads_.find(state.node_id);
-  const std::chrono::milliseconds linger = state.queue.settings().linger;
-  if (load == loads_.end() || load->second.requests < busy_requests || linger.count() == 0) return usual;
-  // A steady producer sends one request per linger time. Those on the network do not keep the broker busy.
-  const auto travelling = load->second.round_trip.value_or(steady_time::duration{}) / linger;
-  return load->second.requests >= busy_requests + static_cast<std::size_t>(travelling) ? busy : usual;
-}
-
-batch_ptr produce_machine::next_batch(produce_state& state, steady_time now, bool ends_linger, bool& has_lingered) {
+  bool has_lingered = false;
   while (true) {
     batch_ptr batch = state.line.next();
     if (!batch) {
-      const auto waits = ends_linger ? accumulator::lingering::none : lingering_of(state);
-      accumulator::head head = records_.take_head(state.queue, flush_before_, now, waits);
+      // A batch that was closed while it cannot be sent would only make later records wait for one more response.
+      const bool is_blocked = !state.line.may_send(config_.in_flight_max) && state.line.oldest_unreported();
+      const bool has_failed = stopped_ || (transaction_ && transaction_->fatal());
+      const std::int32_t full = is_blocked || has_failed ? -1 : full_broker(state, cluster, out, now);
+      accumulator::lingering waits = ends_linger ? none : usual;
+      if (is_blocked) waits = blocked;
+      if (full >= 0) waits = queued;
+      accumulator::head head =
+          records_.take_head(state.queue, flush_before_, now, waits, service_time(full >= 0 ? full : state.node_id));
       state.wake_at = std::min(state.wake_at, head.linger_until);
-      state.waits_for_broker = head.waits_for_broker;
       // A request holds only one batch per partition.
-      state.lingers = head.linger_until != never && waits != accumulator::lingering::blocked && state.next_request == 0;
+      state.lingers = head.linger_until != never && !is_blocked && !head.waits_for_broker && state.next_request == 0;
       has_lingered = head.has_lingered;
-      if (!head.ready) return nullptr;
+      if (!head.ready) return {.batch = nullptr, .waits_for = head.waits_for_broker ? full : -1};
       batch = std::move(head.ready);
       state.line.push(batch);
     }
@@ -175,7 +170,7 @@ batch_ptr produce_machine::next_batch(produce_state& state, steady_time now, boo
     } else if (now >= expiry(state, *batch)) {
       expire(state, now);
     } else {
-      return batch;
+      return {std::move(batch), has_lingered};
     }
   }
 }
@@ -250,13 +245,14 @@ const error* produce_machine::hopeless(const producer_batch& batch) {
 bool produce_machine::advance(produce_state& state, metadata& cluster, steady_time now, plans& out, bool ends_linger) {
   state.wake_at = never;
   state.rests = true;
-  state.waits_for_broker = state.lingers = false;
-  state.next_request = 0;
+  state.lingers = false;
+  const std::size_t planned_before = state.next_request;
   expire(state, now);
+  std::int32_t waits_for = -1;
   while (true) {
     end_failed_batches(state, now);
-    bool has_lingered = false;
-    batch_ptr batch = next_batch(state, now, std::exchange(ends_linger, false), has_lingered);
+    auto [batch, has_lingered, full] = next_batch(state, cluster, out, now, std::exchange(ends_linger, false));
+    waits_for = full;
     if (!batch) break;
     if (const error* why = hopeless(*batch)) {
       give_up(state, batch, *why, now);
@@ -269,26 +265,26 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
     if (leader && state.line.is_stuck()) continue;  // the topic was recreated
     if (!leader || !state.line.may_send(config_.in_flight_max)) break;
     if (state.line.under_way() > 0 && leader->leader != state.node_id) break;  // batches could overtake each other
-    std::size_t& under_way = loads_[leader->leader].bytes;
-    if (under_way > 0 && under_way + batch->sealed_bytes.size() > node_bytes_max) {
-      state.rests = false;
+    if (!broker_takes(state, leader->leader, batch->sealed_bytes.size(), out, now)) {
+      waits_for = leader->leader;
       break;
     }
-    under_way += batch->sealed_bytes.size();
     broker_plan& planned = out[leader->leader];
     planned.has_lingered = planned.has_lingered || has_lingered;
-    add_to_plan(state, std::move(batch), leader->leader, now, planned.requests);
+    add_to_plan(state, std::move(batch), leader->leader, now, planned);
     if (state.line.under_way() >= static_cast<std::size_t>(config_.in_flight_max)) break;
   }
+  wait_for(state, waits_for, state.next_request > planned_before);
   end_failed_batches(state, now);
   const producer_batch* oldest = state.line.oldest_unreported();
   if (oldest) state.wake_at = std::min(state.wake_at, expiry(state, *oldest));
-  if (!state.line.empty()) state.wake_at = std::min(state.wake_at, records_.close_if_old(state.queue, now));
+  if (!state.line.empty())
+    state.wake_at = std::min(state.wake_at, records_.close_if_old(state.queue, now, service_time(state.node_id)));
   return !state.line.empty() || state.wake_at != never;
 }
 
 void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
-                                  std::vector<request_plan>& out) {
+broker_plan& out) {
   if (sequenced_) {
     if (state.line.under_way() == 0 && now - state.acknowledged_at > rest_max) state.line.begin_anew();
     state.line.use(identity_.producer_id(), identity_.epoch());
@@ -298,22 +294,14 @@ void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::in
   state.line.send(*batch, transaction_ != nullptr);
   state.node_id = batch->node_id = node_id;
   if (++batch->attempts == 1) batch->first_sent_at = now;
-  // A request holds one batch per partition. Several batches of a partition go into successive requests, in order.
   const std::size_t bytes = batch->sealed_bytes.size();
-  const std::size_t whole = bytes + batch->partition.topic.size() + batch_framing;
-  std::size_t at = state.next_request;
-  const auto takes_it = [&, &own = state.queue.settings()](const request_plan& plan) {
-    if (plan.batches.empty()) return true;
-    const topic_settings& others = plan.batches.front().state->queue.settings();
-    return plan.whole_bytes + whole <= request_bytes_max_ && others.acks == own.acks &&
-           others.acks_timeout == own.acks_timeout;
-  };
-  while (at < out.size() && !takes_it(out[at])) ++at;
-  if (at >= out.size()) out.resize(at + 1);
-  if (out[at].bytes == 0) out[at].whole_bytes = request_framing;
-  out[at].bytes += bytes;
-  out[at].whole_bytes += whole;
-  out[at].batches.push_back({&state, std::move(batch)});
+  const std::size_t at = place_for(state, bytes, out);
+  if (at == out.requests.size()) out.requests.emplace_back().whole_bytes = request_framing;
+  request_plan& plan = out.requests[at];
+  out.bytes += bytes;
+  plan.bytes += bytes;
+  plan.whole_bytes += framed_size(state, bytes);
+  plan.batches.push_back({&state, std::move(batch)});
   state.next_request = at + 1;
 }
 
@@ -323,12 +311,7 @@ void produce_machine::take_along(metadata& cluster, steady_time now, plans& out)
   if (std::none_of(out.begin(), out.end(), [](const auto& one) { return one.second.has_lingered; })) return;
   std::erase_if(active_, [&](produce_state* state) {
     if (!state->lingers || now < state->retry_at || state->queue.is_suspended()) return false;
-    std::int32_t node_id = state->node_id;
-    if (node_id < 0) {
-      const topic_partition& where = state->queue.partition();
-      if (const partition_view* known = cluster.view().find(where.topic, where.partition)) node_id = known->leader;
-    }
-    const auto planned = out.find(node_id);
+    const auto planned = out.find(state->node_id >= 0 ? state->node_id : known_leader(*state, cluster));
     if (planned == out.end() || !planned->second.has_lingered) return false;
     state->active = advance(*state, cluster, now, out, true);
     return !state->active;
@@ -344,12 +327,13 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
   const bool is_hopeless =
       transaction_ ? static_cast<bool>(transaction_->fatal()) : static_cast<bool>(identity_.refusal());
   const bool disturbs = std::exchange(disturb_all_, false) || is_hopeless;
-  const bool is_answered = std::exchange(answered_, false);
+  const bool is_new_view = std::exchange(view_version_, cluster.view().version) != cluster.view().version;
   std::erase_if(active_, [&](produce_state* state) {
-    if (state->rests && now < state->wake_at && !disturbs && !(state->waits_for_broker && is_answered)) return false;
+    if (state->rests && now < state->wake_at && !disturbs && !(state->waits_for >= 0 && is_new_view)) return false;
     state->active = advance(*state, cluster, now, requests);
     return !state->active;
   });
+  serve_waiting(cluster, now, requests);
   take_along(cluster, now, requests);
   identity_.step(next_id, now, out);
   for (auto& [node_id, planned] : requests) {
@@ -357,11 +341,13 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
   }
 }
 
-outgoing produce_machine::make_request(const request_plan& plan, const metadata& cluster, steady_time now) {
+outgoing produce_machine::make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster, steady_time now) {
   std::chrono::milliseconds timeout = produce_timeout_min;
   for (const sent_batch& one : plan.batches)
     timeout = std::max(timeout, 2 * one.state->queue.settings().delivery_timeout);
-  timeout = std::min(timeout, config_.connection.request_timeout);
+  // A batch that may have been written cannot be split, so it needs the time that the link takes for it.
+  const auto transfer = std::chrono::ceil<std::chrono::milliseconds>(flow.transfer_time(plan.bytes));
+  timeout = std::min(timeout, std::max(config_.connection.request_timeout, transfer));
   const topic_settings& settings = plan.batches.front().state->queue.settings();
   protocol::produce_request request;
   request.acks = static_cast<std::int16_t>(settings.acks);
@@ -398,14 +384,18 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
   std::sort(plan.batches.begin(), plan.batches.end(), [](const sent_batch& left, const sent_batch& right) {
     return left.batch->partition < right.batch->partition;
   });
-  outgoing sent = make_request(plan, cluster, now);
+  produce_flow& flow = load_of(node_id).flow;
+  outgoing sent = make_request(plan, flow, cluster, now);
   sent.from = owner::producer;
   sent.id = id;
   sent.node = node_id;
   sent.lane = lane::produce;
-  for (const sent_batch& one : plan.batches) one.batch->request = id;
+  for (const sent_batch& one : plan.batches) {
+    one.batch->request = id;
+    one.state->next_request = 0;
+  }
   in_flight_[id] = {std::move(plan.batches), node_id, plan.bytes, now};
-  ++loads_[node_id].requests;
+  flow.on_sent(id, plan.bytes, sent.expects_response, now);
   out.push_back(std::move(sent));
 }
 

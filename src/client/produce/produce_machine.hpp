@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -23,6 +24,7 @@
 #include "client/cluster/wire.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_line.hpp"
+#include "client/produce/produce_flow.hpp"
 #include "client/produce/produce_limits.hpp"
 #include "client/produce/produce_verdict.hpp"
 #include "client/produce/producer_identity.hpp"
@@ -48,7 +50,8 @@ struct completed_batch {
 
 /// Takes batches from the accumulator, groups them into requests by the leaders of their partitions, and decides what
 /// each response means: delivered, to be retried, or failed. Pure except for the accumulator, which is shared with the
-/// appending threads. partition_line takes care of order and sequence numbers.
+/// appending threads. partition_line takes care of order and sequence numbers, and produce_flow of how much is in
+/// flight.
 class produce_machine {
  public:
   /// `transactional`: null without transactions; otherwise it must outlive this.
@@ -106,8 +109,8 @@ class produce_machine {
     steady_time wake_at = never;
     /// Only wake_at, an announcement of the accumulator or a response about one of its batches matters until then.
     bool rests = false;
-    /// A batch is due, but waits for fewer requests to be under way to the broker.
-    bool waits_for_broker = false;
+    /// The broker in whose broker_load::waiting it is; -1: none.
+    std::int32_t waits_for = -1;
     /// It has an open batch that could be sent now, and goes with the next request to its broker.
     bool lingers = false;
     /// The version of the view that proved wrong. The partition waits for a newer one, not for a time; 0: not waiting.
@@ -141,16 +144,25 @@ class produce_machine {
   /// What a step sends to one broker.
   struct broker_plan {
     std::vector<request_plan> requests;
+    std::size_t bytes = 0;
     /// One of the batches is sent because its linger time is over.
     bool has_lingered = false;
   };
   using plans = std::map<std::int32_t, broker_plan>;
-  /// The requests in flight to one broker.
   struct broker_load {
-    std::size_t bytes = 0;
-    std::size_t requests = 0;
-    /// The time of the fastest response so far: the distance of the broker, without any waiting there.
-    std::optional<steady_time::duration> round_trip;
+    produce_flow flow;
+    /// See accumulator::slowness_of.
+    std::atomic<steady_time::duration>* slowness = nullptr;
+    /// The partitions with a batch that is due, but that the flow has not allowed yet. Only the first may send.
+    std::deque<produce_state*> waiting;
+  };
+  /// What a partition has to send next.
+  struct next_step {
+    batch_ptr batch;
+    /// The batch was closed because its linger time is over.
+    bool has_lingered = false;
+    /// Without a batch: the broker for which the open one waits; -1: none.
+    std::int32_t waits_for = -1;
   };
 
   produce_state& activate(accumulator::queue& queue);
@@ -162,23 +174,42 @@ class produce_machine {
   bool advance(produce_state& state, metadata& cluster, steady_time now, plans& out, bool ends_linger = false);
   /// Adds the batches that still linger for brokers to which `out` sends a batch whose linger time is over.
   void take_along(metadata& cluster, steady_time now, plans& out);
-  [[nodiscard]] accumulator::lingering lingering_of(const produce_state& state) const;
   void expire(produce_state& state, steady_time now);
   void end_failed_batches(produce_state& state, steady_time now);
   /// Why the batch will never be sent: its producer has failed for good, or was refused an id. Null while it may be
   /// sent.
   [[nodiscard]] const error* hopeless(const producer_batch& batch);
   void on_batch_failed(const error& why);
-  /// `has_lingered` is set if the batch was closed because its linger time is over.
-  [[nodiscard]] batch_ptr next_batch(produce_state& state, steady_time now, bool ends_linger, bool& has_lingered);
+  [[nodiscard]] next_step next_batch(produce_state& state, const metadata& cluster, const plans& out, steady_time now,
+                                     bool ends_linger);
   [[nodiscard]] bool may_send(produce_state& state, const producer_batch& batch, steady_time now);
   [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);
-  void add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
-                   std::vector<request_plan>& out);
-  [[nodiscard]] outgoing make_request(const request_plan& plan, const metadata& cluster, steady_time now);
+  void add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now, broker_plan& out);
+  [[nodiscard]] outgoing make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster,
+                                      steady_time now);
   void send(std::int32_t node_id, request_plan&& plan, const metadata& cluster, request_id id, steady_time now,
             std::vector<outgoing>& out);
+
+  // produce_machine_flow.cpp
+  broker_load& load_of(std::int32_t node_id);
+  /// -1 if there is none.
+  [[nodiscard]] static std::int32_t known_leader(const produce_state& state, const metadata& cluster);
+  /// The most that a batch adds to the size of a request.
+  [[nodiscard]] static std::size_t framed_size(const produce_state& state, std::size_t batch_bytes) noexcept;
+  /// The index of the request for the partition's next batch; the number of requests if it needs a new one.
+  [[nodiscard]] std::size_t place_for(const produce_state& state, std::size_t batch_bytes,
+                                      const broker_plan& planned) const;
+  /// Whether it is the partition's turn, and the flow allows such a batch in addition to `out`.
+  [[nodiscard]] bool broker_takes(const produce_state& state, std::int32_t node_id, std::size_t batch_bytes,
+                                  const plans& out, steady_time now);
+  /// The partition's leader if it takes no batch of any size now; otherwise -1.
+  [[nodiscard]] std::int32_t full_broker(const produce_state& state, const metadata& cluster, const plans& out,
+                                         steady_time now);
+  [[nodiscard]] steady_time::duration service_time(std::int32_t node_id) const;
+  /// Sets the broker that the partition waits for, or -1. It keeps its place unless it `has_had_turn`.
+  void wait_for(produce_state& state, std::int32_t node_id, bool has_had_turn);
+  void serve_waiting(metadata& cluster, steady_time now, plans& out);
 
   /// Puts the batches of the request back in line if nothing of it has left this client; otherwise returns false.
   bool recall(request_id id, steady_time now);
@@ -187,7 +218,8 @@ class produce_machine {
   /// The requests in flight to a broker, or to all (any_node), in the order of sending.
   [[nodiscard]] std::vector<request_id> requests_to(std::int32_t node_id) const;
   /// The request is no longer in flight.
-  sent_request take_request(std::unordered_map<request_id, sent_request>::iterator found);
+  sent_request take_request(std::unordered_map<request_id, sent_request>::iterator found, produce_flow::ending how,
+ steady_time now);
   void on_failed_request(sent_request& request, const reply& answer, metadata& cluster, steady_time now);
   void on_answer(sent_batch& sent, const protocol::produce_response::partition& answer, const reply& whole,
                  metadata& cluster, steady_time now);
@@ -200,7 +232,7 @@ class produce_machine {
   void deliver(sent_batch& sent, std::int64_t base_offset, timestamp_ms log_append_time, steady_time now);
   void give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now);
   void release(const std::vector<batch_ptr>& batches);
-  [[nodiscard]] error why_stalled(const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
+  [[nodiscard]] error why_stalled(const produce_state& state, const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
   [[nodiscard]] static steady_time expiry(const produce_state& state, const producer_batch& batch) noexcept {
     return batch.last_record_at() + state.queue.settings().delivery_timeout;
   }
@@ -217,15 +249,15 @@ class produce_machine {
   std::unordered_map<accumulator::queue*, std::unique_ptr<produce_state>> states_;
   std::vector<produce_state*> active_;  // partitions that have, or may soon have, something to send
   std::unordered_map<request_id, sent_request> in_flight_;
-  std::unordered_map<std::int32_t, broker_load> loads_;
+  std::map<std::int32_t, broker_load> loads_;
   std::unordered_map<std::int32_t, steady_time> paused_until_;  // because of a quota, by broker
   std::unordered_map<std::int32_t, std::uint64_t> node_retries_;
   std::vector<completed_batch> completed_;
   std::vector<observed_request> observed_;
   std::uint64_t flush_before_ = 0;
   bool disturb_all_ = false;
-  /// A request was answered since the last step.
-  bool answered_ = false;
+  /// The version of the view in the last step.
+  std::uint64_t view_version_ = 0;
   /// Batches with ids below this waited for a producer id when brokers last refused one.
   std::uint64_t refused_before_ = 0;
   /// Why nothing is sent any more; see produce_rules::stops_at_gap.

@@ -28,6 +28,12 @@ error answered(const protocol::produce_response::partition& answer, const std::s
   return {static_cast<broker_errc>(answer.error_code), std::move(cause)};
 }
 
+produce_flow::ending ending_of(const reply& answer) noexcept {
+  if (!answer.failure) return produce_flow::ending::completed;
+  const bool is_late = answer.failure == client_errc::request_timed_out && answer.outcome != write_outcome::not_written;
+  return is_late ? produce_flow::ending::timed_out : produce_flow::ending::other;
+}
+
 }  // namespace
 
 void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timestamp_ms log_append_time,
@@ -213,14 +219,10 @@ std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, st
   }
   const auto found = in_flight_.find(answer.id);
   if (found == in_flight_.end()) return {};
-  sent_request request = take_request(found);
+  sent_request request = take_request(found, ending_of(answer), now);
   const auto* written = get_if<protocol::produce_response>(&answer.response);
   observed_.push_back({request.node_id, request.bytes, now - request.sent_at, static_cast<bool>(answer.failure),
                        written ? written->throttle_time_ms : 0});
-  if (written) {
-    auto& fastest = loads_[request.node_id].round_trip;
-    fastest = std::min(fastest.value_or(steady_time::duration::max()), now - request.sent_at);
-  }
   if (written && written->throttle_time_ms > 0) {
     paused_until_[request.node_id] = now + std::chrono::milliseconds(written->throttle_time_ms);
   }

@@ -4,15 +4,16 @@
 
 namespace kafka::client {
 
-error produce_machine::why_stalled(const producer_batch& batch, const broker_directory& brokers,
+error produce_machine::why_stalled(const produce_state& state, const producer_batch& batch, const broker_directory& brokers,
                                    steady_time now) const {
-  if (brokers.throttles(batch.node_id, now)) {
-    return {broker_errc::throttling_quota_exceeded, brokers.describe(batch.node_id) + " is throttling this client"};
+  const std::int32_t node_id = state.waits_for >= 0 ? state.waits_for : batch.node_id;
+  if (brokers.throttles(node_id, now)) {
+    return {broker_errc::throttling_quota_exceeded, brokers.describe(node_id) + " is throttling this client"};
   }
   if (batch.last_error) return batch.last_error;
   if (identity_.last_error()) return identity_.last_error();
-  if (batch.under_way) {
-    return {client_errc::timed_out, "Produce to " + brokers.describe(batch.node_id) + " has received no response"};
+  if (batch.under_way || state.waits_for >= 0) {
+    return {client_errc::timed_out, "Produce to " + brokers.describe(node_id) + " has received no response"};
   }
   if (connection_failure_ && *connection_failure_) return *connection_failure_;
   return {client_errc::timed_out,
@@ -26,7 +27,7 @@ void produce_machine::check_stalls(const broker_directory& brokers, steady_time 
     const producer_batch* oldest = state->line.oldest_unreported();
     state->stalled.check(oldest != nullptr, oldest ? oldest->id : 0, step);
     if (state->stalled.lasts() < stall_check) continue;
-    out.push_back({{oldest->partition, state->stalled.lasts(), why_stalled(*oldest, brokers, now)}, false});
+    out.push_back({{oldest->partition, state->stalled.lasts(), why_stalled(*state, *oldest, brokers, now)}, false});
   }
 }
 

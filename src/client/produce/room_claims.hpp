@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <vector>
+
+namespace kafka::client {
+
+/// The memory that waiting records need, in the order in which they began to wait. Others must leave it free, or small
+/// records would take all that is released, and a large one would never get its turn. The owner locks it.
+class room_claims {
+ public:
+  /// The place of a record that has not waited: after all others.
+  static constexpr std::uint64_t last = UINT64_MAX;
+
+  /// Changes the claim at this place, or adds one if that is `last`. Returns its place.
+  std::uint64_t claim(std::uint64_t place, std::size_t bytes) {
+    auto found = std::ranges::find(claims_, place, &entry::place);
+    if (found == claims_.end()) found = claims_.insert(found, {next_place_++, 0});
+    found->bytes = bytes;
+    total_ = before(last);
+    return found->place;
+  }
+  void drop(std::uint64_t place) noexcept {
+    std::erase_if(claims_, [place](const entry& one) { return one.place == place; });
+    total_ = before(last);
+  }
+  /// What the records before this place have claimed.
+  [[nodiscard]] std::size_t before(std::uint64_t place) const noexcept {
+    std::size_t sum = 0;
+    for (const entry& one : claims_) sum += one.place < place ? std::min(one.bytes, SIZE_MAX - sum) : 0;
+    return sum;
+  }
+  /// before(last). Needs no lock.
+  [[nodiscard]] std::size_t total() const noexcept { return total_.load(std::memory_order_relaxed); }
+
+ private:
+  struct entry {
+    std::uint64_t place = 0;
+    std::size_t bytes = 0;
+  };
+
+  std::vector<entry> claims_;
+  std::uint64_t next_place_ = 0;
+  std::atomic<std::size_t> total_{0};
+};
+
+}  // namespace kafka::client
