@@ -87,17 +87,22 @@ std::shared_ptr<const topic_route> topic_routes::make_route(const cluster_view& 
   route->racks = view.racks;
   std::vector<std::int32_t> available;
   std::vector<std::int32_t> all;
+  std::vector<const std::atomic<steady_time::duration>*> slowness;
   for (std::size_t index = 0; index < topic.partitions.size(); ++index) {
     all.push_back(static_cast<std::int32_t>(index));
     route->queues.push_back(&records_.queue_of(topic.name, all.back()));
     route->queues.back()->set_has_leader(topic.partitions[index].leader >= 0);
+    slowness.push_back(&records_.slowness_of(topic.partitions[index].leader));
     if (topic.partitions[index].leader >= 0) available.push_back(all.back());
   }
   if (!all.empty()) {
     route->chooser = std::make_unique<partition_chooser>(
         config_, static_cast<std::int32_t>(all.size()), available.empty() ? all : available,
         [queues = route->queues](std::int32_t at) { return queues[static_cast<std::size_t>(at)]->backlog(); },
-        random_seed(), partitions_in_rack(config_, view, topic), [] { return std::chrono::steady_clock::now(); });
+        random_seed(), partitions_in_rack(config_, view, topic), [] { return std::chrono::steady_clock::now(); },
+        [slowness = std::move(slowness)](std::int32_t at) {
+          return slowness[static_cast<std::size_t>(at)]->load(std::memory_order_relaxed);
+        });
   }
   return route;
 }

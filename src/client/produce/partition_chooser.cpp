@@ -27,7 +27,7 @@ bool has_same_topic(const message& left, const message& right) noexcept {
 
 partition_chooser::partition_chooser(const producer_config& config, std::int32_t partition_count,
                                      std::vector<std::int32_t> available, backlog_of backlog, std::uint64_t seed,
-                                     std::vector<std::int32_t> nearby, std::function<steady_time()> clock)
+                                     std::vector<std::int32_t> nearby, std::function<steady_time()> clock, slowness_of slowness)
     : kind_(effective(config)),
       adaptive_(config.adaptive_partitioning),
       custom_(config.custom_partitioner),
@@ -35,6 +35,7 @@ partition_chooser::partition_chooser(const producer_config& config, std::int32_t
       available_(std::move(available)),
       near_(nearby.empty() ? available_ : std::move(nearby)),
       backlog_(std::move(backlog)),
+      slowness_(std::move(slowness)),
       random_(seed),
       current_(0),
       clock_(std::move(clock)),
@@ -64,11 +65,34 @@ bool partition_chooser::stays() {
   return out;
 }
 
+void partition_chooser::move_on_in_time() {
+  const steady_time::rep now = clock_().time_since_epoch().count();
+  steady_time::rep since = since_.load(std::memory_order_relaxed);
+  if (now - since < steady_time::duration(random_sticky_time).count()) return;
+  if (!since_.compare_exchange_strong(since, now, std::memory_order_relaxed)) return;
+  current_.store(pick(), std::memory_order_relaxed);
+  bytes_.store(0, std::memory_order_relaxed);
+  shares_.store(0, std::memory_order_relaxed);
+}
+
+bool partition_chooser::is_fast_enough(std::int32_t partition, steady_time::duration fastest) {
+  // Differences of much less than this do not matter.
+  constexpr steady_time::duration tolerance = std::chrono::milliseconds(50);
+  // Only records show that a broker has recovered.
+  constexpr int turns_skipped_max = 32;
+  if (!slowness_) return true;
+  const steady_time::duration best = fastest + tolerance;
+  const steady_time::duration own = std::min(slowness_(partition) + tolerance, turns_skipped_max * best);
+  return own <= best || std::cmp_less(draw(static_cast<std::uint64_t>(own.count())), best.count());
+}
+
 std::int32_t partition_chooser::pick() {
   // Partitions take turns. With batches of a megabyte, random choices would leave some empty for a long time.
   if (!adaptive_ || !backlog_) return next_of(near_);
   std::uint32_t shortest = UINT32_MAX, longest = 0;
+  auto fastest = steady_time::duration::max();
   for (const std::int32_t partition : near_) {
+    if (slowness_) fastest = std::min(fastest, slowness_(partition));
     const std::uint32_t backlog = backlog_(partition);
     shortest = std::min(shortest, backlog);
     longest = std::max(longest, backlog);
@@ -77,7 +101,7 @@ std::int32_t partition_chooser::pick() {
   // a probability in proportion to that. Backlogs change while they are read; that can only make the choice less even.
   for (std::size_t left = near_.size(); left > 1; --left) {
     const std::int32_t partition = next_of(near_);
-    if (draw(std::uint64_t{1} + longest - shortest) <= longest - std::min(longest, backlog_(partition)))
+    if (draw(std::uint64_t{1} + longest - shortest) <= longest - std::min(longest, backlog_(partition)) && is_fast_enough(partition, fastest))
       return partition;
   }
   return next_of(near_);
@@ -106,6 +130,10 @@ partition_chooser::choice partition_chooser::sticky(std::span<const message> rec
     for (const bytes_view piece : record.value_pieces) bytes += piece.size();
   } while (bytes < room && count < records.size() && is_sticky(records[count]) &&
            has_same_topic(records[count], records.front()));
+  // Records that come fast pay for the clock only once per KiB.
+  constexpr std::size_t kib = 1024;
+  if (kind_ == partitioning::consistent_random && clock_ && (before < kib || before / kib != (before + bytes) / kib))
+    move_on_in_time();
   const std::int32_t chosen = current_.load(std::memory_order_relaxed);
   const std::size_t then = bytes_.fetch_add(bytes, std::memory_order_relaxed);
   // If several threads pass the limit together, only the one that crossed it picks the next partition.

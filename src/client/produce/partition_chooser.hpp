@@ -24,12 +24,15 @@ class partition_chooser {
   /// The number of full batches of a partition that wait to be sent; null: all partitions are treated alike.
   using backlog_of = std::function<std::uint32_t(std::int32_t partition)>;
 
+  /// See produce_flow::slowness, for the partition's leader; null: all are equally fast.
+  using slowness_of = std::function<steady_time::duration(std::int32_t partition)>;
+
   /// `available`: the partitions with a leader; must not be empty. `nearby`: those of them to use for records that may
   /// go to any partition; empty: all. `clock` is called once for 64 KiB of records; null: however fast they come, they
   /// change the partition after 64 KiB.
   partition_chooser(const producer_config& config, std::int32_t partition_count, std::vector<std::int32_t> available,
                     backlog_of backlog, std::uint64_t seed, std::vector<std::int32_t> nearby = {},
-                    std::function<steady_time()> clock = {});
+                    std::function<steady_time()> clock = {}, slowness_of slowness = {});
 
   struct choice {
     std::int32_t partition = -1;
@@ -48,12 +51,18 @@ class partition_chooser {
   /// (KIP-794). If they come so fast that it takes less than `sticky_time`, they stay until a batch is full.
   static constexpr std::size_t sticky_bytes_max = 64U << 10U;
   static constexpr auto sticky_time = std::chrono::milliseconds(5);
+  /// With consistent_random, they also move on after this time, as in librdkafka.
+  static constexpr auto random_sticky_time = std::chrono::milliseconds(10);
 
   [[nodiscard]] std::int32_t choose_one(const message& record);
   /// Whether the record goes to the partition that records without a key currently use.
   [[nodiscard]] bool is_sticky(const message& record) const noexcept;
   [[nodiscard]] choice sticky(std::span<const message> records);
+  /// Picks another partition if random_sticky_time is over.
+  void move_on_in_time();
   [[nodiscard]] std::int32_t pick();
+  /// Decides at random, in favour of partitions whose brokers are about as fast as the fastest.
+  [[nodiscard]] bool is_fast_enough(std::int32_t partition, steady_time::duration fastest);
   /// After another 64 KiB: whether the next records go to the same partition.
   [[nodiscard]] bool stays();
   [[nodiscard]] std::uint64_t draw(std::uint64_t bound) noexcept;
@@ -66,6 +75,7 @@ class partition_chooser {
   std::vector<std::int32_t> available_;
   std::vector<std::int32_t> near_;
   backlog_of backlog_;
+  slowness_of slowness_;
   std::atomic<std::uint64_t> random_;
   std::atomic<std::int32_t> current_;
   std::atomic<std::size_t> bytes_{0};
