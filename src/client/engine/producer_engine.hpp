@@ -232,10 +232,12 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Waits and tries again until all records are appended. `last`: the result of the first attempt.
   bool append_blocking(blocked_sender& sender, std::span<const message> records, delivery_callback* done, bool urgent,
                        taken last, std::uint64_t seen, error& failure);
+  /// Ends the claim of a record that no longer waits for room, and lets the records after it try again.
+  void drop_claim(std::uint64_t& place);
   bool wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since, steady_time until);
   [[nodiscard]] bool must_wait(std::string_view topic) const;
   /// append_admitted for a caller that cannot take an exception of the user's partitioner.
-  [[nodiscard]] engine_status append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,
+  [[nodiscard]] taken append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,
                                               steady_time since, error& failure);
   /// On the strand, after each step: appends and fails what can be, and continues the deferred calls.
   void advance_waiting(bool has_delivered);
@@ -327,6 +329,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   drop_log drops_;
   waiting_records::record_ptr in_hand_;   // the one that the strand is trying to append, without the lock
   bool lacks_room_ = false;               // the next of waiting_ does
+  std::uint64_t place_ = room_claims::last;  // of its claim; for the strand
   std::vector<blocked_sender*> blocked_;  // oldest first
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;

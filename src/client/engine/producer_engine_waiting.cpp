@@ -56,7 +56,14 @@ bool producer_engine::add_blocked(blocked_sender& sender, error& failure) {
   return true;
 }
 
+void producer_engine::drop_claim(std::uint64_t& place) {
+  if (!records_.drop_claim(place)) return;
+  changes_.fetch_add(1);
+  if (has_waiting_) runtime_->wake();
+}
+
 void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
+  drop_claim(sender.permit.place);
   const std::lock_guard lock(mutex_);
   // The caller learns of the failure too late to prevent a commit that already waits for this record.
   if (why && admission_.awaits(sender.permit)) fail_transaction(why);
@@ -72,6 +79,7 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
   while (last.status == engine_status::needs_topic || last.status == engine_status::needs_room) {
     records = records.subspan(last.count);
     if (until == steady_time{} || last.count > 0) until = after(config_.max_block);
+    if (last.count > 0 || last.status == engine_status::needs_topic) drop_claim(sender.permit.place);
     bool may_succeed = false;
     if (last.status == engine_status::needs_topic) {
       const std::string_view topic = records.front().topic;
@@ -79,7 +87,8 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
       want(topic, until);
       may_succeed = wait_for_view(sender, seen, since, until);
     } else {
-      may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted) || records_.is_closed();
+      records_.claim_room(sender.permit.place, last.wanted_bytes);
+      may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted, sender.permit.place) || records_.is_closed();
     }
     if (sender.is_interrupted) break;
     if (!may_succeed) {
@@ -89,6 +98,7 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
     seen = routes_.version();
     last = append_admitted(sender.permit, records, done, urgent, failure, since);
   }
+  drop_claim(sender.permit.place);
   if (last.status == engine_status::accepted) return true;
   const std::lock_guard lock(mutex_);
   if (sender.interruption) failure = sender.interruption;
@@ -122,16 +132,16 @@ bool producer_engine::must_wait(std::string_view topic) const {
   return (lacks_room_ && !waiting_.empty()) || waiting_.has_topic(topic);
 }
 
-engine_status producer_engine::append_enqueued(const send_permit& permit, const message& record,
+producer_engine::taken producer_engine::append_enqueued(const send_permit& permit, const message& record,
                                                delivery_callback& done, steady_time since, error& failure) {
   try {
-    return append_admitted(permit, {&record, 1}, &done, false, failure, since).status;
+    return append_admitted(permit, {&record, 1}, &done, false, failure, since);
   } catch (const std::exception& thrown) {
     failure = {client_errc::handler_failed, std::string("the partitioner threw an exception: ") + thrown.what()};
   } catch (...) {
     failure = {client_errc::handler_failed, "the partitioner threw an exception"};
   }
-  return engine_status::failed;
+  return {engine_status::failed};
 }
 
 std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, waiting_limit limit) {
@@ -148,7 +158,7 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
   if (!admission_.admits(permit)) {
     failure = admission_.rejection();
   } else if (!must_wait(record.topic) &&
-             append_enqueued(permit, record, done, never, failure) == engine_status::accepted) {
+             append_enqueued(permit, record, done, never, failure).status == engine_status::accepted) {
     return 0;
   }
   waiting_records::record_ptr copy;
@@ -276,10 +286,12 @@ void producer_engine::append_waiting(lock_type& lock) {
       continue;
     }
     in_hand_ = record;
+    record->permit.place = place_;
     lock.unlock();  // the partitioner is the user's
     error failure;
-    const engine_status status =
+    const auto [status, count, wanted_bytes] =
         append_enqueued(record->permit, record->kept.record, record->done, record->since, failure);
+    if (status != engine_status::needs_room) drop_claim(place_);
     lock.lock();
     in_hand_.reset();
     outage_.set_missing(record->kept.record.topic, status == engine_status::needs_topic);
@@ -294,9 +306,10 @@ void producer_engine::append_waiting(lock_type& lock) {
       want(record->kept.record.topic, record->until);
     } else {
       lacks_room_ = true;
-      return;
+      return records_.claim_room(place_, wanted_bytes);
     }
   }
+  drop_claim(place_);  // its record has expired or was removed
 }
 
 void producer_engine::expire_waiting(lock_type& lock, steady_time now) {

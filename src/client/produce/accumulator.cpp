@@ -130,6 +130,7 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   };
   settings.context = batch.get();
   batch->charged_to = this;
+  batch->place = &in.place_;
   // A partition that filled its last batch will probably fill the next. Growing to that size again would copy
   // everything twice.
   const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4 || (!in.open_ && !in.closed_.empty());
@@ -164,9 +165,14 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
 
 bool accumulator::reserve(producer_batch& batch, std::size_t held) noexcept {
   const std::size_t more = held - batch.charged_bytes;
+  std::size_t claimed = claims_.total();
+  if (claimed > 0 && *batch.place != room_claims::last) {
+    const std::lock_guard lock(mutex_);
+    claimed = claims_.before(*batch.place);
+  }
   std::size_t charged = charged_.load(std::memory_order_relaxed);
   do {
-    if (!fits(more, charged)) {
+    if (!fits(more, charged, claimed)) {
       batch.refused_capacity = held;
       return false;
     }
@@ -248,6 +254,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
     const std::lock_guard lock(to.mutex_);
     if (!accepts(permit)) return rejected();
     const producer_batch* before = to.open_.get();
+    to.place_ = permit.place;
     for (const message& record : run) {
       result.status = append_one(to, record, now, done, full, result);
       if (result.status != append_status::appended) break;
@@ -397,11 +404,27 @@ bool accumulator::hurry_if_stuck() {
   return true;
 }
 
-bool accumulator::wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted) {
+void accumulator::claim_room(std::uint64_t& place, std::size_t bytes) {
+  const std::lock_guard lock(mutex_);
+  const std::size_t before = claims_.total();
+  place = claims_.claim(place, bytes);
+  if (claims_.total() < before) room_.notify_all();
+}
+
+bool accumulator::drop_claim(std::uint64_t& place) {
+  if (place == room_claims::last) return false;
+  const std::lock_guard lock(mutex_);
+  claims_.drop(std::exchange(place, room_claims::last));
+  room_.notify_all();
+  return true;
+}
+
+bool accumulator::wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted,
+                                std::uint64_t place) {
   std::unique_lock lock(mutex_);
   waiting_for_room_.fetch_add(1, std::memory_order_relaxed);
   const auto is_over = [&] { return is_closed() || (interrupted && *interrupted); };
-  const auto is_there = [&] { return is_over() || fits(bytes, charged_.load(std::memory_order_relaxed)); };
+  const auto is_there = [&] { return is_over() || fits(bytes, buffered_bytes(), claims_.before(place)); };
   bool room = is_there();
   for (bool late = false; !room && !late; room = is_there()) {
     if (hurry_if_stuck()) {

@@ -28,6 +28,7 @@
 #include "client/produce/produce_limits.hpp"
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/produce_status.hpp"
+#include "client/produce/room_claims.hpp"
 #include "client/produce/send_permit.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 #include "system/compiler.hpp"
@@ -76,6 +77,8 @@ struct producer_batch {
   std::size_t charged_bytes = 0;
   /// If the last record was not appended because its larger buffer exceeded the memory limit: the size of that buffer.
   std::size_t refused_capacity = 0;
+  /// In its queue: the place in room_claims of the record that is being appended.
+  const std::uint64_t* place = nullptr;
   /// A caller waits for one of its records: the batch does not linger.
   bool urgent = false;
   /// The strand may take the batch. Written once, after everything above.
@@ -185,6 +188,7 @@ class accumulator {
     std::int32_t last_count_ = 1;
     std::atomic<std::uint32_t> backlog_{0};
     std::uint64_t appended_ = 0;
+    std::uint64_t place_ = room_claims::last;
   };
 
   /// Gives a topic other settings than those of the producer. Call it once, before the topic's first record.
@@ -241,13 +245,18 @@ class accumulator {
   /// Fills in what is in the queue, and what has been.
   static void describe(queue& of, produce_status::partition& out);
 
-  /// Waits until this many bytes are free, or until `until`. False when `until` passed or the accumulator was closed,
-  /// and after wake_waiters() if `interrupted` is set.
-  bool wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted = nullptr);
+  /// Keeps memory for a record that has to wait for it; see room_claims. Call drop_claim() when it no longer waits.
+  void claim_room(std::uint64_t& place, std::size_t bytes);
+  /// False if there is no claim at this place.
+  bool drop_claim(std::uint64_t& place);
+  /// Waits until this many bytes are free beside the claims before `place`, or until `until`. False when `until` passed
+  /// or the accumulator was closed, and after wake_waiters() if `interrupted` is set.
+  bool wait_for_room(std::size_t bytes, steady_time until, const std::atomic<bool>* interrupted = nullptr,
+                     std::uint64_t place = room_claims::last);
   void wake_waiters();
   /// Whether the record that was last refused for lack of memory might fit now.
   [[nodiscard]] bool may_have_room() const noexcept {
-    return fits(refused_bytes_.load(std::memory_order_relaxed), charged_.load(std::memory_order_relaxed));
+    return fits(refused_bytes_.load(std::memory_order_relaxed), buffered_bytes(), claims_.total());
   }
 
   /// Accepts no more records, and wakes threads that wait for room. Includes pause().
@@ -354,8 +363,8 @@ class accumulator {
     return {is_closed() ? append_status::closed : append_status::not_permitted};
   }
   void uncharge(producer_batch& batch);
-  [[nodiscard]] bool fits(std::size_t more, std::size_t charged) const noexcept {
-    return charged <= buffers_max_ && more <= buffers_max_ - charged;
+  [[nodiscard]] bool fits(std::size_t more, std::size_t charged, std::size_t claimed) const noexcept {
+    return charged <= buffers_max_ && more <= buffers_max_ - charged && claimed <= buffers_max_ - charged - more;
   }
   /// Counts `held` bytes in all for the batch. False if the total would exceed buffer_memory. Called before the buffer
   /// is allocated.
@@ -387,6 +396,7 @@ class accumulator {
   std::condition_variable room_;
   std::condition_variable sealed_;
   purge_request purged_;
+  room_claims claims_;
 
   std::atomic<std::size_t> charged_{0};
   std::atomic<bool> closed_{false};

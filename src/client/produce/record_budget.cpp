@@ -6,10 +6,13 @@ namespace kafka::client {
 bool record_budget::await(std::size_t bytes) {
   if (bytes > bytes_max_) return false;
   std::unique_lock lock(mutex_);
+  const std::uint64_t place = claims_.claim(room_claims::last, bytes);
   changed_.wait(lock, [&] {
     wants_room_ = true;
-    return try_take(bytes);
+    return try_take(bytes, claims_.before(place));
   });
+  claims_.drop(place);
+  changed_.notify_all();  // the others have counted this record twice
   return true;
 }
 

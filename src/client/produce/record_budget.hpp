@@ -9,6 +9,7 @@
 #include <mutex>
 
 #include "base/time.hpp"
+#include "client/produce/room_claims.hpp"
 
 namespace kafka::client {
 
@@ -21,8 +22,11 @@ class record_budget {
       : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
         bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
 
-  /// Counts a record. False if there is no room, and it must not wait or never could fit.
-  [[nodiscard]] bool take(std::size_t bytes, bool waits) { return try_take(bytes) || (waits && await(bytes)); }
+  /// Counts a record. False if there is no room, and it must not wait or never could fit. Records that wait get their
+  /// bytes in order.
+  [[nodiscard]] bool take(std::size_t bytes, bool waits) {
+    return waits ? try_take(bytes, claims_.total()) || await(bytes) : try_take(bytes, 0);
+  }
   void give_back(std::size_t count, std::size_t bytes) noexcept {
     if (used_.fetch_sub(bytes * one_byte + count) % one_byte == count || wants_room_) notify();
   }
@@ -31,10 +35,10 @@ class record_budget {
   [[nodiscard]] std::size_t bytes() const noexcept { return static_cast<std::size_t>(used_ / one_byte); }
 
  private:
-  [[nodiscard]] bool try_take(std::size_t bytes) noexcept {
+  [[nodiscard]] bool try_take(std::size_t bytes, std::size_t claimed) noexcept {
     std::uint64_t used = used_;
     do {
-      if (used % one_byte >= count_max_ || used / one_byte + bytes > bytes_max_) return false;
+      if (used % one_byte >= count_max_ || used / one_byte + bytes + claimed > bytes_max_) return false;
     } while (!used_.compare_exchange_weak(used, used + bytes * one_byte + 1));
     return true;
   }
@@ -48,6 +52,7 @@ class record_budget {
   std::atomic<std::uint64_t> used_{0};
   std::atomic<bool> wants_room_{false};
   std::mutex mutex_;
+  room_claims claims_;
   std::condition_variable changed_;
 };
 

@@ -4,6 +4,8 @@
 #include <atomic>
 #include <cstdint>
 
+#include "client/produce/room_claims.hpp"
+
 namespace kafka::client {
 
 /// Ties the records of a send to the transaction in which the call began. The accumulator checks it under the lock of
@@ -26,6 +28,9 @@ class send_permit {
   [[nodiscard]] bool is_valid_for(std::uint64_t number) const noexcept { return value() == number; }
   /// Cancels the records that another thread has yet to append with this permit.
   void revoke() noexcept { value_.fetch_or(revoked, std::memory_order_relaxed); }
+
+  /// The place of the send in room_claims. Only for the thread that appends; it is not copied.
+  std::uint64_t place = room_claims::last;
 
  private:
   static constexpr std::uint64_t revoked = std::uint64_t{1} << 63U;
