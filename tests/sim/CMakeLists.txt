@@ -25,6 +25,7 @@ kafka_add_test(sim_core
     core_admin_test.cpp
     core_committed_test.cpp
     core_fetch_test.cpp
+    core_flow_test.cpp
     core_followers_test.cpp
     core_late_test.cpp
     core_linger_test.cpp

@@ -62,17 +62,26 @@ TEST_CASE("a full batch is sent without the batches that linger for its broker")
   CHECK(tested.waits() == std::vector{0ms, 50ms, 50ms});
 }
 
-TEST_CASE("requests in flight extend the linger time only if the distance of the broker does not explain them") {
-  const auto [round_trip, batches] = GENERATE(std::pair{0ms, 6U}, std::pair{30ms, 10U});
+TEST_CASE("a batch waits for responses only if the distance of the broker does not explain the requests in flight") {
+  const auto [round_trip, batches] = GENERATE(std::pair{0ms, 6U}, std::pair{50ms, 10U});
   lingering_producer tested({.idempotence = idempotence::off, .in_flight_max = 20}, 1, 1);
   tested.warm_up(1, round_trip);
+  tested.client.set_round_trip(round_trip);
+  for (int count = 0; count < 40; ++count) {
+    tested.send("t", "steady");
+    tested.client.run_for(tested.config.linger);
+  }
+  tested.client.run_for(round_trip);
+  tested.completed();
+  tested.done.clear();
   tested.client.set_cut_off(true);
   for (int count = 0; count < 10; ++count) {
     tested.send("t", "steady");
     tested.client.run_for(tested.config.linger);
   }
   tested.client.set_cut_off(false);
-  REQUIRE(tested.client.run_until([&] { return tested.values("t").size() == 11; }));
+  REQUIRE(tested.client.run_until([&] { return tested.values("t").size() == 51; }));
+  tested.client.run_for(round_trip);
   CHECK(tested.completed().size() == batches);
 }
 

@@ -238,7 +238,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] bool must_wait(std::string_view topic) const;
   /// append_admitted for a caller that cannot take an exception of the user's partitioner.
   [[nodiscard]] taken append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,
-                                              steady_time since, error& failure);
+                                      steady_time since, error& failure);
   /// On the strand, after each step: appends and fails what can be, and continues the deferred calls.
   void advance_waiting(bool has_delivered);
   void append_waiting(lock_type& lock);
@@ -327,10 +327,10 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   waiting_records waiting_;
   outage_watch outage_;
   drop_log drops_;
-  waiting_records::record_ptr in_hand_;   // the one that the strand is trying to append, without the lock
-  bool lacks_room_ = false;               // the next of waiting_ does
+  waiting_records::record_ptr in_hand_;      // the one that the strand is trying to append, without the lock
+  bool lacks_room_ = false;                  // the next of waiting_ does
   std::uint64_t place_ = room_claims::last;  // of its claim; for the strand
-  std::vector<blocked_sender*> blocked_;  // oldest first
+  std::vector<blocked_sender*> blocked_;     // oldest first
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;
   transaction_admission admission_;

@@ -88,7 +88,8 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
       may_succeed = wait_for_view(sender, seen, since, until);
     } else {
       records_.claim_room(sender.permit.place, last.wanted_bytes);
-      may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted, sender.permit.place) || records_.is_closed();
+      may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted, sender.permit.place) ||
+                    records_.is_closed();
     }
     if (sender.is_interrupted) break;
     if (!may_succeed) {
@@ -133,7 +134,7 @@ bool producer_engine::must_wait(std::string_view topic) const {
 }
 
 producer_engine::taken producer_engine::append_enqueued(const send_permit& permit, const message& record,
-                                               delivery_callback& done, steady_time since, error& failure) {
+                                                        delivery_callback& done, steady_time since, error& failure) {
   try {
     return append_admitted(permit, {&record, 1}, &done, false, failure, since);
   } catch (const std::exception& thrown) {

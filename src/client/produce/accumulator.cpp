@@ -79,7 +79,8 @@ void accumulator::configure(const std::string& topic, const topic_settings& sett
     at->second->settings_ = &kept;
 }
 
-std::chrono::milliseconds accumulator::open_time(const topic_settings& settings, steady_time::duration service_time) noexcept {
+std::chrono::milliseconds accumulator::open_time(const topic_settings& settings,
+                                                 steady_time::duration service_time) noexcept {
   return std::max(std::clamp(settings.delivery_timeout / open_fraction, open_min, open_max),
                   std::min(std::chrono::floor<std::chrono::milliseconds>(2 * service_time),
                            settings.delivery_timeout / slow_open_fraction));
@@ -466,7 +467,8 @@ std::vector<accumulator::queue*> accumulator::take_changes() {
   return std::exchange(changed_, {});
 }
 
-accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, lingering waits, steady_time::duration service_time) {
+accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before, steady_time now, lingering waits,
+                                         steady_time::duration service_time) {
   head out;
   {
     const std::lock_guard lock(from.mutex_);

@@ -27,7 +27,8 @@ bool has_same_topic(const message& left, const message& right) noexcept {
 
 partition_chooser::partition_chooser(const producer_config& config, std::int32_t partition_count,
                                      std::vector<std::int32_t> available, backlog_of backlog, std::uint64_t seed,
-                                     std::vector<std::int32_t> nearby, std::function<steady_time()> clock, slowness_of slowness)
+                                     std::vector<std::int32_t> nearby, std::function<steady_time()> clock,
+                                     slowness_of slowness)
     : kind_(effective(config)),
       adaptive_(config.adaptive_partitioning),
       custom_(config.custom_partitioner),
@@ -101,7 +102,8 @@ std::int32_t partition_chooser::pick() {
   // a probability in proportion to that. Backlogs change while they are read; that can only make the choice less even.
   for (std::size_t left = near_.size(); left > 1; --left) {
     const std::int32_t partition = next_of(near_);
-    if (draw(std::uint64_t{1} + longest - shortest) <= longest - std::min(longest, backlog_(partition)) && is_fast_enough(partition, fastest))
+    if (draw(std::uint64_t{1} + longest - shortest) <= longest - std::min(longest, backlog_(partition)) &&
+        is_fast_enough(partition, fastest))
       return partition;
   }
   return next_of(near_);

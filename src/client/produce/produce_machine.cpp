@@ -284,7 +284,7 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
 }
 
 void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
-broker_plan& out) {
+                                  broker_plan& out) {
   if (sequenced_) {
     if (state.line.under_way() == 0 && now - state.acknowledged_at > rest_max) state.line.begin_anew();
     state.line.use(identity_.producer_id(), identity_.epoch());
@@ -341,7 +341,8 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
   }
 }
 
-outgoing produce_machine::make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster, steady_time now) {
+outgoing produce_machine::make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster,
+                                       steady_time now) {
   std::chrono::milliseconds timeout = produce_timeout_min;
   for (const sent_batch& one : plan.batches)
     timeout = std::max(timeout, 2 * one.state->queue.settings().delivery_timeout);

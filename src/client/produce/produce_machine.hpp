@@ -219,7 +219,7 @@ class produce_machine {
   [[nodiscard]] std::vector<request_id> requests_to(std::int32_t node_id) const;
   /// The request is no longer in flight.
   sent_request take_request(std::unordered_map<request_id, sent_request>::iterator found, produce_flow::ending how,
- steady_time now);
+                            steady_time now);
   void on_failed_request(sent_request& request, const reply& answer, metadata& cluster, steady_time now);
   void on_answer(sent_batch& sent, const protocol::produce_response::partition& answer, const reply& whole,
                  metadata& cluster, steady_time now);
@@ -232,7 +232,8 @@ class produce_machine {
   void deliver(sent_batch& sent, std::int64_t base_offset, timestamp_ms log_append_time, steady_time now);
   void give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now);
   void release(const std::vector<batch_ptr>& batches);
-  [[nodiscard]] error why_stalled(const produce_state& state, const producer_batch& batch, const broker_directory& brokers, steady_time now) const;
+  [[nodiscard]] error why_stalled(const produce_state& state, const producer_batch& batch,
+                                  const broker_directory& brokers, steady_time now) const;
   [[nodiscard]] static steady_time expiry(const produce_state& state, const producer_batch& batch) noexcept {
     return batch.last_record_at() + state.queue.settings().delivery_timeout;
   }

@@ -4,8 +4,8 @@
 
 namespace kafka::client {
 
-error produce_machine::why_stalled(const produce_state& state, const producer_batch& batch, const broker_directory& brokers,
-                                   steady_time now) const {
+error produce_machine::why_stalled(const produce_state& state, const producer_batch& batch,
+                                   const broker_directory& brokers, steady_time now) const {
   const std::int32_t node_id = state.waits_for >= 0 ? state.waits_for : batch.node_id;
   if (brokers.throttles(node_id, now)) {
     return {broker_errc::throttling_quota_exceeded, brokers.describe(node_id) + " is throttling this client"};

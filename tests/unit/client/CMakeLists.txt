@@ -46,8 +46,10 @@ kafka_add_test(unit_producer
   SOURCES
     produce/batch_division_test.cpp
     produce/partitioners_test.cpp
+    produce/produce_flow_test.cpp
     produce/produce_limits_test.cpp
     produce/produce_verdict_test.cpp
+    produce/room_claims_test.cpp
   APART
     produce/partition_chooser_test.cpp
     produce/partition_line_test.cpp

@@ -202,6 +202,17 @@ TEST_CASE("a partition is drawn the less often the longer its backlog, in the pr
   REQUIRE(std::abs(seen[2] - 30'000) < 600);
 }
 
+TEST_CASE("a partition is drawn the less often the slower its broker, but never for the last time") {
+  const auto [slow, least, most] =
+      GENERATE(std::tuple{2ms, 3200, 3334}, std::tuple{200ms, 800, 1000}, std::tuple{3'600'000ms, 100, 200});
+  partition_chooser chooser(
+      with(partitioning::murmur2_uniform), 3, all(3), [](std::int32_t) { return 0U; }, 5, {}, {},
+      [slow = slow](std::int32_t at) { return at == 0 ? slow : 0ms; });
+  const int drawn = draws(chooser, 10'000)[0];
+  CHECK(drawn >= least);
+  CHECK(drawn <= most);
+}
+
 TEST_CASE("without adaptive partitioning backlogs play no part") {
   producer_config config = with(partitioning::murmur2_uniform);
   config.adaptive_partitioning = false;

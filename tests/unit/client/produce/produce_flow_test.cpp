@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/produce/produce_flow.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+
+#include "support/catch.hpp"
+
+namespace kafka::client {
+namespace {
+
+using namespace std::chrono_literals;
+using std::chrono::milliseconds;
+
+/// A broker that handles one request at a time, and a producer that has a request for it every 5 ms.
+struct modelled_broker {
+  struct response {
+    std::uint64_t request = 0;
+    steady_time sent_at, arrives_at;
+  };
+
+  /// Returns the longest time until a response that arrived meanwhile.
+  milliseconds run_for(milliseconds time) {
+    steady_time::duration longest{};
+    sent = 0;
+    for (const steady_time end = now + time; now < end; now += 5ms) {
+      for (; !pending.empty() && pending.front().arrives_at <= now; pending.pop_front()) {
+        flow.on_ended(pending.front().request, produce_flow::ending::completed, now);
+        longest = std::max(longest, now - pending.front().sent_at);
+      }
+      if (!flow.takes_requests(1, now) || !flow.takes_bytes(0, request_bytes)) continue;
+      flow.on_sent(++last_request, request_bytes, true, now);
+      busy_until = std::max(busy_until, now) + service;
+      pending.push_back({last_request, now, busy_until + round_trip});
+      ++sent;
+    }
+    return std::chrono::duration_cast<milliseconds>(longest);
+  }
+
+  milliseconds service{}, round_trip{};
+  std::size_t request_bytes = 100;
+  produce_flow flow{30s};
+  steady_time now{1h}, busy_until{};
+  std::deque<response> pending;
+  std::uint64_t last_request = 0;
+  int sent = 0;
+};
+
+TEST_CASE_METHOD(modelled_broker, "a slow broker has one request waiting, however long that lasts") {
+  service = GENERATE(100ms, 200ms, 1000ms, 3000ms);
+  run_for(10 * service);
+  CHECK(run_for(600s) <= 2 * service);
+  CHECK(sent >= 600s / service - 1);
+  CHECK(flow.service_time() == service);
+}
+
+TEST_CASE_METHOD(modelled_broker, "a distant broker gets every request at once, and does not count as slow") {
+  round_trip = GENERATE(30ms, 100ms, 500ms);
+  run_for(10 * round_trip);
+  CHECK(run_for(100s) == round_trip);
+  CHECK(sent == 100s / 5ms);
+  CHECK(flow.slowness(now) == 0ms);
+}
+
+TEST_CASE_METHOD(modelled_broker, "a broker that becomes slow gets few requests, and is fast again after it recovers") {
+  run_for(10s);
+  service = 1s;
+  CHECK(run_for(60s) <= 5 * service);
+  CHECK(flow.slowness(now) >= service);
+  service = 0ms;
+  run_for(3s);
+  CHECK(flow.slowness(now) <= 5ms);
+}
+
+TEST_CASE_METHOD(modelled_broker, "a broker that has moved far away gets every request at once within a minute") {
+  run_for(10s);
+  round_trip = 200ms;
+  run_for(60s);
+  run_for(10s);
+  CHECK(sent == 10s / 5ms);
+}
+
+TEST_CASE_METHOD(modelled_broker, "a broker that does not respond counts as slower and slower") {
+  run_for(1s);
+  service = 60s;
+  run_for(5s);
+  CHECK(flow.slowness(now) > 4s);
+}
+
+TEST_CASE_METHOD(modelled_broker, "the bytes in flight arrive well within the request timeout, and fill a fast link") {
+  request_bytes = 1'000'000;
+  SECTION("at 1 Mbit/s") {
+    service = 8s;
+    CHECK(run_for(600s) <= 16s);
+    CHECK(sent >= 600 / 8);
+  }
+  SECTION("at 100 MB/s") {
+    service = 10ms;
+    round_trip = 100ms;
+    run_for(2s);
+    run_for(10s);
+    CHECK(sent >= 990);
+  }
+}
+
+TEST_CASE_METHOD(modelled_broker, "only a large request that timed out gets more time for its next attempt") {
+  const auto [bytes, time] = GENERATE(std::pair{1'000'000U, 60s}, std::pair{1000U, 0s});
+  CHECK(flow.transfer_time(bytes) == 0s);
+  flow.on_sent(1, bytes, true, now);
+  flow.on_ended(1, produce_flow::ending::timed_out, now + 30s);
+  CHECK(std::chrono::round<std::chrono::seconds>(flow.transfer_time(bytes)) == time);
+}
+
+}  // namespace
+}  // namespace kafka::client
