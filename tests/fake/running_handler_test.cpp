@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Polls and commits while a handler of run or run_batches has not returned.
 #include <atomic>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -64,6 +65,72 @@ TEST_CASE_METHOD(handler_fixture, "a close in a handler keeps the offset that th
     CHECK_FALSE(reader.close());
   });
   CHECK(stored() == 11);
+}
+
+TEST_CASE_METHOD(handler_fixture, "run calls the handler no more after a commit callback has closed the consumer") {
+  std::atomic<bool> is_closed = false;
+  std::int64_t last = -1;
+  const auto handler = [&](std::int64_t offset) {
+    if (last = offset; offset != 10) return;
+    reader.commit_async([&](const error&) {
+      (void)reader.close();
+      is_closed = true;
+    });
+    REQUIRE(until([&] { return is_closed.load(); }));
+  };
+  CHECK_THROWS_AS(run("run", handler), error);
+  CHECK(last == 10);
+}
+
+TEST_CASE_METHOD(handler_fixture, "a handler's seek skips no record whose own seek is still being looked up") {
+  std::atomic<bool> has_eighth = false, is_sought = false, is_retried = false;
+  std::atomic<int> fifths = 0;
+  cluster.create_topic("keys");
+  for (int key = 0; key < 10; ++key) cluster.append("keys", 0, {{.key = std::to_string(key), .value = "v"}});
+  const topic_partition keyed{"keys", 0};
+  reader.subscribe({"keys"});
+  reader.run_parallel(4, [&](const record_view& record) {
+    if (record.offset() == 5 && ++fifths == 1) {
+      (void)until([&] { return has_eighth.load(); });
+      cluster.control(
+          api_key::list_offsets,
+          [&](fake_request& request) {
+            (void)until([&] { return is_retried.load(); });
+            return request.pass();
+          },
+          1);
+      reader.seek(keyed, position::oldest());
+      is_sought = true;
+    } else if (record.offset() == 8 && !has_eighth.exchange(true)) {
+      (void)until([&] { return is_sought.load(); });
+      reader.seek(keyed, position::at(8));
+      is_retried = true;
+    } else if (record.offset() == 8) {
+      (void)until([&] { return fifths > 1; });
+      reader.stop();
+    }
+  });
+  CHECK(fifths == 2);
+}
+
+TEST_CASE("a close in a listener that keep_alive has called commits no record of the last poll") {
+  group_cluster group(1);
+  group.with_both_protocols();
+  group.cluster.append("t", 0, std::vector<fake_record>(100, {.value = "v"}));
+  std::optional<consumer> reader;
+  bool is_closed = false;
+  consumer_config config = group.settings();
+  config.poll_records_max = 20;
+  config.on_rebalance.on_revoked = [&](const auto&) { is_closed = !reader->close(); };
+  reader.emplace(group_cluster::member(config));
+  REQUIRE(reader->poll(1min).size() == 20);
+  REQUIRE(reader->poll(1min).size() == 20);
+  reader->unsubscribe();
+  REQUIRE(group_cluster::until([&] {
+    if (!is_closed) reader->keep_alive();
+    return is_closed;
+  }));
+  CHECK(group.stored() <= 20);
 }
 
 }  // namespace

@@ -220,7 +220,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   std::vector<topic_partition> given;
   {
     const auto guard = lock();
-    end_processing();
+    if (!is_applying_) end_processing();  // a listener that keep_alive has called interrupts the processing
     given = partitions_.give_up_all();
     left_ = std::move(done);
     if (!config_.group_id.empty()) given = partitions_.take_going(given);

@@ -72,7 +72,7 @@ void consumer_loop::run(const std::function<void(const record_view& record)>& ha
   while (!must_stop()) {
     if (!next(engine_.config().poll_records_max)) continue;
     for (const record_view& record : in_hand_.all()) {
-      if (must_stop()) break;
+      if (must_stop() || engine_.is_closed()) break;
       if (!in_hand_.receive(record)) continue;
       handler(record);
       in_hand_.finish();

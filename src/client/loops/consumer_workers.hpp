@@ -192,6 +192,8 @@ class consumer_workers final : public record_loop {
 
   /// Makes each handler that seeks see the seeks of the others. Taken before all other locks.
   std::mutex seek_mutex_;
+  /// Guarded by it: the first unfinished record when a handler sought to a position that has to be looked up.
+  std::map<topic_partition, position> unfinished_at_seek_;
   std::mutex mutex_;  // guards everything below
   std::condition_variable ready_;
   std::condition_variable polling_wakeup_;

@@ -39,10 +39,16 @@ error consumer_workers::seek(consumer_engine& engine, const topic_partition& par
   if (!loop || &loop->engine_ != &engine) return engine.seek(partition, to);
   const std::lock_guard lock(loop->seek_mutex_);
   const record_view* const own = taken->running();
-  if (to.what() == position::kind::absolute && is_record_of(own, partition) && to.value() <= own->offset()) {
-    for (const auto& [where, unfinished] : engine.offsets_of({partition}, progress_stage::processed)) {
-      if (unfinished.offset < to.value()) to = position::at(unfinished.offset, unfinished.leader_epoch);
-    }
+  const bool is_offset = to.what() == position::kind::absolute;
+  const bool retries = is_offset && is_record_of(own, partition) && to.value() <= own->offset();
+  if (retries || !is_offset) {
+    // Empty while the position of an earlier seek is being looked up.
+    for (const auto& [where, first] : engine.offsets_of({partition}, progress_stage::processed))
+      loop->unfinished_at_seek_.insert_or_assign(where, position::at(first.offset, first.leader_epoch));
+  }
+  if (is_offset) {
+    const auto unfinished = loop->unfinished_at_seek_.extract(partition);
+    if (retries && unfinished && unfinished.mapped().value() < to.value()) to = unfinished.mapped();
   }
   return engine.seek(partition, to);
 }
