@@ -239,7 +239,8 @@ TEST_CASE_METHOD(callbacks_fixture, "commits that keep failing are reported by e
   CAPTURE(loop, static_cast<int>(code));
   reject_commits(code);
   consumer_config config = settings();
-  config.session_timeout = 200ms;
+  const bool is_retried = code == broker_errc::coordinator_load_in_progress;
+  config.session_timeout = is_retried ? 200ms : 1min;
   config.auto_commit = loop == "poll";
   config.auto_commit_interval = 10ms;
   start_assigned(config);
@@ -257,7 +258,6 @@ TEST_CASE_METHOD(callbacks_fixture, "commits that keep failing are reported by e
           reader->stop();
         });
   }
-  const bool is_retried = code == broker_errc::coordinator_load_in_progress;
   CHECK((is_retried ? reported == client_errc::timed_out : reported == code));
   const error closed = reader->close(is_retried ? 500ms : 1min);
   CHECK((closed == code || (is_retried && closed == client_errc::timed_out)));
