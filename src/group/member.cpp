@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "group/assignor_call.hpp"
 #include "group/member_bytes.hpp"
 
 namespace kafka::group {
@@ -147,7 +148,11 @@ protocol::join_group_request member::make_join() {
     self.rack = settings_.rack;
     self.owned = {owned_.begin(), owned_.end()};
     self.generation = last_generation_;
-    self.user_data = one->user_data({self.topics, last_assigned_, last_generation_});
+    const auto ask = [&] { self.user_data = one->user_data({self.topics, last_assigned_, last_generation_}); };
+    if (error thrown = call_assignor(*one, ask)) {
+      fail(std::move(thrown));
+      break;
+    }
     auto& offered = out.protocols.emplace_back();
     offered.name = one->name();
     offered.metadata = subscription_bytes(self);
@@ -172,9 +177,12 @@ std::optional<member_request> member::next_request(steady_time now) {
   expire(now);
   if (in_flight_ || now < retry_at_) return std::nullopt;
   switch (state_) {
-    case state::joining:
+    case state::joining: {
+      protocol::join_group_request join = make_join();
+      if (state_ == state::gone) return std::nullopt;  // an assignor has thrown
       in_flight_ = true;
-      return make_join();
+      return join;
+    }
     case state::syncing:
       in_flight_ = true;
       return make_sync();

@@ -2,6 +2,7 @@
 // Handles the coordinator's responses. The user's calls and the requests are in member.cpp.
 #include <algorithm>
 
+#include "group/assignor_call.hpp"
 #include "group/member.hpp"
 #include "group/member_bytes.hpp"
 
@@ -142,7 +143,8 @@ void member::assign_as_leader(steady_time now) {
                  "the group chose the assignor " + protocol_name_ + ", which is not configured on this member"});
   }
   topics_at_assignment_ = topics_;
-  const group_assignment made = (*used)->assign(topics_, members_);
+  group_assignment made;
+  if (error thrown = call_assignor(**used, [&] { made = (*used)->assign(topics_, members_); })) return fail(thrown);
   if (error wrong = fault_of(made, members_)) return fail(wrong.with_context("assignor " + protocol_name_));
   assignments_.clear();
   std::set<topic_partition> given;
@@ -174,7 +176,11 @@ bool member::on_sync(const protocol::sync_group_response& answer, const std::str
   last_assigned_ = got.partitions;
   const bool is_first = std::exchange(last_generation_, generation_) < 0;
   for (const auto& one : settings_.assignors) {
-    if (one->name() == protocol_name_) one->on_assignment(got, generation_);
+    if (one->name() != protocol_name_) continue;
+    if (error thrown = call_assignor(*one, [&] { one->on_assignment(got, generation_); })) {
+      fail(std::move(thrown));
+      return false;
+    }
   }
   adopt({got.partitions.begin(), got.partitions.end()}, now);
   schedule_heartbeat(is_first, now);

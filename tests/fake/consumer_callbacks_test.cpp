@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What commits without explicit offsets cover, what a consumer's callbacks may call, and who learns of failing commits.
 #include <atomic>
+#include <kafka/assignor.hpp>
 #include <kafka/consumer.hpp>
 #include <optional>
 #include <stdexcept>
@@ -231,6 +232,46 @@ TEST_CASE_METHOD(callbacks_fixture, "a partition that on_revoked assigns manuall
   reader->commit_async([](const error&) { throw std::domain_error("broken"); });
   reader->unsubscribe();
   CHECK(reader->poll(30s).size() == 10);
+}
+
+/// Throws from the first call of one of its functions.
+class throwing_assignor final : public assignor {
+ public:
+  explicit throwing_assignor(std::string function) : function_(std::move(function)) {}
+
+  [[nodiscard]] std::string_view name() const noexcept override { return "own"; }
+  [[nodiscard]] std::optional<std::string> user_data(const joining_member& /*member*/) const override {
+    enter("user_data");
+    return std::nullopt;
+  }
+  [[nodiscard]] group_assignment assign(const std::map<std::string, assignor_topic>& topics,
+                                        const std::vector<subscribed_member>& members) override {
+    enter("assign");
+    return make_assignor("range")->assign(topics, members);
+  }
+  void on_assignment(const member_assignment& /*assignment*/, std::int32_t /*generation*/) override {
+    enter("on_assignment");
+  }
+
+ private:
+  void enter(std::string_view function) const {
+    if (function == function_ && !std::exchange(has_thrown_, true)) throw std::domain_error("broken");
+  }
+
+  std::string function_;
+  mutable bool has_thrown_ = false;
+};
+
+TEST_CASE_METHOD(callbacks_fixture, "an assignor that throws ends the membership until the next subscription") {
+  consumer_config config = settings();
+  config.group_instance_id = "a";  // so that the group does not wait for the member that has ended
+  config.custom_assignor = std::make_shared<throwing_assignor>(GENERATE("user_data", "assign", "on_assignment"));
+  start(config);
+  const error failure = thrown_by([&] { (void)reader->poll(1min); });
+  CHECK(failure == client_errc::handler_failed);
+  CHECK(failure.message().find("assignor own threw an exception: broken") != std::string::npos);
+  reader->subscribe({"t"});
+  CHECK(reader->poll(30s).size() == 100);
 }
 
 TEST_CASE_METHOD(callbacks_fixture, "commits that keep failing are reported by each loop, by poll and by close") {
