@@ -52,6 +52,16 @@ TEST_CASE("a commit may arrive after its member has joined anew, and stores noth
   REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
 }
 
+TEST_CASE("a member that stood still during its close commits under its old generation, and stores nothing") {
+  constexpr std::uint64_t seed = 5757138;
+  group_plan plan(seed);
+  plan.draw_topic_changes();
+  group_world world(std::move(plan), group_kind::eager, consumer_rules_of(rule_set::librdkafka, seed));
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("the judge counts what a member has processed since its last poll") {
   group_world world(771006870, group_kind::consumer);
   world.run(60);

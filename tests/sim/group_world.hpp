@@ -378,6 +378,9 @@ class group_world : public cluster_fixture {
     // The member has joined anew since: the group refuses this commit, which was on its way by then.
     const auto heard = memberships_.find(request.member_id);
     if (heard != memberships_.end() && epoch <= heard->second.ended) return;
+    // So does a classic group that has completed a later generation, for example while the member stood still.
+    const fake::classic_group* group = cluster.state().groups().find_classic(judge.group());
+    if (group && group->phase() == fake::classic_phase::stable && epoch < group->generation()) return;
     for (const auto& one : members) {
       if (one->member_id().empty() || one->member_id() != request.member_id) continue;
       one->service();  // a commit may leave in the same step that reports the assignment
