@@ -244,6 +244,17 @@ class fake_cluster {
   /// has passed (KIP-219). Zero turns throttling off.
   void throttle(api_key key, std::chrono::milliseconds duration);
 
+  // --- slow brokers and slow links
+
+  /// From now on, the node (0: every node) takes this long for each request of this API, before control functions see
+  /// it. Later requests of the same connection wait meanwhile; other connections do not. Zero turns it off. Throws
+  /// std::invalid_argument for a time that is negative or above one hour.
+  void set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node = 0);
+  /// Limits the bytes per second in each direction, also for open connections. With node 0, all connections to all
+  /// nodes share one link of this bandwidth. Any other node gets a link of its own instead, which its connections
+  /// share. Zero removes the limit that was set for the same `node`.
+  void set_bandwidth(std::size_t bytes_per_second, std::int32_t node = 0);
+
  private:
   struct impl;
   std::unique_ptr<impl> impl_;

@@ -61,6 +61,7 @@ void handle_unanswered(call& one) {
 struct cluster::connection {
   enum class stage : std::uint8_t {
     idle,      // no request
+    serving,   // the service time lasts until the timer
     delayed,   // a verdict holds the request back until the timer
     waiting,   // the handler waits for an event or the timer
     finished,  // the answer is ready and goes out at the timer
@@ -120,7 +121,8 @@ void cluster::disconnect(connection_id id) {
   const auto found = connections_.find(id);
   if (found == connections_.end() || found->second->gone) return;
   connection& one = *found->second;
-  const bool has_more = one.at == connection::stage::delayed || one.input.waiting_bytes() > 0;
+  const bool has_more =
+      one.at == connection::stage::serving || one.at == connection::stage::delayed || one.input.waiting_bytes() > 0;
   if (has_more && !one.dropped && one.at != connection::stage::hung && one.at != connection::stage::idle) {
     one.gone = one.writable = true;
     return;
@@ -192,7 +194,9 @@ void cluster::advance(instant now) {
     connection& one = *connections_.at(timers_.begin()->second);
     set_timer(one, never);
     using stage = connection::stage;
-    if (one.at == stage::delayed || one.at == stage::waiting) {
+    if (one.at == stage::serving) {
+      decide(one, now);
+    } else if (one.at == stage::delayed || one.at == stage::waiting) {
       run_handler(one, now);
     } else if (one.at == stage::finished) {
       send_answer(one, now);
@@ -309,6 +313,14 @@ void cluster::record(const recorded_request& request) {
 
 void cluster::start(connection& one, std::unique_ptr<call> started, instant now) {
   one.current = std::move(started);
+  const auto& times = state_.find_node(one.node)->service_times;
+  const auto time = times.find(one.current->header().key);
+  if (time == times.end() || time->second.count() == 0) return decide(one, now);
+  one.at = connection::stage::serving;
+  set_timer(one, now.steady + time->second);
+}
+
+void cluster::decide(connection& one, instant now) {
   one.current->set_now(now);
   one.current->set_throttle(state_.throttle_of(one.current->header().key));
   one.order = ask_controls(*one.current);
@@ -448,6 +460,21 @@ void cluster::drop_connections(std::int32_t node) {
   for (auto& [id, one] : connections_) {
     if (one->node == node && (!one->gone || !state_.is_running(node))) drop(*one);
   }
+}
+
+void cluster::set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node) {
+  for (node_state& one : state_.nodes()) {
+    if (node == 0 || one.id == node) one.service_times.insert_or_assign(key, time);
+  }
+}
+
+void cluster::swap_addresses(std::int32_t first, std::int32_t second) {
+  node_state& one = *state_.find_node(first);
+  node_state& other = *state_.find_node(second);
+  std::swap(one.host, other.host);
+  std::swap(one.port, other.port);
+  drop_connections(first);
+  drop_connections(second);
 }
 
 }  // namespace kafka::fake

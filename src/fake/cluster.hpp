@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
@@ -102,6 +103,11 @@ class cluster {
   void stop_node(std::int32_t node);
   void start_node(std::int32_t node);
   void drop_connections(std::int32_t node);
+  /// See fake_cluster::set_service_time.
+  void set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node = 0);
+  /// Each of two existing nodes gets the address of the other, and loses its connections. If one of them is stopped,
+  /// the other one takes its address over. Over TCP, call tcp_server::swap_addresses() instead.
+  void swap_addresses(std::int32_t first, std::int32_t second);
   /// Without connections whose clients have disconnected.
   [[nodiscard]] std::size_t connection_count() const noexcept;
 
@@ -114,6 +120,8 @@ class cluster {
   /// The same for a SASL token that came without a request header.
   void start_token(connection& one, const shared_bytes& token, instant now);
   void start(connection& one, std::unique_ptr<call> started, instant now);
+  /// What follows the service time.
+  void decide(connection& one, instant now);
   void obey(connection& one, const verdict& order, instant now);
   void run_handler(connection& one, instant now);
   void finish(connection& one, instant now);

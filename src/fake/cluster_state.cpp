@@ -54,6 +54,7 @@ std::int64_t partition_state::end_at(std::int32_t node) const noexcept {
 }
 
 leadership partition_state::leader_known_to(std::int32_t node, steady_time now) const noexcept {
+  if (const auto held = held_leaders.find(node); node != leader && held != held_leaders.end()) return held->second;
   if (node != leader && now < outdated_until) return outdated;
   return {leader, leader_epoch};
 }
@@ -144,6 +145,32 @@ void cluster_state::set_running(node_state& node, bool running) {
     }
   }
   groups_.coordinators_changed();
+}
+
+void cluster_state::hold_metadata(std::int32_t node, bool held) {
+  find_node(node)->held_nodes = held ? std::optional(nodes_known_to(node)) : std::nullopt;
+  for (auto& [name, topic] : topics_) {
+    for (auto& partition : topic.partitions) {
+      if (held) {
+        partition.held_leaders.try_emplace(node, leadership{partition.leader, partition.leader_epoch});
+      } else {
+        partition.held_leaders.erase(node);
+      }
+    }
+  }
+}
+
+std::vector<node_address> cluster_state::nodes_known_to(std::int32_t node) const {
+  if (const auto& held = nodes_.at(static_cast<std::size_t>(node - 1)).held_nodes) return *held;
+  std::vector<node_address> out;
+  for (const node_state& one : nodes_) {
+    if (one.serves()) out.push_back({one.id, one.host, one.port, one.rack});
+  }
+  return out;
+}
+
+bool cluster_state::is_known_to(std::int32_t node, const partition_state& partition) const {
+  return !nodes_.at(static_cast<std::size_t>(node - 1)).held_nodes || partition.held_leaders.contains(node);
 }
 
 std::int32_t cluster_state::electable(const partition_state& partition) const noexcept {

@@ -40,6 +40,14 @@ namespace kafka::fake {
 /// The kinds of keys of FindCoordinator.
 enum class coordinator_type : std::int8_t { group = 0, transaction = 1, share = 2 };
 
+/// A node as responses name it.
+struct node_address {
+  std::int32_t id = 0;
+  std::string host;
+  std::int32_t port = 0;
+  std::optional<std::string> rack;
+};
+
 struct node_state {
   std::int32_t id = 0;
   /// The address in Metadata.
@@ -51,6 +59,10 @@ struct node_state {
   bool listed = true;
   /// Highest announced version, for APIs with a lower limit than the cluster's; -1: the API is not announced.
   std::map<api_key, std::int16_t> version_caps;
+  /// How long the node takes for each request of an API.
+  std::map<api_key, std::chrono::milliseconds> service_times;
+  /// The nodes that served when this one stopped following the metadata; see cluster_state::hold_metadata().
+  std::optional<std::vector<node_address>> held_nodes;
   fetch_sessions sessions;
 
   /// Whether clients can find the node, and so whether it may be a controller or a coordinator.
@@ -76,6 +88,8 @@ struct partition_state {
   /// The previous leader, which the other nodes report until `outdated_until`; see cluster_state::move_leader().
   leadership outdated;
   steady_time outdated_until = steady_time::min();
+  /// By node, the leader when that node stopped following the metadata.
+  std::map<std::int32_t, leadership> held_leaders;
   /// Signalled when a waiting Fetch or a waiting Produce with acks=all may be able to continue.
   event_id changed = 0;
   bool replication_held = false;
@@ -179,6 +193,14 @@ class cluster_state {
   [[nodiscard]] std::int32_t controller() const noexcept;
   /// Sets the state of the node and elects leaders. The caller closes the node's connections.
   void set_running(node_state& node, bool running);
+  /// While held, an existing node reports the nodes, addresses and leaders of the time when that began, and none of the
+  /// topics and partitions that were created later, like a broker that has lost its controller. It still knows which
+  /// partitions it leads, and handles all other requests as usual.
+  void hold_metadata(std::int32_t node, bool held = true);
+  /// The nodes that Metadata of an existing node lists.
+  [[nodiscard]] std::vector<node_address> nodes_known_to(std::int32_t node) const;
+  /// Whether Metadata of an existing node lists this partition.
+  [[nodiscard]] bool is_known_to(std::int32_t node, const partition_state& partition) const;
 
   /// The versions of an API that this node announces: the common range of this implementation, the broker version and
   /// the node's cap. Empty for an API that the node does not know. The announced minimum may be lower than what is

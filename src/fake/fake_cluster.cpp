@@ -400,4 +400,19 @@ void fake_cluster::throttle(api_key key, std::chrono::milliseconds duration) {
   impl_->on_thread([&](fake::cluster& core, instant) { core.state().throttle(key, duration); });
 }
 
+// --- slow brokers and slow links -------------------------------------------------------------------------------------
+
+void fake_cluster::set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node) {
+  if (time.count() < 0 || time > std::chrono::hours(1)) unknown("the service time must be between zero and one hour");
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.set_service_time(key, time, node == 0 ? 0 : node_or_throw(core, node).id);
+  });
+}
+
+void fake_cluster::set_bandwidth(std::size_t bytes_per_second, std::int32_t node) {
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    impl_->server.set_bandwidth(bytes_per_second, node == 0 ? 0 : node_or_throw(core, node).id);
+  });
+}
+
 }  // namespace kafka

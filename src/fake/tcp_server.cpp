@@ -65,6 +65,7 @@ class listener {
   }
 
   [[nodiscard]] std::int32_t node() const noexcept { return node_; }
+  void set_node(std::int32_t node) noexcept { node_ = node; }
   [[nodiscard]] std::uint16_t port() const noexcept { return endpoint_.port(); }
   [[nodiscard]] bool listening() const noexcept { return listening_; }
   /// How often it has started to listen.
@@ -122,16 +123,19 @@ class listener {
 };
 
 struct session {
-  session(connection_id its_id, server_socket its_socket) : id(its_id), socket(std::move(its_socket)) {}
+  session(connection_id its_id, std::int32_t its_node, server_socket its_socket)
+      : id(its_id), node(its_node), socket(std::move(its_socket)) {}
 
   connection_id id;
+  std::int32_t node;
   server_socket socket;
   std::unique_ptr<tls_socket> tls;  // null: plain
   std::deque<shared_bytes> unsent;
   std::size_t unsent_bytes = 0;
-  bool writing = false;  // waits until the socket takes more
-  bool reading = false;  // waits until the socket has something
-  bool closing = false;  // to be closed when all is sent
+  bool writing = false;   // waits until the socket takes more
+  bool reading = false;   // waits until the socket has something
+  bool closing = false;   // to be closed when all is sent
+  bool has_link = false;  // the socket is the broker's end of a link
 
   [[nodiscard]] bool has_output() const noexcept { return !unsent.empty() || (tls && tls->has_output()); }
 };
@@ -157,11 +161,25 @@ class tcp_server::impl {
   }
   [[nodiscard]] bool is_inherited() const noexcept { return origin_.is_inherited(); }
   void set_tls(std::shared_ptr<const net::tls_context> tls) noexcept { tls_ = std::move(tls); }
-  [[nodiscard]] std::uint16_t port(std::int32_t node) const {
-    return listeners_.at(static_cast<std::size_t>(node - 1)).port();
+  [[nodiscard]] std::uint16_t port(std::int32_t node) { return listener_of(node).port(); }
+  void set_bandwidth(std::size_t bytes_per_second, std::int32_t node);
+  void swap_addresses(std::int32_t first, std::int32_t second) {
+    listener& one = listener_of(first);
+    listener& other = listener_of(second);
+    one.set_node(second);
+    other.set_node(first);
+    cluster_.swap_addresses(first, second);
   }
 
  private:
+  [[nodiscard]] listener& listener_of(std::int32_t node) {
+    for (listener& one : listeners_) {
+      if (one.node() == node) return one;
+    }
+    throw std::out_of_range("fake cluster: no node " + std::to_string(node));
+  }
+  /// Puts a link in front of the session if it needs one and has none. Ends the session if that fails.
+  void link_if_needed(const session_pointer& client);
   void accept_on(listener& from);
   void take_client(listener& from, server_socket socket);
   void read_when_ready(const session_pointer& client);
@@ -182,6 +200,7 @@ class tcp_server::impl {
   cluster cluster_;
   std::shared_ptr<const net::tls_context> tls_;
   std::chrono::milliseconds delay_;
+  std::shared_ptr<node_links> links_ = std::make_shared<node_links>();
   std::deque<listener> listeners_;
   std::map<connection_id, session_pointer> sessions_;
   /// Sessions that are not read, because the cluster has enough input from them.
@@ -256,17 +275,33 @@ void tcp_server::impl::accept_on(listener& from) {
 void tcp_server::impl::take_client(listener& from, server_socket socket) {
   error_code failure;
   socket.set_option(tcp::no_delay(true), failure);
-  if (delay_ != delay_.zero()) {
-    socket = through_delayed_link(std::move(socket), delay_, failure);
-    if (failure) return;
-  }
   socket.non_blocking(true, failure);
   const auto id = cluster_.connect(from.node(), read_clocks());
   if (failure || !id) return;
-  auto client = std::make_shared<session>(*id, std::move(socket));
+  auto client = std::make_shared<session>(*id, from.node(), std::move(socket));
   if (tls_) client->tls = std::make_unique<tls_socket>(tls_);
   sessions_.emplace(*id, client);
+  link_if_needed(client);
   read_when_ready(client);
+}
+
+void tcp_server::impl::link_if_needed(const session_pointer& client) {
+  const bool is_needed = delay_.count() != 0 || links_->of(client->node, link_direction::to_node).is_limited();
+  if (!is_needed || std::exchange(client->has_link, true)) return;
+  error_code failure;
+  // The waits begin again, on the new socket.
+  client->socket.cancel(failure);
+  if (!failure) client->socket = through_delayed_link(std::move(client->socket), delay_, links_, client->node, failure);
+  if (!failure) client->socket.non_blocking(true, failure);
+  if (!failure) return;
+  cluster_.disconnect(client->id);
+  forget(client);
+}
+
+void tcp_server::impl::set_bandwidth(std::size_t bytes_per_second, std::int32_t node) {
+  links_->set_bandwidth(bytes_per_second, node);
+  const auto open = sessions_;
+  for (const auto& [id, client] : open) link_if_needed(client);
 }
 
 void tcp_server::impl::read_when_ready(const session_pointer& client) {
@@ -274,7 +309,8 @@ void tcp_server::impl::read_when_ready(const session_pointer& client) {
   client->reading = true;
   client->socket.async_wait(server_socket::wait_read, [this, client](const error_code& stopped) {
     client->reading = false;
-    if (client->closing || stopped == asio::error::operation_aborted) return;
+    if (client->closing) return;
+    if (stopped == asio::error::operation_aborted) return read_when_ready(client);
     if (!stopped) return read(client);
     // On Windows, a reset fails the wait instead of making the socket readable.
     cluster_.disconnect(client->id);
@@ -348,7 +384,7 @@ void tcp_server::impl::write_when_ready(const session_pointer& client) {
   client->writing = true;
   client->socket.async_wait(server_socket::wait_write, [this, client](const error_code& stopped) {
     client->writing = false;
-    if (stopped || !client->socket.is_open()) return;
+    if ((stopped && stopped != asio::error::operation_aborted) || !client->socket.is_open()) return;
     const bool was_full = client->unsent_bytes > unsent_bytes_max;
     write(client);
     if (was_full && client->unsent_bytes <= unsent_bytes_max) cluster_.set_writable(client->id, true, read_clocks());
@@ -459,6 +495,13 @@ void tcp_server::run(const std::function<void(cluster&, instant)>& work) {
 }
 void tcp_server::add_node() {
   impl_->run([&](cluster&, instant) { impl_->add_node(); });
+}
+
+void tcp_server::set_bandwidth(std::size_t bytes_per_second, std::int32_t node) {
+  impl_->run([&](cluster&, instant) { impl_->set_bandwidth(bytes_per_second, node); });
+}
+void tcp_server::swap_addresses(std::int32_t first, std::int32_t second) {
+  impl_->run([&](cluster&, instant) { impl_->swap_addresses(first, second); });
 }
 
 void tcp_server::set_tls(std::shared_ptr<const net::tls_context> tls) {

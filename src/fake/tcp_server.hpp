@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -29,6 +30,12 @@ class tcp_server {
 
   /// Adds a running node with the next id, on any free port. Throws std::system_error.
   void add_node();
+
+  /// See fake_cluster::set_bandwidth.
+  void set_bandwidth(std::size_t bytes_per_second, std::int32_t node);
+  /// Like cluster::swap_addresses(), and each node then listens on the port of the other. No other thread may call
+  /// port() meanwhile.
+  void swap_addresses(std::int32_t first, std::int32_t second);
 
   /// Applies to connections that begin afterwards.
   void set_tls(std::shared_ptr<const net::tls_context> tls);

@@ -73,6 +73,7 @@ endif()
 kafka_add_test(fake_cluster SOURCES
     fake_cluster_delay_test.cpp
     fake_cluster_kcat_test.cpp
+    fake_cluster_slow_test.cpp
     fake_cluster_tcp_test.cpp)
 if(KAFKA_HAVE_TLS)
   kafka_add_test(fake_tls SOURCES client_security_test.cpp fake_cluster_tls_test.cpp)

@@ -123,6 +123,22 @@ TEST_CASE("with a delay, the TLS handshake costs a round trip, and a large respo
   CHECK(client.ask(question).responses.at(0).partitions.at(0).records->size() > size);
 }
 
+TEST_CASE("a bandwidth limits a TLS connection that was open before") {
+  fake_cluster cluster(with({.protocol = security_protocol::ssl}));
+  const uuid topic = cluster.create_topic("t");
+  constexpr std::size_t size = 100'000;
+  cluster.append("t", 0, {{.value = std::string(size, 'v')}});
+  tls_wire_connection client(cluster.port(1), trusting(cluster));
+  CHECK(topics_seen_by(client) == 1);
+  cluster.set_bandwidth(10 * size);
+  protocol::fetch_request question;
+  question.topics = {{"", topic, {{}}, {}}};
+  question.topics[0].partitions[0].partition_max_bytes = 1U << 30U;
+  const auto before = std::chrono::steady_clock::now();
+  CHECK(client.ask(question).responses.at(0).partitions.at(0).records.value_or(shared_bytes()).size() > size);
+  CHECK(std::chrono::steady_clock::now() - before >= std::chrono::milliseconds(100));
+}
+
 TEST_CASE("responses larger than the socket buffer arrive complete over TLS") {
   fake_cluster cluster(with({.protocol = security_protocol::ssl}));
   const uuid topic = cluster.create_topic("t", 1, {.configs = {{"max.message.bytes", "30000000"}}});

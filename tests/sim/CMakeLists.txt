@@ -47,6 +47,9 @@ kafka_add_test(sim_core
 
 kafka_add_test(sim_responses SOURCES core_odd_responses_test.cpp LIBS kafka_test_simulation)
 
+# The slow nodes, slow links and outdated addresses that other simulations rely on.
+kafka_add_test(sim_conditions SOURCES slow_cluster_test.cpp LIBS kafka_test_simulation)
+
 # Members that handle records on several threads.
 kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)
 
@@ -59,4 +62,4 @@ kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simu
 # The exchanges that precede the first request of a connection.
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
-kafka_trust_strings(sim_client sim_core sim_exchanges sim_parallel sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_parallel sim_responses sim_share sim_telemetry)

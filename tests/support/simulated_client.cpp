@@ -38,7 +38,7 @@ void simulated_client::begin() {
 simulated_client::~simulated_client() {
   for (const auto& [peer, id] : by_peer_) {
     network_.owners_.erase(peer);
-    cluster_.disconnect(peer);
+    cluster_of(peer).disconnect(peer.connection);
   }
   std::erase(network_.clients_, this);
   core_.take_back_with({});
@@ -83,16 +83,28 @@ void simulated_client::carry_out(client::actions& step) {
   complain(silence_.judge(cluster_, network_.clients_.size() == 1, now().steady));
 }
 
+std::optional<simulated_network::peer_id> simulated_client::connect(const client::action::open_connection& what,
+                                                                    std::int32_t& node) {
+  for (std::size_t index = 0; index < network_.clusters_.size(); ++index) {
+    fake::cluster& cluster = *network_.clusters_[index];
+    for (const fake::node_state& one : cluster.state().nodes()) {
+      if (one.host != what.host || one.port != what.port) continue;
+      node = one.id;
+      if (const auto made = cluster.connect(node, now())) return peer_id{index, *made};
+    }
+  }
+  return std::nullopt;
+}
+
 void simulated_client::open(const client::action::open_connection& what) {
   ++opened_;
-  std::optional<fake::connection_id> peer;
+  std::optional<peer_id> peer;
+  std::int32_t node = 0;
   if (refusals_ > 0) {
     --refusals_;
     if (refusal_) return refused_.emplace_back(what.connection, refusal_), void();
   } else {
-    for (const fake::node_state& node : cluster_.state().nodes()) {
-      if (node.host == what.host && node.port == what.port) peer = cluster_.connect(node.id, now());
-    }
+    peer = connect(what, node);
   }
   if (!peer) {
     refused_.emplace_back(what.connection,
@@ -102,8 +114,10 @@ void simulated_client::open(const client::action::open_connection& what) {
   link& made = links_[what.connection];
   net::session_options options;
   options.peer = made.address = what.host + ":" + std::to_string(what.port);
+  options.broker = {what.cluster_id, what.node_id};
   made.session = std::make_unique<net::session>(options, memories_[{what.host, what.port}]);
   made.peer = *peer;
+  made.node = node;
   made.has_peer = true;
   by_peer_[*peer] = what.connection;
   network_.owners_[*peer] = this;
@@ -116,8 +130,10 @@ void simulated_client::arrive(link& one) {
     one.opens_at = never;
     one.session->opened(now().steady, make_login());
   }
-  for (; !one.arriving.empty() && one.arriving.front().first <= now().steady; one.arriving.pop_front()) {
-    for (const shared_bytes& piece : one.arriving.front().second) one.session->receive(piece.span(), now().steady);
+  one.arriving.send(capacities_.of(one.node, fake::link_direction::to_client), round_trip_, now().steady);
+  for (shared_bytes bytes; !(bytes = one.arriving.take(now().steady)).empty();) {
+    bytes_received_ += bytes.size();
+    one.session->receive(bytes.span(), now().steady);
   }
 }
 
@@ -131,22 +147,44 @@ net::login_attempt simulated_client::make_login() {
   return out;
 }
 
-bool simulated_client::pump_link(client::connection_id id, link& one) {
+bool simulated_client::write(link& one) {
+  if (!one.has_peer) return false;
   bool moved = false;
-  arrive(one);
   net::session& session = *one.session;
-  while (one.has_peer && !cut_off_ && session.wants_write()) {
+  fake::link_capacity& capacity = capacities_.of(one.node, fake::link_direction::to_node);
+  const auto deliver = [&](std::span<const std::byte> bytes) {
+    bytes_sent_ += bytes.size();
+    cluster_of(one.peer).accept(one.peer.connection, bytes, now());
+    moved = true;
+  };
+  const bool is_direct = !capacity.is_limited() && one.leaving.empty();
+  while (!cut_off_ && session.wants_write() && one.leaving.waiting_bytes() < send_buffer_) {
     std::array<std::span<const std::byte>, 16> pieces;
     const std::size_t count = session.gather(pieces);
     if (count == 0) break;
     std::size_t bytes = 0;
-    for (std::size_t index = 0; index < count; ++index) {
-      cluster_.accept(one.peer, pieces[index], now());
-      bytes += pieces[index].size();
+    for (std::span<const std::byte> piece : std::span(pieces).first(count)) {
+      if (is_direct) {
+        deliver(piece);
+      } else {
+        piece = piece.first(std::min(piece.size(), send_buffer_ - one.leaving.waiting_bytes()));
+        one.leaving.put(shared_bytes::copy_of(piece), now().steady);
+      }
+      bytes += piece.size();
     }
     session.written(bytes, now().steady);
     moved = true;
   }
+  const std::size_t waiting = one.leaving.waiting_bytes();
+  one.leaving.send(capacity, {}, now().steady);
+  for (shared_bytes bytes; !(bytes = one.leaving.take(now().steady)).empty();) deliver(bytes.span());
+  return moved || one.leaving.waiting_bytes() != waiting;
+}
+
+bool simulated_client::pump_link(client::connection_id id, link& one) {
+  arrive(one);
+  bool moved = write(one);
+  net::session& session = *one.session;
   net::connection_event event;
   while (session.next(event)) {
     moved = true;
@@ -163,7 +201,7 @@ bool simulated_client::pump_link(client::connection_id id, link& one) {
       if (one.has_peer) {
         by_peer_.erase(one.peer);
         network_.owners_.erase(one.peer);
-        cluster_.disconnect(one.peer);
+        cluster_of(one.peer).disconnect(one.peer.connection);
       }
       links_.erase(id);
     }
@@ -173,13 +211,13 @@ bool simulated_client::pump_link(client::connection_id id, link& one) {
   return moved;
 }
 
-void simulated_client::receive(fake::connection_id peer, const std::vector<shared_bytes>& pieces) {
+void simulated_client::receive(peer_id peer, const std::vector<shared_bytes>& pieces) {
   link& to = links_.at(by_peer_.at(peer));
-  to.arriving.emplace_back(now().steady + round_trip_, pieces);
+  for (const shared_bytes& piece : pieces) to.arriving.put(piece, now().steady);
   arrive(to);
 }
 
-void simulated_client::lose(fake::connection_id peer) {
+void simulated_client::lose(peer_id peer) {
   const auto found = by_peer_.find(peer);
   link& to = links_.at(found->second);
   by_peer_.erase(found);
@@ -214,8 +252,7 @@ steady_time simulated_client::deadline() const {
   if (stopped_) return never;
   steady_time first = core_.deadline();
   for (const auto& [id, one] : links_) {
-    first = std::min({first, one.session->deadline(), one.opens_at});
-    if (!one.arriving.empty()) first = std::min(first, one.arriving.front().first);
+    first = std::min({first, one.session->deadline(), one.opens_at, one.leaving.deadline(), one.arriving.deadline()});
   }
   return first;
 }
@@ -229,17 +266,18 @@ void simulated_client::tick() {
 
 // --- the network -----------------------------------------------------------------------------------------------------
 
-bool simulated_network::pump_cluster() {
-  if (cluster_.deadline() <= now_.steady) cluster_.advance(now_);
-  const std::vector<fake::action> actions = cluster_.take_actions();
+bool simulated_network::pump_cluster(std::size_t index) {
+  fake::cluster& cluster = *clusters_[index];
+  if (cluster.deadline() <= now_.steady) cluster.advance(now_);
+  const std::vector<fake::action> actions = cluster.take_actions();
   for (const fake::action& one : actions) {
     if (const auto* send = std::get_if<fake::send>(&one)) {
-      const auto owner = owners_.find(send->connection);
-      if (owner != owners_.end()) owner->second->receive(send->connection, send->pieces);
+      const auto owner = owners_.find({index, send->connection});
+      if (owner != owners_.end()) owner->second->receive(owner->first, send->pieces);
     } else if (const auto* close = std::get_if<fake::close>(&one)) {
-      const auto owner = owners_.find(close->connection);
+      const auto owner = owners_.find({index, close->connection});
       if (owner == owners_.end()) continue;
-      owner->second->lose(close->connection);
+      owner->second->lose(owner->first);
       owners_.erase(owner);
     }
   }
@@ -248,13 +286,15 @@ bool simulated_network::pump_cluster() {
 
 void simulated_network::pump() {
   for (bool moved = true; moved;) {
-    moved = pump_cluster();
+    moved = false;
+    for (std::size_t index = 0; index < clusters_.size(); ++index) moved = pump_cluster(index) || moved;
     for (simulated_client* one : clients_) moved = one->pump_once() || moved;
   }
 }
 
 steady_time simulated_network::next_deadline() const {
-  steady_time first = cluster_.deadline();
+  steady_time first = never;
+  for (const fake::cluster* one : clusters_) first = std::min(first, one->deadline());
   for (const simulated_client* one : clients_) first = std::min(first, one->deadline());
   return first;
 }

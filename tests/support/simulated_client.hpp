@@ -4,11 +4,12 @@
 #pragma once
 
 #include <chrono>
+#include <compare>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -16,9 +17,11 @@
 #include "base/time.hpp"
 #include "client/core.hpp"
 #include "fake/cluster.hpp"
+#include "fake/link_capacity.hpp"
 #include "net/sasl/sasl.hpp"
 #include "net/session.hpp"
 #include "support/silence_watch.hpp"
+#include "support/simulated_pipe.hpp"
 #include "support/storm_watch.hpp"
 
 namespace kafka::test {
@@ -28,12 +31,15 @@ class simulated_client;
 /// A fake cluster, its clients and their common clock.
 class simulated_network {
  public:
-  explicit simulated_network(fake::cluster& cluster) : cluster_(cluster) {}
+  explicit simulated_network(fake::cluster& cluster) : cluster_(cluster), clusters_{&cluster} {}
   simulated_network(const simulated_network&) = delete;
   simulated_network& operator=(const simulated_network&) = delete;
 
   [[nodiscard]] instant now() const noexcept { return now_; }
   [[nodiscard]] fake::cluster& cluster() noexcept { return cluster_; }
+  /// Adds a foreign cluster, which must outlive the clients. Its running nodes get the connections to those of their
+  /// addresses where no node of the first cluster runs.
+  void add_cluster(fake::cluster& other) { clusters_.push_back(&other); }
   /// Runs everything that is due within `duration`, and advances the clock by that time.
   void run_for(std::chrono::milliseconds duration);
   /// The same, until `done` returns true. Returns false if that does not happen within `limit`.
@@ -44,14 +50,23 @@ class simulated_network {
  private:
   friend class simulated_client;
 
-  bool pump_cluster();
+  /// A cluster's end of a connection.
+  struct peer_id {
+    std::size_t cluster = 0;
+    fake::connection_id connection = 0;
+
+    friend auto operator<=>(const peer_id&, const peer_id&) = default;
+  };
+
+  bool pump_cluster(std::size_t index);
   [[nodiscard]] steady_time next_deadline() const;
   void advance_to(steady_time when);
 
   fake::cluster& cluster_;
+  std::vector<fake::cluster*> clusters_;
   instant now_{steady_time(std::chrono::hours(1)), wall_time(std::chrono::milliseconds(1'800'000'000'000))};
   std::vector<simulated_client*> clients_;
-  std::map<fake::connection_id, simulated_client*> owners_;
+  std::map<peer_id, simulated_client*> owners_;
 };
 
 /// Drives one core against a fake cluster, which may have other clients. Single-threaded; two runs with the same input
@@ -68,12 +83,17 @@ class simulated_client {
   ~simulated_client();
 
   [[nodiscard]] instant now() const noexcept { return network_.now(); }
+  [[nodiscard]] simulated_network& network() noexcept { return network_; }
   /// What the core had for its engine so far, in order.
   [[nodiscard]] client::actions& results() noexcept { return results_; }
   [[nodiscard]] const std::vector<std::string>& log() const noexcept { return log_; }
   /// How many connections were opened so far, and how many are open now.
   [[nodiscard]] std::size_t opened() const noexcept { return opened_; }
   [[nodiscard]] std::size_t open() const noexcept { return links_.size(); }
+
+  /// The bytes that have arrived so far, at nodes and from nodes, including those of incomplete messages.
+  [[nodiscard]] std::size_t bytes_sent() const noexcept { return bytes_sent_; }
+  [[nodiscard]] std::size_t bytes_received() const noexcept { return bytes_received_; }
 
   /// How often a deadline of the core has passed. Each would have woken the IO thread.
   [[nodiscard]] std::size_t ticks() const noexcept { return ticks_; }
@@ -94,6 +114,13 @@ class simulated_client {
   void set_cut_off(bool cut_off) noexcept { cut_off_ = cut_off; }
   /// From now on, opening a connection takes this long, and each response arrives this long after it was sent.
   void set_round_trip(std::chrono::milliseconds time) noexcept { round_trip_ = time; }
+  /// Limits this client's links as fake_cluster::set_bandwidth does. Bytes then arrive gradually, and those that are on
+  /// their way when a connection ends are lost.
+  void set_bandwidth(std::size_t bytes_per_second, std::int32_t node = 0) {
+    capacities_.set_bandwidth(bytes_per_second, node);
+  }
+  /// How many bytes a connection takes from the client ahead of a limited link, like a socket's send buffer.
+  void set_send_buffer(std::size_t bytes) noexcept { send_buffer_ = bytes; }
   /// The next `connects` connection attempts are refused, or fail with `why`.
   void refuse(std::size_t connects, error why = {}) {
     refusals_ = connects;
@@ -104,6 +131,11 @@ class simulated_client {
   /// Lets changes that the test made to the cluster (leaders, nodes) take effect.
   void nudge() { network_.pump(); }
 
+  /// Drops the results and the log so far, which would grow in a long run.
+  void forget() {
+    results_.clear();
+    log_.clear();
+  }
   /// Empties one list of the results and returns it.
   template <class Result>
   std::vector<Result> take(std::vector<Result> client::actions::* list) {
@@ -113,14 +145,18 @@ class simulated_client {
  private:
   friend class simulated_network;
 
+  using peer_id = simulated_network::peer_id;
+
   struct link {
     std::unique_ptr<net::session> session;
     std::string address;
-    fake::connection_id peer = 0;
+    peer_id peer;
+    std::int32_t node = 0;
     bool has_peer = false;
-    /// With a round trip time: when the connection is established, and the responses that are on their way.
+    /// With a round trip time: when the connection is established.
     steady_time opens_at = never;
-    std::deque<std::pair<steady_time, std::vector<shared_bytes>>> arriving;
+    simulated_pipe leaving;
+    simulated_pipe arriving;
   };
 
   void begin();
@@ -128,12 +164,17 @@ class simulated_client {
   void carry_out(client::actions& step);
   [[nodiscard]] net::login_attempt make_login();
   void open(const client::action::open_connection& what);
+  /// Connects to the running node that has this address, if there is one.
+  [[nodiscard]] std::optional<peer_id> connect(const client::action::open_connection& what, std::int32_t& node);
+  [[nodiscard]] fake::cluster& cluster_of(peer_id peer) const { return *network_.clusters_[peer.cluster]; }
   bool pump_once();
   /// Ends the waits for a round trip that are over.
   void arrive(link& one);
+  /// Moves the session's bytes towards its node. False if none moved.
+  bool write(link& one);
   bool pump_link(client::connection_id id, link& one);
-  void receive(fake::connection_id peer, const std::vector<shared_bytes>& pieces);
-  void lose(fake::connection_id peer);
+  void receive(peer_id peer, const std::vector<shared_bytes>& pieces);
+  void lose(peer_id peer);
   [[nodiscard]] steady_time deadline() const;
   void tick();
   void complain(const std::string& what);
@@ -143,7 +184,7 @@ class simulated_client {
   fake::cluster& cluster_;
   client::core& core_;
   std::map<client::connection_id, link> links_;
-  std::map<fake::connection_id, client::connection_id> by_peer_;
+  std::map<peer_id, client::connection_id> by_peer_;
   std::map<std::pair<std::string, std::int32_t>, net::handshake_memory> memories_;
   std::vector<std::pair<client::connection_id, error>> refused_;
   client::actions results_;
@@ -154,6 +195,10 @@ class simulated_client {
   bool stopped_ = false;
   bool cut_off_ = false;
   std::chrono::milliseconds round_trip_{0};
+  fake::node_links capacities_;
+  std::size_t send_buffer_ = 128U << 10U;
+  std::size_t bytes_sent_ = 0;
+  std::size_t bytes_received_ = 0;
   std::size_t ticks_ = 0;
   net::credentials who_;
   std::uint64_t logins_ = 0;

@@ -50,9 +50,15 @@ response_topic describe(const call& one, const topic_state& topic, bool with_ope
   out.name = topic.name;
   out.topic_id = topic.id;
   out.is_internal = topic.internal;
-  for (const auto& partition : topic.partitions) out.partitions.push_back(describe(one, partition));
+  for (const auto& partition : topic.partitions) {
+    if (one.state().is_known_to(one.node(), partition)) out.partitions.push_back(describe(one, partition));
+  }
   if (with_operations) out.topic_authorized_operations = topic_operations;
   return out;
+}
+
+bool is_known(const call& one, const topic_state& topic) {
+  return one.state().is_known_to(one.node(), topic.partitions.front());
 }
 
 response_topic failed(broker_errc code, std::optional<std::string> name, const uuid& id = {}) {
@@ -67,6 +73,7 @@ response_topic by_name(call& one, const std::string& name, const protocol::metad
   cluster_state& state = one.state();
   if (!may_use_topic(one, acl_operation::describe, name)) return failed(broker_errc::topic_authorization_failed, name);
   if (const topic_state* found = state.find_topic(name)) {
+    if (!is_known(one, *found)) return failed(broker_errc::unknown_topic_or_partition, name);
     return describe(one, *found, request.include_topic_authorized_operations);
   }
   const bool may_create = state.options().auto_create_topics && request.allow_auto_topic_creation;
@@ -77,7 +84,7 @@ response_topic by_name(call& one, const std::string& name, const protocol::metad
 
 response_topic by_id(call& one, const uuid& id, const protocol::metadata_request& request) {
   const topic_state* found = one.state().find_topic(id);
-  if (found) return describe(one, *found, request.include_topic_authorized_operations);
+  if (found && is_known(one, *found)) return describe(one, *found, request.include_topic_authorized_operations);
   return failed(broker_errc::unknown_topic_id, std::nullopt, id);
 }
 
@@ -85,7 +92,7 @@ void add_topics(call& one, const protocol::metadata_request& request, protocol::
   const bool all = !request.topics || (one.version() == 0 && request.topics->empty());
   if (all) {
     for (const auto& [name, topic] : one.state().topics()) {
-      if (!may_use_topic(one, acl_operation::describe, name)) continue;
+      if (!may_use_topic(one, acl_operation::describe, name) || !is_known(one, topic)) continue;
       response.topics.push_back(describe(one, topic, request.include_topic_authorized_operations));
     }
     return;
@@ -115,8 +122,8 @@ void handle_metadata(call& one) {
   const auto& request = *one.as<protocol::metadata_request>();
   const cluster_state& state = one.state();
   protocol::metadata_response response;
-  for (const auto& node : state.nodes()) {
-    if (node.serves()) response.brokers.push_back({node.id, node.host, node.port, node.rack, {}});
+  for (const node_address& node : state.nodes_known_to(one.node())) {
+    response.brokers.push_back({node.id, node.host, node.port, node.rack, {}});
   }
   response.cluster_id = state.cluster_id();
   response.controller_id = state.controller();
