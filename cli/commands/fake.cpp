@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
+#include <optional>
 #include <random>
 #include <sstream>
 #include <stdexcept>
@@ -12,7 +13,9 @@
 #include "cli/commands/commands.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
+#include "cli/text/integer.hpp"
 #include "cli/text/line_reader.hpp"
+#include "cli/text/lower.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
@@ -39,6 +42,10 @@ struct fake_options {
   bool takes_commands = false;
   /// The round-trip time, as a duration.
   std::string delay = "0ms";
+  /// [NODE:]API=DURATION.
+  std::vector<std::string> service_times;
+  /// [NODE:]BYTES.
+  std::vector<std::string> bandwidths;
 };
 
 /// Splits NAME=VALUE. `complaint` is the error if there is no name. It must not repeat a value that may be secret.
@@ -73,6 +80,46 @@ fake_security security_of(const fake_options& options) {
   return out;
 }
 
+/// Splits [NODE:]REST. The node is 0 if there is none.
+std::pair<std::int32_t, std::string> split_node(const std::string& text, const std::string& complaint) {
+  const std::size_t colon = text.find(':');
+  if (colon == std::string::npos) return {0, text};
+  const auto node = parse_count<std::int32_t>(text.substr(0, colon));
+  if (!node || *node == 0) throw usage_error(complaint);
+  return {*node, text.substr(colon + 1)};
+}
+
+std::optional<api_key> api_named(const std::string& name) {
+  for (int number = 0; number <= INT8_MAX; ++number) {
+    const auto key = static_cast<api_key>(number);
+    if (to_string(key) != "Unknown" && lower(to_string(key)) == lower(name)) return key;
+  }
+  return std::nullopt;
+}
+
+/// Later options override earlier ones.
+void slow_down(fake_cluster& cluster, const fake_options& options) {
+  for (const std::string& each : options.service_times) {
+    const std::string complaint =
+        "--service-time: \"" + each + "\" is not [NODE:]API=DURATION, such as Produce=200ms or 2:Fetch=1s";
+    const auto [node, rest] = split_node(each, complaint);
+    const auto [name, text] = split(rest, complaint);
+    const auto key = api_named(name);
+    if (!key) throw usage_error("--service-time: \"" + name + "\" is not an API name such as Produce or OffsetCommit");
+    const auto time = parse_duration(text == "0" ? "0ms" : text);
+    if (!time) throw usage_error(complaint);
+    cluster.set_service_time(*key, *time, node);
+  }
+  for (const std::string& each : options.bandwidths) {
+    const std::string complaint =
+        "--bandwidth: \"" + each + "\" is not [NODE:]BYTES per second, such as 125000 or 2:125000";
+    const auto [node, rest] = split_node(each, complaint);
+    const auto bytes = parse_integer<std::size_t>(rest);
+    if (!bytes) throw usage_error(complaint);
+    cluster.set_bandwidth(*bytes, node);
+  }
+}
+
 fake_cluster start(const fake_options& options, const fake_security& security) {
   fake_cluster_options wanted{.nodes = options.nodes, .port = options.port, .security = security};
   // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
@@ -86,7 +133,9 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
     wanted.broker_configs.insert_or_assign(std::move(key), std::move(value));
   }
   try {
-    return fake_cluster(wanted);
+    fake_cluster cluster(wanted);
+    slow_down(cluster, options);
+    return cluster;
   } catch (const std::invalid_argument& refused) {
     throw usage_error(refused.what());
   }
@@ -155,6 +204,12 @@ void declare_fake(command_set& program) {
   fake.add("--nodes", options->nodes, "Number of nodes (default: 1)").between(1, 100);
   fake.repeatable("--config", options->configs, "Set a broker property, as key=value (repeatable)");
   fake.add("--delay", options->delay, "Simulate a network with this round-trip time, such as 30ms (default: none)");
+  fake.repeatable("--service-time", options->service_times,
+                  "Make all nodes, or one, take this long for each request of an API, as [NODE:]API=DURATION, such as "
+                  "Produce=200ms (repeatable)");
+  fake.repeatable("--bandwidth", options->bandwidths,
+                  "Limit the link that all nodes share, or the link of one node, to this many bytes per second in each "
+                  "direction, as [NODE:]BYTES (repeatable)");
   fake.add("--protocol", options->protocol, "Security protocol: PLAINTEXT (default), SSL, SASL_PLAINTEXT or SASL_SSL")
       .one_of_any_case({"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"});
   fake.repeatable(

@@ -786,6 +786,36 @@ class FakeAndDemo(unittest.TestCase):
             self.assertEqual(done.returncode, 2)
             self.assertIn(complaint, done.stderr)
 
+    def test_fake_with_a_service_time_slows_down_the_named_node_only(self):
+        fake = Fake("--nodes", "2", "--service-time", "metadata=300ms", "--service-time", "2:Metadata=1h")
+        self.addCleanup(fake.end)
+        first = fake.brokers.split(",")[0]
+        with socket.create_connection(("127.0.0.1", int(first.split(":")[1])), timeout=PATIENCE) as client:
+            began = time.monotonic()
+            client.sendall(bytes.fromhex("0000000e 0003 0001 00000007 ffff 00000000"))  # Metadata v1 without topics
+            self.assertTrue(client.recv(1))
+            self.assertGreaterEqual(time.monotonic() - began, 0.3)
+
+    def test_fake_with_a_bandwidth_takes_records_no_faster(self):
+        for bandwidth in ("200000", "1:200000"):
+            fake = Fake("--bandwidth", bandwidth)
+            self.addCleanup(fake.end)
+            began = time.monotonic()
+            subprocess.run([CLI, "produce", "t", "-X", "compression.type=none", "-b", fake.brokers], input=b"x" * 100_000,
+                           timeout=PATIENCE, check=True)
+            self.assertGreaterEqual(time.monotonic() - began, 0.5)
+
+    def test_fake_rejects_an_invalid_service_time_or_bandwidth(self):
+        for option, value, complaint in (
+                ("--service-time", "200ms", "API=DURATION"), ("--service-time", "Produce=200", "API=DURATION"),
+                ("--service-time", "Unknown=1s", "not an API name"), ("--service-time", "Produce=2h", "one hour"),
+                ("--service-time", "2:Produce=1s", "no node 2"), ("--bandwidth", "1Mbit", "BYTES per second"),
+                ("--bandwidth", "x:1000", "BYTES per second"), ("--bandwidth", "2:1000", "no node 2")):
+            done = subprocess.run([CLI, "fake", "--port", "0", option, value], capture_output=True, text=True,
+                                  timeout=PATIENCE, check=False)
+            self.assertEqual(done.returncode, 2, value)
+            self.assertIn(complaint, done.stderr)
+
     def test_fake_serves_on_consecutive_ports_until_a_signal(self):
         fake = Fake("--nodes", "2")
         self.assertRegex(fake.brokers, r"^127\.0\.0\.1:\d+,127\.0\.0\.1:\d+$")
