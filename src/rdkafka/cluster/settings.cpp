@@ -102,7 +102,8 @@ void set_common(rd_kafka_t& client, Config& config) {
   config.client_id = texts.get("client.id");
   config.log = client.log_handler();
   connection_config& to = config.connection;
-  to.request_timeout = time_of(texts, "socket.timeout.ms");
+  // librdkafka looks for late requests only once a second, and programs with very short timeouts depend on that.
+  to.request_timeout = time_of(texts, "socket.timeout.ms") + std::chrono::seconds(1);
   to.connect_timeout = to.connect_timeout_max = time_of(texts, "socket.connection.setup.timeout.ms");
   to.reconnect_backoff = time_of(texts, "reconnect.backoff.ms");
   to.reconnect_backoff_max = time_of(texts, "reconnect.backoff.max.ms");
@@ -270,7 +271,7 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   // Partitions are added with the policy of their topic. This one only says what to expect.
   if (client.conf->topic_defaults) config.offset_reset = reset_of(*client.conf->topic_defaults);
   config.fetch_bytes_min = count_of(texts, "fetch.min.bytes");
-  config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), config.connection.request_timeout / 2);
+  config.fetch_wait_max = std::min(time_of(texts, "fetch.wait.max.ms"), time_of(texts, "socket.timeout.ms") / 2);
   if (config.fetch_wait_max < time_of(texts, "fetch.wait.max.ms"))
     client.log(severity::warning, "CONFWARN", "`fetch.wait.max.ms` was reduced to half of `socket.timeout.ms`");
   config.partition_fetch_bytes_max = count_of(texts, "fetch.message.max.bytes");
