@@ -331,7 +331,7 @@ void connection::on_timer(const boost::system::error_code& failure) {
     stream_.close();
     take(*step);
   }
-  session_.tick(woken);
+  session_.tick(woken, session_.requests() != 0 ? stream_.backlog() : transport_backlog{});
   run();
 }
 

@@ -2,6 +2,7 @@
 // What a connection reports, on its whole way from the session to the machines of a client.
 #pragma once
 
+#include <cstddef>
 #include <variant>
 
 #include <kafka/error.hpp>
@@ -26,7 +27,17 @@ struct ready {
 struct response {
   request_id id = 0;
   shared_bytes body;
+  /// The time from its first byte to its last.
+  steady_time::duration transfer{};
   friend bool operator==(const response&, const response&) = default;
+};
+/// More bytes of the oldest request have left, or more of its response have arrived. Reported a few times per second,
+/// and only of messages that take long.
+struct progress {
+  /// How much of the response has arrived, and its whole size. Both are 0 while the request is being sent.
+  std::size_t arrived = 0;
+  std::size_t size = 0;
+  friend bool operator==(const progress&, const progress&) = default;
 };
 /// The last byte of a request that expects no response was written.
 struct written_out {
@@ -57,8 +68,8 @@ struct closed {
 };
 }  // namespace event
 
-using connection_event = std::variant<event::ready, event::response, event::written_out, event::request_failed,
-                                      event::login_wanted, event::closed>;
+using connection_event = std::variant<event::ready, event::response, event::progress, event::written_out,
+                                      event::request_failed, event::login_wanted, event::closed>;
 
 /// Called on the connection's strand, one event at a time, and never from inside a call to the connection.
 class connection_observer {

@@ -24,7 +24,7 @@ constexpr std::int32_t correlation_id(std::uint64_t index) noexcept {
 
 }  // namespace
 
-bool inflight::push(request&& what, const protocol::api_spec& api, bool internal) {
+bool inflight::push(request&& what, const protocol::api_spec& api, bool internal, steady_time now) {
   if (end_ - begin_ == slots_.size()) grow();
   std::size_t body_bytes = 0;
   for (const shared_bytes& piece : what.body.pieces) body_bytes += piece.size();
@@ -45,6 +45,10 @@ bool inflight::push(request&& what, const protocol::api_spec& api, bool internal
   }
   made.id = what.id;
   made.deadline = what.deadline;
+  made.deadline_max = what.deadline_max;
+  made.timeout = std::chrono::floor<std::chrono::milliseconds>(what.deadline - now);
+  made.body_bytes = body_bytes;
+  made.ends_at = UINT64_MAX;
   made.key = what.key;
   made.version = what.version;
   made.expects_response = what.expects_response;
@@ -52,6 +56,7 @@ bool inflight::push(request&& what, const protocol::api_spec& api, bool internal
   made.done = false;
   deadline_bound_ = std::min(deadline_bound_, made.deadline);
   ++pending_;
+  pending_bytes_ += body_bytes;
   ++end_;
   step_over_done();
   return true;
@@ -84,9 +89,11 @@ std::size_t inflight::gather(std::span<std::span<const std::byte>> out) {
 
 void inflight::written(std::size_t count, std::vector<request_id>& completed,
                        const std::function<void(request_id)>& on_written) {
+  written_bytes_ += count;
   while (write_at_ != end_) {
     slot& which = at(write_at_);
     if (!write_slot(which, count)) break;
+    which.ends_at = written_bytes_ - count;
     which.prefix.clear();
     which.body.clear();
     if (on_written && !which.internal && !which.done) on_written(which.id);
@@ -161,12 +168,28 @@ void inflight::postpone(std::chrono::milliseconds by) noexcept {
     at(index).deadline = deadline_after(at(index).deadline, by);
 }
 
+void inflight::restart_timeouts(std::uint64_t position, steady_time now) noexcept {
+  for (std::uint64_t index = begin_; index != end_; ++index) {
+    slot& which = at(index);
+    if (which.ends_at <= position) continue;
+    which.deadline = std::max(which.deadline, std::min(deadline_after(now, which.timeout), which.deadline_max));
+  }
+}
+
+bool inflight::oldest_ends_after(std::uint64_t position) const noexcept {
+  for (std::uint64_t index = begin_; index != end_; ++index) {
+    if (!at(index).done) return at(index).ends_at > position;
+  }
+  return false;
+}
+
 inflight::entry inflight::describe(std::uint64_t index) const noexcept {
   const slot& which = at(index);
   return {which.id,       which.key,
           which.version,  state_of(index),
           which.internal, which.expects_response,
-          which.deadline, correlation_id(index)};
+          which.deadline, correlation_id(index),
+          which.timeout};
 }
 
 request_state inflight::state_of(std::uint64_t index) const noexcept {
@@ -178,6 +201,7 @@ request_state inflight::state_of(std::uint64_t index) const noexcept {
 void inflight::finish(slot& which) noexcept {
   KAFKA_ASSERT(!which.done, "a request gets one reply");
   which.done = true;
+  pending_bytes_ -= which.body_bytes;
   if (--pending_ == 0) deadline_bound_ = never;
 }
 

@@ -42,12 +42,14 @@ class inflight {
     bool expects_response = true;
     steady_time deadline = never;
     std::int32_t correlation_id = 0;
+    /// The time that it had when it was queued.
+    std::chrono::milliseconds timeout{};
   };
 
   explicit inflight(std::string client_id) : client_id_(std::move(client_id)) {}
 
   /// Queues a request with the next correlation id. False if its frame is too large for the size prefix.
-  [[nodiscard]] bool push(request&& what, const protocol::api_spec& api, bool internal);
+  [[nodiscard]] bool push(request&& what, const protocol::api_spec& api, bool internal, steady_time now);
 
   /// The next bytes to write, as in session::gather(). Their requests become `staged`.
   [[nodiscard]] std::size_t gather(std::span<std::span<const std::byte>> out);
@@ -72,6 +74,14 @@ class inflight {
   [[nodiscard]] bool take_back(request_id id) noexcept;
   /// Moves the deadlines of all requests.
   void postpone(std::chrono::milliseconds by) noexcept;
+  /// Restarts the timeouts of the requests that end after this position in the stream of written bytes.
+  void restart_timeouts(std::uint64_t position, steady_time now) noexcept;
+  /// Whether the oldest request that is not done ends after this position.
+  [[nodiscard]] bool oldest_ends_after(std::uint64_t position) const noexcept;
+  /// How many bytes the transport has taken so far.
+  [[nodiscard]] std::uint64_t written_bytes() const noexcept { return written_bytes_; }
+  /// The size of the bodies of all requests that are not done.
+  [[nodiscard]] std::size_t pending_bytes() const noexcept { return pending_bytes_; }
 
   /// Calls `function` for all requests that are not done, in order.
   template <class Function>
@@ -89,6 +99,10 @@ class inflight {
   struct slot {
     request_id id = 0;
     steady_time deadline = never;
+    steady_time deadline_max = never;
+    std::chrono::milliseconds timeout{};
+    std::size_t body_bytes = 0;
+    std::uint64_t ends_at = 0;  // in the stream of written bytes; the maximum until it is written
     api_key key{};
     std::int16_t version = 0;
     bool expects_response = true;
@@ -120,7 +134,9 @@ class inflight {
   std::size_t write_piece_ = 0;
   std::size_t write_offset_ = 0;
   std::uint64_t staged_end_ = 1;  // the transport was given bytes of all requests before this
+  std::uint64_t written_bytes_ = 0;
   std::size_t pending_ = 0;
+  std::size_t pending_bytes_ = 0;
   steady_time deadline_bound_ = never;
 };
 

@@ -23,10 +23,12 @@ struct request {
   std::int16_t version = 0;
   protocol::encoded_message body = {};
   /// The deadline for the response. A missed deadline closes the connection, since all later responses on it would be
-  /// late, too.
+  /// late, too. It moves while a message is in transit; see transfer_watch.
   steady_time deadline = never;
   /// False for Produce with acks 0: the request is done when its last byte is written.
   bool expects_response = true;
+  /// Progress does not move the deadline beyond this.
+  steady_time deadline_max = never;
 };
 
 }  // namespace kafka::net

@@ -85,7 +85,7 @@ void session::probe(steady_time now) {
   // Every broker knows version 0, and it has no content.
   request asked{.key = api_key::api_versions,
                 .deadline = after(now, std::min(options_.handshake_timeout, probe_patience))};
-  probing_ = inflight_.push(std::move(asked), *protocol::find_api(api_key::api_versions), true);
+  probing_ = inflight_.push(std::move(asked), *protocol::find_api(api_key::api_versions), true, now);
 }
 
 /// Only requests renew a login: an unused connection may lose it.
@@ -116,7 +116,7 @@ void session::take_step(handshake::step step, steady_time now) {
                   .body = std::move(question->body),
                   .deadline = handshake_deadline_};
     const protocol::api_spec* api = protocol::find_api(question->key);
-    if (!inflight_.push(std::move(asked), *api, true)) end(client_errc::limit_exceeded);
+    if (!inflight_.push(std::move(asked), *api, true, now)) end(client_errc::limit_exceeded);
   } else if (auto* versions = std::get_if<protocol::api_versions>(&step)) {
     on_login(now);
     if (state_ == state::ready) {
@@ -137,8 +137,10 @@ void session::take_step(handshake::step step, steady_time now) {
 
 void session::commit(std::size_t count, steady_time now) {
   if (is_closed()) return;
+  if (frames_.partial_bytes() == 0) response_began_at_ = now;
   frames_.commit(count);
   take_frames(now);
+  if (frames_.partial_bytes() != 0) check_transfers_soon(now);
 }
 
 void session::receive(std::span<const std::byte> bytes, steady_time now) {
@@ -175,6 +177,8 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
     return end(failure.with_context("response to " + name_of(*expected)));
   }
   inflight_.answered();
+  arriving_ = {};
+  const steady_time::duration transfer = now - std::exchange(response_began_at_, now);
   last_activity_ = now;
   shared_bytes body = frame.slice(prefix.body_offset);
   if (expected->internal && std::exchange(probing_, false)) return send_held(now);
@@ -189,7 +193,7 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
   }
   memory_.worked = true;
   memory_.unheard = 0;
-  events_.emplace_back(event::response{expected->id, std::move(body)});
+  events_.emplace_back(event::response{expected->id, std::move(body), transfer});
 }
 
 error session::wrong_correlation_id(std::int32_t got) const {
@@ -214,7 +218,7 @@ void session::send(request what, steady_time now) {
   if (waits) {
     held_.push_back(std::move(what));
   } else {
-    enqueue(std::move(what));
+    enqueue(std::move(what), now);
   }
 }
 
@@ -229,13 +233,14 @@ void session::postpone(std::chrono::milliseconds by) noexcept {
   handshake_deadline_ = deadline_after(handshake_deadline_, by);
 }
 
-void session::enqueue(request&& what) {
+void session::enqueue(request&& what, steady_time now) {
   const request_id id = what.id;
   const protocol::api_spec& api = *protocol::find_api(what.key);
-  if (!inflight_.push(std::move(what), api, false)) {
+  if (!inflight_.push(std::move(what), api, false, now)) {
     fail(id, {client_errc::limit_exceeded, options_.peer + ": the request is larger than 2 GiB"},
          write_outcome::not_written);
   }
+  if (inflight_.pending_bytes() >= transfer_watch::step_bytes) check_transfers_soon(now);
 }
 
 error session::why_refused(const request& what, steady_time now) const {
@@ -271,8 +276,57 @@ void session::written(std::size_t count, steady_time now) {
   completed_.clear();
 }
 
-void session::tick(steady_time now) {
+void session::check_transfers_soon(steady_time now) noexcept {
+  if (check_transfers_at_ == never && was_ready()) check_transfers_at_ = now + transfer_watch::check_interval;
+}
+
+void session::check_transfers(steady_time now, transport_backlog backlog) {
+  using movement = transfer_watch::movement;
+  check_transfers_at_ = never;
+  const std::size_t arrived = arrived_bytes(backlog);
+  const movement inward = arriving_.check(arrived, now);
+  if (inward == movement::step) {
+    inflight_.restart_timeouts(0, now);
+    // A renewal of the login may wait behind the response.
+    handshake_deadline_ = std::max(handshake_deadline_, after(now, options_.handshake_timeout));
+  }
+  // Only for requests that are still on their way: a broker that hangs goes on receiving later ones.
+  const std::uint64_t sent = sent_bytes(backlog);
+  const movement outward = leaving_.check(sent, now);
+  if (outward == movement::step) inflight_.restart_timeouts(sent, now);
+
+  if (inward != movement::none && frames_.partial_frame_bytes() != 0) {
+    events_.emplace_back(event::progress{arrived, frames_.partial_frame_bytes()});
+  } else if (outward != movement::none && inflight_.oldest_ends_after(sent)) {
+    events_.emplace_back(event::progress{});
+  }
+  const bool is_sending = inflight_.size() != 0 && (inflight_.wants_write() || backlog.unsent != 0);
+  if (arrived != 0 || is_sending) check_transfers_soon(now);
+}
+
+std::string session::how_late(const inflight::entry& overdue, steady_time now, transport_backlog backlog) const {
+  if (probing_) return "the broker no longer responds on this connection, which had been idle";
+  const bool is_written = overdue.state == request_state::written;
+  // Only TLS can hold up the small requests of the handshake.
+  if (!is_written && state_ == state::handshaking) return "the TLS handshake timed out";
+  const std::string late = name_of(overdue) + " timed out";
+  const steady_time lately = now - overdue.timeout / 2;
+  if (frames_.partial_frame_bytes() != 0) {
+    const char* const why = arriving_.has_moved_since(lately) ? " because the connection is too slow," : "";
+    return late + why + " after " + std::to_string(arrived_bytes(backlog)) + " of " +
+           std::to_string(frames_.partial_frame_bytes()) + " bytes of a response";
+  }
+  if (inflight_.oldest_ends_after(sent_bytes(backlog)) && leaving_.has_moved_since(lately)) {
+    return late + " because the connection is too slow, while a request was still being sent";
+  }
+  return late + (is_written ? " waiting for a response" : " before it was sent");
+}
+
+void session::tick(steady_time now, transport_backlog backlog) {
   if (is_closed()) return;
+  if (check_transfers_at_ != never && now >= std::min(check_transfers_at_, inflight_.deadline())) {
+    check_transfers(now, backlog);
+  }
   if (!held_.empty()) expire_held(now);
   std::vector<inflight::entry> dropped;
   const auto overdue = inflight_.expire(now, dropped);
@@ -281,15 +335,7 @@ void session::tick(steady_time now) {
          {client_errc::request_timed_out, name_of(entry) + " to " + options_.peer + ": timed out before it was sent"},
          write_outcome::not_written);
   }
-  if (overdue) {
-    const bool is_written = overdue->state == request_state::written;
-    // Only TLS can hold up the small requests of the handshake.
-    const std::string what = probing_     ? "the broker no longer responds on this connection, which had been idle"
-                             : is_written ? name_of(*overdue) + " timed out waiting for a response"
-                             : state_ == state::handshaking ? "the TLS handshake timed out"
-                                                            : name_of(*overdue) + " timed out before it was sent";
-    return end({client_errc::request_timed_out, what});
-  }
+  if (overdue) return end({client_errc::request_timed_out, how_late(*overdue, now, backlog)});
   if (is_idle() && now >= after(last_activity_, options_.idle_timeout)) end({});
 }
 
@@ -299,7 +345,7 @@ bool session::is_idle() const noexcept {
 
 steady_time session::deadline() const noexcept {
   if (is_closed()) return never;
-  steady_time first = inflight_.deadline();
+  steady_time first = std::min(inflight_.deadline(), check_transfers_at_);
   for (const request& one : held_) first = std::min(first, one.deadline);
   return is_idle() ? std::min(first, after(last_activity_, options_.idle_timeout)) : first;
 }

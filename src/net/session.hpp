@@ -23,6 +23,7 @@
 #include "net/handshake.hpp"
 #include "net/inflight.hpp"
 #include "net/request.hpp"
+#include "net/transfer_watch.hpp"
 #include "protocol/api.hpp"
 #include "protocol/frame.hpp"
 
@@ -103,8 +104,8 @@ class session {
   /// The transport took exactly `count` bytes of the last gather(), and certainly no others.
   void written(std::size_t count, steady_time now);
 
-  /// Time has passed: checks the deadlines.
-  void tick(steady_time now);
+  /// Time has passed: checks the progress of messages in transit, and then the deadlines.
+  void tick(steady_time now, transport_backlog backlog = {});
   /// When to call tick(). May be too early (tick() then only updates it), but never too late.
   [[nodiscard]] steady_time deadline() const noexcept;
 
@@ -140,7 +141,18 @@ class session {
   void take_frames(steady_time now);
   void take_frame(const shared_bytes& frame, steady_time now);
   void take_step(handshake::step step, steady_time now);
-  void enqueue(request&& what);
+  void enqueue(request&& what, steady_time now);
+  void check_transfers_soon(steady_time now) noexcept;
+  void check_transfers(steady_time now, transport_backlog backlog);
+  [[nodiscard]] std::string how_late(const inflight::entry& overdue, steady_time now, transport_backlog backlog) const;
+  /// How many bytes of the incomplete response have reached this host.
+  [[nodiscard]] std::size_t arrived_bytes(transport_backlog backlog) const noexcept {
+    return frames_.partial_bytes() + std::min(backlog.unread, missing_bytes());
+  }
+  /// How many of all written bytes have reached the peer.
+  [[nodiscard]] std::uint64_t sent_bytes(transport_backlog backlog) const noexcept {
+    return inflight_.written_bytes() - std::min<std::uint64_t>(backlog.unsent, inflight_.written_bytes());
+  }
   void on_login(steady_time now);
   /// Whether a request must wait for a login, or for the answer that shows that the connection is alive.
   [[nodiscard]] bool holds(steady_time now);
@@ -164,6 +176,10 @@ class session {
   state state_ = state::unopened;
   steady_time handshake_deadline_ = never;
   steady_time last_activity_{};
+  steady_time response_began_at_{};
+  transfer_watch arriving_;  // the incomplete response
+  transfer_watch leaving_;   // all requests
+  steady_time check_transfers_at_ = never;
   std::vector<connection_event> events_;  // those before event_at_ were delivered
   std::size_t event_at_ = 0;
   std::vector<request_id> completed_;  // reused memory

@@ -18,6 +18,7 @@
 
 #include "net/stream_options.hpp"
 #include "net/tls/tls_channel.hpp"
+#include "net/transfer_watch.hpp"
 #include "system/socket.hpp"
 
 namespace kafka::net {
@@ -34,7 +35,7 @@ class stream {
 
   /// As many pieces as Asio passes to one system call.
   static constexpr std::size_t pieces_max = 64;
-  /// See expect(). A link of 5 KiB a second still delivers them before a request times out.
+  /// See expect().
   static constexpr std::size_t wake_bytes_max = 128U << 10U;
   /// Fewer are not worth a system call.
   static constexpr std::size_t wake_bytes_min = 24U << 10U;
@@ -96,6 +97,13 @@ class stream {
     wake_at_ = wanted;
     boost::system::error_code ignored;  // it then wakes up more often
     socket_.set_option(boost::asio::socket_base::receive_low_watermark(wanted), ignored);
+  }
+
+  /// What the socket holds. Neither reads nor writes show slow progress, because both wait for large amounts.
+  [[nodiscard]] transport_backlog backlog() noexcept {
+    if (!socket_.is_open()) return {};
+    boost::system::error_code ignored;
+    return {wake_at_ > 1 ? socket_.available(ignored) : 0, system::unsent_bytes(socket_.native_handle())};
   }
 
   /// May complete with neither bytes nor an error: TLS then has something to write.

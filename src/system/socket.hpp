@@ -4,6 +4,7 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
 #include <type_traits>
 
 #include <kafka/types.hpp>
@@ -59,5 +60,7 @@ void prevent_sigpipe(native_descriptor socket) noexcept;
 [[nodiscard]] bool allow_rebinding(native_descriptor socket) noexcept;
 /// The result of a non-blocking connect, once the socket is writable: 0 or a value of the system category.
 [[nodiscard]] int connect_result(native_descriptor socket) noexcept;
+/// How many of the written bytes the peer has not acknowledged; 0 if the system does not tell.
+[[nodiscard]] std::size_t unsent_bytes(native_descriptor socket) noexcept;
 
 }  // namespace kafka::system

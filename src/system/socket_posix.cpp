@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <fcntl.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -76,6 +77,19 @@ int connect_result(int socket) noexcept {
   int result = 0;
   socklen_t size = sizeof result;
   return ::getsockopt(socket, SOL_SOCKET, SO_ERROR, &result, &size) == 0 ? result : errno;
+}
+
+std::size_t unsent_bytes([[maybe_unused]] int socket) noexcept {
+  int count = 0;
+#if defined(__linux__)
+  ::ioctl(socket, TIOCOUTQ, &count);
+#elif defined(SO_NWRITE)
+  socklen_t size = sizeof count;
+  ::getsockopt(socket, SOL_SOCKET, SO_NWRITE, &count, &size);
+#elif defined(FIONWRITE)
+  ::ioctl(socket, FIONWRITE, &count);
+#endif
+  return count > 0 ? static_cast<std::size_t>(count) : 0;
 }
 
 }  // namespace kafka::system

@@ -112,4 +112,8 @@ int connect_result(SOCKET socket) noexcept {
   return is_known ? result : ::WSAGetLastError();
 }
 
+std::size_t unsent_bytes(native_descriptor /*socket*/) noexcept {
+  return 0;
+}
+
 }  // namespace kafka::system

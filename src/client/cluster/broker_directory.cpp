@@ -336,8 +336,28 @@ void broker_directory::heard(connection_id connection, steady_time now) {
   if (!where) return;
   broker& entry = brokers_.at(where->node_id);
   entry.silent = false;
-  steady_time& due = entry.links.at(where->lane).due;
-  if (due != never) due = now;  // the next response is due
+  link& open = entry.links.at(where->lane);
+  if (open.due != never) open.due = now;  // the next response is due
+  open.transfer_until = {};
+}
+
+void broker_directory::moved(connection_id connection, const net::event::progress& transfer, steady_time now) {
+  const auto where = find(connection);
+  if (!where) return;
+  heard(connection, now);
+  link& open = ready_link(where->node_id, where->lane);
+  open.transfer = transfer;
+  open.transfer_until = now + 2 * silence_max;
+}
+
+std::string broker_directory::slow_transfer(std::int32_t node_id, lane on, steady_time now) const {
+  const auto found = brokers_.find(node_id);
+  if (found == brokers_.end()) return {};
+  const auto open = found->second.links.find(on);
+  if (open == found->second.links.end() || open->second.transfer_until <= now) return {};
+  const auto [arrived, size] = open->second.transfer;
+  if (size == 0) return "the request is still being sent";
+  return std::to_string(arrived) + " of " + std::to_string(size) + " bytes of the response have arrived";
 }
 
 bool broker_directory::notices_silence(steady_time now) {

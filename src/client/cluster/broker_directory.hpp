@@ -53,6 +53,9 @@ class broker_directory {
     steady_time paused_until{};
     /// For a connection from connect_early() that no request has needed: when it is closed. Otherwise `never`.
     steady_time unused_until = never;
+    /// The last progress of a message that takes long, and until when it counts as being in transit.
+    net::event::progress transfer;
+    steady_time transfer_until{};
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
@@ -110,6 +113,10 @@ class broker_directory {
   void expect_answer(link& from, steady_time deadline, steady_time now);
   /// A response arrived.
   void heard(connection_id connection, steady_time now);
+  /// A message that takes long has made progress, so its broker does not hang.
+  void moved(connection_id connection, const net::event::progress& transfer, steady_time now);
+  /// Describes the message that takes long on this connection and is making progress; empty if there is none.
+  [[nodiscard]] std::string slow_transfer(std::int32_t node_id, lane on, steady_time now) const;
   /// Whether responses of a broker are overdue. Returns true at intervals while that lasts, because its partitions may
   /// have new leaders by then.
   ///

@@ -212,6 +212,7 @@ void router::handle(connection_id, net::event::response& response, steady_time n
   const sent_request& sent = found->second;
   directory_.heard(sent.connection, now);
   reply done;
+  done.timing = {body.size(), std::max(now - response.transfer, sent.at) - sent.at, response.transfer};
   if (sent.call) {
     done.failure = sent.call->decode(body, sent.version);
     done.response = remote_response{sent.call};
@@ -269,6 +270,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.key = key;
   send.request.version = *version;
   send.request.deadline = request.deadline;
+  send.request.deadline_max = request.useless_after;
   send.request.expects_response = request.expects_response;
   ++link.in_flight;
   // On the other lanes, some responses may take any time, such as JoinGroup's.

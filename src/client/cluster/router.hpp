@@ -82,6 +82,9 @@ class router {
 
   void handle(connection_id connection, net::event::ready& ready, steady_time now);
   void handle(connection_id connection, net::event::response& response, steady_time now);
+  void handle(connection_id connection, net::event::progress& progress, steady_time now) {
+    directory_.moved(connection, progress, now);
+  }
   void handle(connection_id connection, net::event::written_out& written, steady_time now);
   void handle(connection_id connection, net::event::request_failed& failed, steady_time now);
   void handle(connection_id, net::event::login_wanted&, steady_time) {}  // whoever drives the session logs in

@@ -81,9 +81,10 @@ struct outgoing {
   /// The newest version to use, for requests that newer versions cannot express.
   std::int16_t version_max = protocol::no_version;
   /// When the request fails. Time that a broker's quota makes it wait does not count, so the router may move this.
+  /// Its connection moves it while a large message is in transit.
   steady_time deadline = never;
   bool expects_response = true;
-  /// Nobody wants the request to be sent after this, whatever holds it up.
+  /// Nobody wants the request or its response after this, whatever holds it up.
   steady_time useless_after = never;
   /// For the router: pauses up to this time are part of the deadline.
   steady_time paused_until = {};
@@ -92,6 +93,14 @@ struct outgoing {
 /// Takes a request back from its connection. False if some of its bytes may reach the broker. Otherwise none will, and
 /// the connection reports nothing of the request.
 using take_back_function = std::function<bool(connection_id connection, request_id request)>;
+
+/// How a response came over its connection.
+struct response_timing {
+  std::size_t bytes = 0;
+  /// From the request to the first byte, and from there to the last.
+  steady_time::duration wait{};
+  steady_time::duration transfer{};
+};
 
 /// The result of an outgoing request: a response, or the reason why there is none.
 struct reply {
@@ -109,6 +118,7 @@ struct reply {
   write_outcome outcome = write_outcome::not_written;
   /// 0 if the request was given to none.
   connection_id connection = 0;
+  response_timing timing = {};
 };
 
 /// A Fetch or Produce request that was answered or failed; for metrics.

@@ -35,6 +35,8 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
   const char* request = state.now == phase::looking_up ? "ListOffsets to "
                         : state.now == phase::checking ? "OffsetForLeaderEpoch to "
                                                        : "Fetch to ";
+  if (const std::string transfer = brokers.slow_transfer(node_id, lane::fetch, now); !transfer.empty())
+    return {client_errc::timed_out, "Fetch to " + broker + " is slow: " + transfer};
   const steady_time due = answer_due(state);
   if (due != never && due + stall_check <= now)
     return {client_errc::timed_out, request + broker + " has received no response"};

@@ -220,6 +220,7 @@ class broker_table::observer final : public client::runtime_observer {
     }
     finish(on, failed.id, 0, code_of(failed.why));
   }
+  void take(link&, const net::event::progress&) {}
   void take(link&, const net::event::login_wanted&) {}
   void take(link& on, const net::event::closed& end) {
     --(on.is_ready ? on.to.ready : on.to.connecting);

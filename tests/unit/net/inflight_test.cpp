@@ -22,7 +22,7 @@ namespace {
 
 void push(inflight& requests, net::request what, bool internal = false) {
   const auto& api = *protocol::find_api(what.key);
-  REQUIRE(requests.push(std::move(what), api, internal));
+  REQUIRE(requests.push(std::move(what), api, internal, start));
 }
 
 /// Writes at most `limit` bytes of one gather of at most `pieces` pieces.

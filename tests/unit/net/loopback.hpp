@@ -175,6 +175,7 @@ class loopback : public net::connection_observer {
   std::function<void(const std::string&)> on_reported;
   std::map<net::request_id, shared_bytes> bodies;
   std::map<net::connection_id, error> ends;
+  std::vector<net::event::progress> progresses;
   bool inside_call = false;
   /// Whether what is pending at the end still runs, or is destroyed with the context.
   bool run_at_end = true;
@@ -201,6 +202,7 @@ class loopback : public net::connection_observer {
     bodies[response.id] = response.body;
     tell("response " + std::to_string(response.id));
   }
+  void note(net::connection_id, const net::event::progress& progress) { progresses.push_back(progress); }
   void note(net::connection_id, const net::event::written_out& done) { tell("written " + std::to_string(done.id)); }
   void note(net::connection_id, const net::event::request_failed& failed) {
     CHECK(failed.why.outcome() == failed.outcome);
