@@ -355,13 +355,13 @@ protocol::fetch_request fetch_machine::blank_fetch(const source& from, std::int3
   protocol::fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(std::min(config_.fetch_wait_max, remaining).count());
   request.min_bytes = config_.fetch_bytes_min;
-  request.max_bytes = bytes_max;
+  request.max_bytes = from.size.limit(config_.fetch_bytes_min, bytes_max);
   request.isolation_level = config_.read_committed ? 1 : 0;
   request.rack_id = config_.client_rack;
   return request;
 }
 
-fetch_wish fetch_machine::wish_for(entry& partition, bool sends_last_epoch) const {
+fetch_wish fetch_machine::wish_for(entry& partition, const source& from) const {
   fetch_state& state = partition.second;
   fetch_wish wish;
   wish.where = &partition.first;
@@ -369,8 +369,8 @@ fetch_wish fetch_machine::wish_for(entry& partition, bool sends_last_epoch) cons
   wish.ask.partition = partition.first.partition;
   wish.ask.current_leader_epoch = state.asked_epoch = state.leader->leader_epoch;
   wish.ask.fetch_offset = state.offset;
-  if (sends_last_epoch) wish.ask.last_fetched_epoch = state.fetched_epoch;
-  wish.ask.partition_max_bytes = config_.partition_fetch_bytes_max;
+  if (from.sent_last_epoch) wish.ask.last_fetched_epoch = state.fetched_epoch;
+  wish.ask.partition_max_bytes = from.size.in_whole_batches(config_.partition_fetch_bytes_max);
   return wish;
 }
 
@@ -406,7 +406,7 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
   wishes.reserve(partitions.size());
   for (entry* partition : partitions) {
     fetch_state& state = partition->second;
-    wishes.push_back(wish_for(*partition, from.sent_last_epoch));
+    wishes.push_back(wish_for(*partition, from));
     if (now < state.leader_only_until) {
       request.rack_id.clear();
       from.chosen_until = now;

@@ -21,6 +21,7 @@
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "client/cluster/broker_directory.hpp"
+#include "client/cluster/fetch_size.hpp"
 #include "client/cluster/metadata.hpp"
 #include "client/cluster/outage_reporter.hpp"
 #include "client/cluster/stall_clock.hpp"
@@ -260,6 +261,7 @@ class fetch_machine {
   /// A broker to fetch from. Only one fetch at a time, because the broker answers the requests of a lane one by one.
   struct source {
     fetch_session session;
+    fetch_size size;
     bool busy = false;
     /// The request in flight has partitions whose end was not reported yet.
     bool awaits_ends = false;
@@ -324,7 +326,7 @@ class fetch_machine {
                   std::int32_t bytes_max, request_id id, steady_time now, std::vector<outgoing>& out);
   /// A request without partitions.
   [[nodiscard]] protocol::fetch_request blank_fetch(const source& from, std::int32_t bytes_max, steady_time now) const;
-  [[nodiscard]] fetch_wish wish_for(entry& partition, bool sends_last_epoch) const;
+  [[nodiscard]] fetch_wish wish_for(entry& partition, const source& from) const;
   void ask_fetch(std::int32_t node_id, protocol::fetch_request&& request, steady_time now, request_id id,
                  std::vector<outgoing>& out);
   /// Adds the request to `out`. The caller may change the returned request until the next call.

@@ -26,6 +26,22 @@ std::size_t bytes_of(const protocol::fetch_response& response) {
   return out;
 }
 
+/// The size of the largest complete batch; 0 if the response arrived too fast for that to matter.
+std::size_t largest_batch_of(const protocol::fetch_response& response, const response_timing& timing) {
+  if (timing.transfer < fetch_size::slow_batch) return 0;
+  protocol::read_limits limits;
+  limits.checks_crc = false;
+  std::size_t out = 0;
+  for (const auto& topic : response.responses) {
+    for (const auto& partition : topic.partitions) {
+      if (!partition.records) continue;
+      protocol::record_batch_reader reader(*partition.records, limits);
+      while (reader.next() == protocol::batch_step::batch) out = std::max(out, reader.batch().bytes().size());
+    }
+  }
+  return out;
+}
+
 /// Where reading can continue after the batch at `position` that `reader` has just failed on. The header of that batch
 /// may be damaged too, so the result is rather too low than too high.
 std::int64_t offset_after_failure(protocol::record_batch_reader reader, std::int64_t position) {
@@ -85,6 +101,7 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
   } else if (answer.failure) {
     if (sent.what == purpose::fetch) {
       sources_[sent.node_id].session.lost();
+      sources_[sent.node_id].size.on_failure();
       sources_[sent.node_id].version = -1;
     }
     on_failure(sent.asker, answer.failure, cluster, now);
@@ -189,6 +206,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   const answer_origin origin{std::move(answer.broker),
                              bytes > 0 ? std::make_shared<fetch_charge>(budget_, bytes) : nullptr};
   is_idle_ = is_idle_ && response.responses.empty();
+  from.size.on_response(answer.timing, {.largest_batch = largest_batch_of(response, answer.timing)});
   for (auto& topic : response.responses) {
     const std::string_view name = from.session.name_of(topic);
     for (auto& reported : topic.partitions) {

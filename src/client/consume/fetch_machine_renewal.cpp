@@ -37,7 +37,7 @@ bool fetch_machine::renew(const metadata& cluster, request_id& next_id, steady_t
     looks_ += from.named.size();
     changes_.clear();
     for (entry* partition : from.named) {
-      changes_.push_back(wish_for(*partition, from.sent_last_epoch));
+      changes_.push_back(wish_for(*partition, from));
       partition->second.asked_by = last.asker;
     }
     protocol::fetch_request request = blank_fetch(from, share, now);

@@ -98,12 +98,16 @@ void share_machine::place_partitions(const turn& core) {
 
 void share_machine::fetch(const turn& core, share_demand demand) {
   const auto wait_max = context_.config.fetch_wait_max;
-  if (!demand.is_exact || sessions_.size() < 2) {
+  const bool is_link_narrow =
+      std::ranges::any_of(sessions_, [&](auto& one) { return one.second.needs_link_alone(std::ssize(sessions_)); });
+  if (!(demand.is_exact || is_link_narrow) || sessions_.size() < 2) {
     for (auto& [id, session] : sessions_) (void)session.fetch(core, demand, wait_max);
     return;
   }
-  // Fetch from one broker at a time, or each of them would satisfy the whole demand.
+  // Fetch from one broker at a time, or each of them would satisfy the whole demand, or delay the others' batches.
   if (!context_.has_reached(asked_until_)) return;
+  const auto is_busy = [&](auto& one) { return one.second.is_fetching() || one.second.is_receiving(core); };
+  if (is_link_narrow && std::ranges::any_of(sessions_, is_busy)) return;
   if (std::ranges::none_of(sessions_, [](auto& one) { return one.second.has_backlog(); })) {
     fetch_from_next(core, demand, false,
                     std::min<std::chrono::milliseconds>(wait_max / std::ssize(sessions_),
@@ -170,7 +174,7 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   if (!unplaced_.empty()) core.topics.invalidate();
   if (!is_wanted || outages_.has_reported(subject::brokers)) return;
   outage_reporter::findings stalled = unplaced_;
-  for (auto& [id, session] : sessions_) session.find_stalls(stalled);
+  for (auto& [id, session] : sessions_) session.find_stalls(core, stalled);
   std::erase_if(stalled_since_, [&](const auto& one) { return !stalled.contains(one.first); });
   std::erase_if(stalled, [&](const auto& one) {
     const steady_time since = stalled_since_.try_emplace(one.first, core.now).first->second;

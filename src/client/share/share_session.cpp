@@ -37,6 +37,11 @@ auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
   return topics.back().partitions;
 }
 
+/// The size of a range, even if it is damaged.
+std::int64_t offsets_in(std::int64_t first, std::int64_t last) noexcept {
+  return first < 0 || last < first ? 0 : std::min<std::int64_t>(last - first, INT32_MAX) + 1;
+}
+
 /// Whether a response with this code has the current leader. Otherwise that field is 0, which is a valid node id.
 bool names_leader(std::int16_t code) noexcept {
   const auto why = static_cast<broker_errc>(code);
@@ -137,7 +142,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
   request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
-  request.max_bytes = context_.config.fetch_bytes_max;
+  request.max_bytes = asked_bytes_ = size_.limit(request.min_bytes, context_.config.fetch_bytes_max);
   asked_records_ = static_cast<std::int32_t>(std::min<std::int64_t>(
       demand.records + skipped_.offsets / skipped_per_extra_record, std::max(demand.records, demand.records_max)));
   request.max_records = request.batch_size = asked_records_;
@@ -184,6 +189,7 @@ std::vector<node> share_session::on_reply(reply& answer, metadata& topics) {
   gather_until_ = context_.now + gathering;
   if (answer.failure) {
     lose(answer.failure.with_outcome(answer.outcome));
+    size_.on_failure();
     failure_ = answer.failure;
     send_at_ = context_.after_failure(failures_);
     topics.invalidate();
@@ -260,7 +266,18 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
   return leaders;
 }
 
+void share_session::measure(const response_timing& timing, std::int64_t acquired) {
+  // Brokers give each partition an equal part of the limit. Locks run while the response is in transit.
+  size_.on_response(timing,
+                    {.parts = acquired < asked_records_ ? known_.size() : 1,
+                     .time_max = std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4)});
+  if (acquired == 0) return;
+  const bool is_above_limit = timing.bytes > static_cast<std::size_t>(asked_bytes_);
+  batch_transfer_ = is_above_limit ? timing.transfer : steady_time::duration();
+}
+
 void share_session::on_records(share_fetch_response& response, const reply& answer) {
+  std::int64_t acquired = 0;
   bool has_acquired = false;
   bool has_failed = false;
   const std::size_t chunks = context_.out.records.size();
@@ -271,6 +288,7 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       has_failed = has_failed || one.error_code != 0;
       if (one.error_code == 0 && !one.acquired_records.empty()) {
         has_acquired = true;
+        for (const auto& range : one.acquired_records) acquired += offsets_in(range.first_offset, range.last_offset);
         acquire(key, one, answer);
       } else if (const auto found = partitions_.find(key); one.error_code != 0 && found != partitions_.end()) {
         found->second.failure = context_.error_of(one.error_code, one.error_message, api_key::share_fetch, answer);
@@ -278,6 +296,7 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       }
     }
   }
+  measure(answer.timing, acquired);
   if (asked_ != asking::records) return;
   for (auto& [key, one] : partitions_) {
     if (one.failures == 0 || one.retry_at > sent_at_) continue;
@@ -326,14 +345,19 @@ void share_session::acquire(const share_key& key, share_fetch_response::partitio
   std::ranges::move(read.records, std::back_inserter(context_.out.records));
 }
 
-void share_session::find_stalls(outage_reporter::findings& out) {
+void share_session::find_stalls(const turn& core, outage_reporter::findings& out) {
+  const std::string transfer = core.brokers.slow_transfer(node_, lane::fetch, core.now);
   for (auto& [key, one] : partitions_) {
     const auto name = [this, where = key] {
       return to_string(topic_partition{*context_.names.at(where.first), where.second});
     };
-    if (failure_ || one.failure) {
+    const bool is_late = request_ != 0 && context_.now - sent_at_ > wait_ + stall_check;
+    if (is_late && !transfer.empty()) {
+      out.emplace(name(), error(client_errc::timed_out,
+                                "ShareFetch to " + core.brokers.describe(node_) + " is slow: " + transfer));
+    } else if (failure_ || one.failure) {
       out.emplace(name(), failure_ ? failure_ : one.failure);
-    } else if (request_ != 0 && context_.now - sent_at_ > wait_ + stall_check) {
+    } else if (is_late) {
       out.emplace(name(),
                   error(client_errc::request_timed_out, "broker " + std::to_string(node_) + " has not responded yet"));
     } else if (one.acquired_at < context_.now - stall_threshold && fetch_at_ > one.acquired_at) {

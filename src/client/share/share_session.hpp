@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/cluster/attached_machine.hpp"
+#include "client/cluster/fetch_size.hpp"
 #include "client/cluster/outage_reporter.hpp"
 #include "client/share/share_ledger.hpp"
 
@@ -41,13 +42,21 @@ class share_session {
   [[nodiscard]] bool has_backlog() noexcept;
   /// Whether a fetch is in flight and not overdue.
   [[nodiscard]] bool is_fetching() noexcept;
+  /// Whether a response takes long, and is making progress.
+  [[nodiscard]] bool is_receiving(const turn& core) const {
+    return request_ != 0 && !core.brokers.slow_transfer(node_, lane::fetch, core.now).empty();
+  }
+  /// Whether single batches take so long that their locks could expire if this many brokers sent one at the same time.
+  [[nodiscard]] bool needs_link_alone(std::int64_t brokers) const noexcept {
+    return batch_transfer_ * brokers > lock_duration_ / 2;
+  }
   /// The id of the last fetch. Ids increase across all sessions.
   [[nodiscard]] request_id last_fetch() const noexcept { return last_fetch_; }
   /// Whether the session is closed and has no partitions, locks or acknowledgements.
   [[nodiscard]] bool is_over() const noexcept { return partitions_.empty() && ledger_.empty() && epoch_ == 0; }
   [[nodiscard]] share_ledger& ledger() noexcept { return ledger_; }
   /// Adds the cause for each stalled partition, and logs unacknowledged records that seem to block their partition.
-  void find_stalls(outage_reporter::findings& out);
+  void find_stalls(const turn& core, outage_reporter::findings& out);
 
   /// The wait time for a fetch that could delay other work. It is shorter if records have arrived recently.
   [[nodiscard]] static std::chrono::milliseconds short_wait(steady_time::duration since_records) noexcept;
@@ -70,6 +79,7 @@ class share_session {
   std::vector<node> on_response(Response& response, const reply& answer, metadata& topics);
   void on_refusal(const error& why);
   void on_records(protocol::share_fetch_response& response, const reply& answer);
+  void measure(const response_timing& timing, std::int64_t acquired);
   void acquire(const share_key& key, protocol::share_fetch_response::partition& fetched, const reply& answer);
 
   share_context& context_;
@@ -96,6 +106,10 @@ class share_session {
 
   request_id last_fetch_ = 0;
   std::int32_t asked_records_ = 0;
+  std::int32_t asked_bytes_ = 0;
+  fetch_size size_;
+  /// How long the last response with records took to arrive, if it was a single batch above the limit; otherwise zero.
+  steady_time::duration batch_transfer_{};
   bool has_backlog_ = false;
   /// The latest consecutive fetches that only skipped aborted or compacted offsets.
   struct {

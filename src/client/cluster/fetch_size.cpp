@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/cluster/fetch_size.hpp"
+
+#include <algorithm>
+
+namespace kafka::client {
+
+namespace {
+
+constexpr std::chrono::seconds usual_transfer{2};
+/// The link is idle for one round trip per response.
+constexpr int round_trips_per_transfer = 24;
+/// A burst may pass a slow link at once, so a small response proves little.
+constexpr double fetch_growth_max = 16;
+constexpr std::size_t fetch_bytes_least = 4U << 10U;
+/// A loss of one part in this many is acceptable, be it a round trip or the rest of a batch.
+constexpr int parts_per_loss = 12;
+
+}  // namespace
+
+std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
+  // A limit below the size of the first batch returns that batch whole, and nothing else.
+  const std::size_t wanted = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 2 : batches_ * batch_bytes_;
+  if (wanted >= static_cast<std::size_t>(most)) return most;
+  return std::min(std::max({static_cast<std::int32_t>(wanted), least, std::int32_t{1}}), most);
+}
+
+std::int32_t fetch_size::in_whole_batches(std::int32_t bytes) const noexcept {
+  const auto all = static_cast<std::size_t>(bytes);
+  return batch_bytes_ == 0 || all < batch_bytes_ ? bytes : static_cast<std::int32_t>(all - all % batch_bytes_);
+}
+
+void fetch_size::on_response(const response_timing& timing, const content& what) noexcept {
+  using span = std::chrono::duration<double>;
+  round_trip_ = std::min(round_trip_, timing.wait);
+  const span target =
+      std::min<span>(std::max<span>(usual_transfer, round_trips_per_transfer * round_trip_), what.time_max);
+  const double growth = timing.transfer * fetch_growth_max <= target ? fetch_growth_max : target / timing.transfer;
+  const double fits = static_cast<double>(timing.bytes) * growth;
+  const auto present = static_cast<double>(bytes_);
+  double next = growth < 1 ? fits : std::max(present, fits);
+  if (growth >= 2) next = std::max(next, std::min(2 * present, fits * static_cast<double>(what.parts)));
+  bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
+
+  batch_bytes_ = batches_ = 0;
+  if (what.largest_batch == 0) return;
+  const span per_batch =
+      timing.transfer * (static_cast<double>(what.largest_batch) / static_cast<double>(timing.bytes));
+  if (per_batch < slow_batch) return;
+  // Either so many batches that the one which is cut off does not matter, or single ones, which are never cut off.
+  batch_bytes_ = what.largest_batch;
+  double count = target / per_batch;
+  if (count < parts_per_loss) {
+    const bool fills_link = per_batch >= parts_per_loss * round_trip_;
+    count = fills_link ? 1 : std::clamp<double>(what.time_max / per_batch, 1, parts_per_loss);
+  }
+  batches_ = static_cast<std::size_t>(count);
+}
+
+void fetch_size::on_failure() noexcept {
+  bytes_ = std::min(bytes_, first_bytes);
+  round_trip_ = steady_time::duration::max();
+  batch_bytes_ = batches_ = 0;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+#include "base/time.hpp"
+#include "client/cluster/wire.hpp"
+
+namespace kafka::client {
+
+/// Fits the fetches from one broker to the link, so that a response takes about two seconds to arrive. Larger ones
+/// would delay records and other traffic. Smaller ones would leave the link idle between them, so a distant broker gets
+/// more time. Only the time from the first byte to the last counts: a broker that is slow to respond is no reason to
+/// request less. Brokers behind one link share it, and each then measures its own part. Pure.
+class fetch_size {
+ public:
+  /// Responses that take longer would be reported as stalls.
+  static constexpr std::chrono::seconds transfer_max{7};
+  /// If a batch arrives faster than this, it costs little to receive a part of it twice.
+  static constexpr std::chrono::milliseconds slow_batch{50};
+
+  /// What the caller knows about a response.
+  struct content {
+    /// For a broker that cuts off the last batch at a limit, so that it is sent again; otherwise 0.
+    std::size_t largest_batch = 0;
+    /// Into how many equal parts the broker may have divided the limit, with some of them unused.
+    std::size_t parts = 1;
+    steady_time::duration time_max = transfer_max;
+  };
+
+  /// The limit for the next response, within these bounds. `most` has precedence.
+  [[nodiscard]] std::int32_t limit(std::int32_t least, std::int32_t most) const noexcept;
+  /// Reduces a limit to whole batches, if the link is slow enough for that to matter.
+  [[nodiscard]] std::int32_t in_whole_batches(std::int32_t bytes) const noexcept;
+
+  void on_response(const response_timing& timing, const content& what) noexcept;
+  /// The next connection may take another path.
+  void on_failure() noexcept;
+
+ private:
+  static constexpr std::size_t first_bytes = 256U << 10U;
+
+  std::size_t bytes_ = first_bytes;
+  /// The shortest wait for a first byte. Longer ones include waits for records, or behind other brokers' responses.
+  steady_time::duration round_trip_ = steady_time::duration::max();
+  /// The size of a batch and how many to request; both 0 unless a batch takes long to arrive.
+  std::size_t batch_bytes_ = 0;
+  std::size_t batches_ = 0;
+};
+
+}  // namespace kafka::client
