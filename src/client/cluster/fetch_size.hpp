@@ -35,6 +35,9 @@ class fetch_size {
   /// Reduces a limit to whole batches, if the link is slow enough for that to matter.
   [[nodiscard]] std::int32_t in_whole_batches(std::int32_t bytes) const noexcept;
 
+  /// The maximum until the first response.
+  [[nodiscard]] steady_time::duration round_trip() const noexcept { return round_trip_; }
+
   void on_response(const response_timing& timing, const content& what) noexcept;
   /// The next connection may take another path.
   void on_failure() noexcept;

@@ -16,7 +16,9 @@ namespace kafka::client {
 /// them must not stop the consumer. Shared between the polling threads and the strand, which stops fetching when the
 /// window is full and continues once half of it is free. The window begins small, because records that wait briefly
 /// are still in the processor's caches when they are polled. It doubles, up to the limit, each time that the polls run
-/// out of records after fetching was stopped. Thread-safe.
+/// out of records after fetching was stopped. That also happens whenever the polling thread briefly loses its
+/// processor, so a large window needs a second reason: the stop was costly, or the waiting records cannot be polled.
+/// Thread-safe.
 class fetch_budget {
  public:
   explicit fetch_budget(std::size_t limit) : limit_(limit), window_(std::min(limit, first_window)) {}
@@ -34,17 +36,19 @@ class fetch_budget {
     if (before > low && before - bytes <= low) wake();
   }
   /// Decides whether to stop fetching; only for the strand. A later release that falls to half of the window wakes the
-  /// strand.
-  [[nodiscard]] bool exhausted() noexcept {
-    const bool widens = ran_out_.load(std::memory_order_relaxed) && ran_out_.exchange(false);
-    if (widens)
+  /// strand. `stops_cost`: the last stop was long, or it takes long until records arrive after one.
+  [[nodiscard]] bool exhausted(bool stops_cost) noexcept {
+    const shortage lack =
+        ran_out_.load(std::memory_order_relaxed) == shortage::none ? shortage::none : ran_out_.exchange(shortage::none);
+    const bool resumes = lack != shortage::none;
+    if (resumes && (lack == shortage::blocked || stops_cost || window_.load() < usual_window_max))
       window_.store(static_cast<std::size_t>(std::min<std::uint64_t>(limit_, std::uint64_t{2} * window_.load())));
     const std::size_t window = window_.load();
     const std::size_t now = used_.load();
     if (now >= window) {
       full_.store(true, std::memory_order_relaxed);
       held_back_.store(window < limit_, std::memory_order_release);  // run_out(), which sees this, sees full_, too
-    } else if (widens || now <= window / 2) {
+    } else if (resumes || now <= window / 2) {
       full_.store(false, std::memory_order_relaxed);
     }
     return is_full();
@@ -53,10 +57,10 @@ class fetch_budget {
   [[nodiscard]] bool may_widen() const noexcept { return window_.load() < limit_; }
   /// Whether fetching was stopped below the limit since the last run_out().
   [[nodiscard]] bool was_held_back() const noexcept { return held_back_.load(std::memory_order_relaxed); }
-  /// Told when a poll lacks records. Returns whether that widens the window.
+  /// Told when a poll lacks records. Returns whether that may resume fetching.
   bool run_out() {
     if (!was_held_back() || !held_back_.exchange(false)) return false;
-    ran_out_ = true;
+    ran_out_ = used_.load() > window_.load() / 2 ? shortage::blocked : shortage::drained;
     if (is_full()) wake();
     return true;
   }
@@ -70,6 +74,10 @@ class fetch_budget {
 
  private:
   static constexpr std::size_t first_window = std::size_t{8} << 20U;
+  static constexpr std::size_t usual_window_max = 2 * first_window;
+
+  /// Why a poll found no records: few were left, or the window is filled with those that it cannot return.
+  enum class shortage : std::uint8_t { none, drained, blocked };
 
   void wake() {
     const std::lock_guard lock(mutex_);
@@ -81,7 +89,7 @@ class fetch_budget {
   std::atomic<std::size_t> used_{0};
   std::atomic<bool> full_{false};
   std::atomic<bool> held_back_{false};
-  std::atomic<bool> ran_out_{false};
+  std::atomic<shortage> ran_out_{shortage::none};
   std::mutex mutex_;
   std::function<void()> wake_;
 };

@@ -14,6 +14,10 @@ namespace {
 
 /// How long closing a session may take when the consumer ends. It only saves the broker some memory.
 constexpr auto farewell = std::chrono::milliseconds(200);
+/// A stop of this length means that the application works in bursts, not that its thread had to wait for a processor.
+constexpr auto long_stop = std::chrono::milliseconds(100);
+/// In this time, a very fast application polls what is left when fetching resumes.
+constexpr auto long_round_trip = std::chrono::milliseconds(5);
 
 }  // namespace
 
@@ -229,8 +233,14 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   return false;
 }
 
+void fetch_machine::check_budget(steady_time now) {
+  const bool was_full = budget_->is_full();
+  if (was_full) stopped_for_ = now - stopped_at_;
+  if (budget_->exhausted(stopped_for_ >= long_stop || round_trip_ >= long_round_trip) && !was_full) stopped_at_ = now;
+}
+
 void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
-  (void)budget_->exhausted();
+  check_budget(now);
   if (now >= closed_at_) closing_ = 0;
   const circumstances there = now_there(cluster);
   if (!changed_ && there == planned_for_ && now < due_) {

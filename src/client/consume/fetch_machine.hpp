@@ -308,6 +308,8 @@ class fetch_machine {
   };
   using by_node = std::map<std::int32_t, std::vector<entry*>>;
 
+  /// Lets the budget decide whether to stop fetching.
+  void check_budget(steady_time now);
   void start(fetch_state& state, const assigned& from);
   /// Reads what metadata says of the partition, and notices a recreated topic.
   void look(entry& partition, metadata& cluster);
@@ -443,6 +445,11 @@ class fetch_machine {
   std::vector<fetch_wish> changes_;  // only used by renew(); a member so that its memory is reused
   /// The last check_stalls() found no partition waiting, and none has had news since.
   bool is_idle_ = false;
+  /// When the budget last stopped fetching, and for how long.
+  steady_time stopped_at_{};
+  steady_time::duration stopped_for_{};
+  /// To the broker that last returned records.
+  steady_time::duration round_trip_{};
   bool letting_go_ = false;
   bool ending_ = false;
   /// Requests in flight that close sessions.

@@ -207,6 +207,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
                              bytes > 0 ? std::make_shared<fetch_charge>(budget_, bytes) : nullptr};
   is_idle_ = is_idle_ && response.responses.empty();
   from.size.on_response(answer.timing, {.largest_batch = largest_batch_of(response, answer.timing)});
+  if (bytes > 0) round_trip_ = from.size.round_trip();
   for (auto& topic : response.responses) {
     const std::string_view name = from.session.name_of(topic);
     for (auto& reported : topic.partitions) {

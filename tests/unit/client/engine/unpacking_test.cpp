@@ -91,9 +91,9 @@ TEST_CASE_METHOD(unpacking_fixture,
   const auto work = begin(with, batches(2), 0, true);
   run_all();
   REQUIRE(budget->used() == opened_bytes);
-  REQUIRE(budget->exhausted());
+  REQUIRE(budget->exhausted(false));
   require_content(*work, 0);
-  REQUIRE_FALSE(budget->exhausted());
+  REQUIRE_FALSE(budget->exhausted(false));
   require_content(*work, 1);
 }
 
