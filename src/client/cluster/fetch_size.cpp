@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "protocol/records/record_batch_reader.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -18,9 +20,21 @@ constexpr int parts_per_loss = 12;
 
 }  // namespace
 
+void batch_sizes::add(const shared_bytes& set) {
+  protocol::read_limits limits;
+  limits.checks_crc = false;
+  protocol::record_batch_reader reader(set, limits);
+  while (reader.next() == protocol::batch_step::batch) {
+    const std::size_t size = reader.batch().bytes().size();
+    largest = std::max(largest, size);
+    bytes += size;
+    records += static_cast<std::size_t>(std::max(reader.batch().header().record_count, 1));
+  }
+}
+
 std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
-  // A limit below the size of the first batch returns that batch whole, and nothing else.
-  const std::size_t wanted = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 2 : batches_ * batch_bytes_;
+  // A limit below the size of the first batch returns that batch whole, and nothing else. It may be a smaller one.
+  const std::size_t wanted = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
   if (wanted >= static_cast<std::size_t>(most)) return most;
   return std::min(std::max({static_cast<std::int32_t>(wanted), least, std::int32_t{1}}), most);
 }
@@ -30,29 +44,26 @@ std::int32_t fetch_size::in_whole_batches(std::int32_t bytes) const noexcept {
   return batch_bytes_ == 0 || all < batch_bytes_ ? bytes : static_cast<std::int32_t>(all - all % batch_bytes_);
 }
 
-void fetch_size::on_response(const response_timing& timing, const content& what) noexcept {
+void fetch_size::on_response(const response_timing& timing, std::size_t largest_batch,
+                             steady_time::duration time_max) noexcept {
   using span = std::chrono::duration<double>;
   round_trip_ = std::min(round_trip_, timing.wait);
-  const span target =
-      std::min<span>(std::max<span>(usual_transfer, round_trips_per_transfer * round_trip_), what.time_max);
+  const span target = std::min<span>(std::max<span>(usual_transfer, round_trips_per_transfer * round_trip_), time_max);
   const double growth = timing.transfer * fetch_growth_max <= target ? fetch_growth_max : target / timing.transfer;
   const double fits = static_cast<double>(timing.bytes) * growth;
-  const auto present = static_cast<double>(bytes_);
-  double next = growth < 1 ? fits : std::max(present, fits);
-  if (growth >= 2) next = std::max(next, std::min(2 * present, fits * static_cast<double>(what.parts)));
+  const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
 
   batch_bytes_ = batches_ = 0;
-  if (what.largest_batch == 0) return;
-  const span per_batch =
-      timing.transfer * (static_cast<double>(what.largest_batch) / static_cast<double>(timing.bytes));
+  if (largest_batch == 0) return;
+  const span per_batch = timing.transfer * (static_cast<double>(largest_batch) / static_cast<double>(timing.bytes));
   if (per_batch < slow_batch) return;
   // Either so many batches that the one which is cut off does not matter, or single ones, which are never cut off.
-  batch_bytes_ = what.largest_batch;
+  batch_bytes_ = largest_batch;
   double count = target / per_batch;
   if (count < parts_per_loss) {
     const bool fills_link = per_batch >= parts_per_loss * round_trip_;
-    count = fills_link ? 1 : std::clamp<double>(what.time_max / per_batch, 1, parts_per_loss);
+    count = fills_link ? 1 : std::clamp<double>(time_max / per_batch, 1, parts_per_loss);
   }
   batches_ = static_cast<std::size_t>(count);
 }

@@ -5,10 +5,21 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "base/shared_bytes.hpp"
 #include "base/time.hpp"
 #include "client/cluster/wire.hpp"
 
 namespace kafka::client {
+
+/// Measures the complete batches of a response.
+struct batch_sizes {
+  std::size_t largest = 0;
+  std::size_t bytes = 0;
+  std::size_t records = 0;
+
+  /// The records of one partition.
+  void add(const shared_bytes& set);
+};
 
 /// Fits the fetches from one broker to the link, so that a response takes about two seconds to arrive. Larger ones
 /// would delay records and other traffic. Smaller ones would leave the link idle between them, so a distant broker gets
@@ -21,24 +32,19 @@ class fetch_size {
   /// If a batch arrives faster than this, it costs little to receive a part of it twice.
   static constexpr std::chrono::milliseconds slow_batch{50};
 
-  /// What the caller knows about a response.
-  struct content {
-    /// For a broker that cuts off the last batch at a limit, so that it is sent again; otherwise 0.
-    std::size_t largest_batch = 0;
-    /// Into how many equal parts the broker may have divided the limit, with some of them unused.
-    std::size_t parts = 1;
-    steady_time::duration time_max = transfer_max;
-  };
-
   /// The limit for the next response, within these bounds. `most` has precedence.
   [[nodiscard]] std::int32_t limit(std::int32_t least, std::int32_t most) const noexcept;
   /// Reduces a limit to whole batches, if the link is slow enough for that to matter.
   [[nodiscard]] std::int32_t in_whole_batches(std::int32_t bytes) const noexcept;
 
+  /// Whether limit() asks for just one batch.
+  [[nodiscard]] bool takes_single_batches() const noexcept { return batches_ == 1; }
   /// The maximum until the first response.
   [[nodiscard]] steady_time::duration round_trip() const noexcept { return round_trip_; }
 
-  void on_response(const response_timing& timing, const content& what) noexcept;
+  /// `largest_batch`: its size in bytes; may be 0 if the transfer took less than `slow_batch`.
+  void on_response(const response_timing& timing, std::size_t largest_batch,
+                   steady_time::duration time_max = transfer_max) noexcept;
   /// The next connection may take another path.
   void on_failure() noexcept;
 

@@ -29,17 +29,13 @@ std::size_t bytes_of(const protocol::fetch_response& response) {
 /// The size of the largest complete batch; 0 if the response arrived too fast for that to matter.
 std::size_t largest_batch_of(const protocol::fetch_response& response, const response_timing& timing) {
   if (timing.transfer < fetch_size::slow_batch) return 0;
-  protocol::read_limits limits;
-  limits.checks_crc = false;
-  std::size_t out = 0;
+  batch_sizes sizes;
   for (const auto& topic : response.responses) {
     for (const auto& partition : topic.partitions) {
-      if (!partition.records) continue;
-      protocol::record_batch_reader reader(*partition.records, limits);
-      while (reader.next() == protocol::batch_step::batch) out = std::max(out, reader.batch().bytes().size());
+      if (partition.records) sizes.add(*partition.records);
     }
   }
-  return out;
+  return sizes.largest;
 }
 
 /// Where reading can continue after the batch at `position` that `reader` has just failed on. The header of that batch
@@ -201,12 +197,13 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   ++from.responses;
   ++turn_;
   const std::size_t bytes = bytes_of(response);
-  const std::size_t most = bytes + static_cast<std::size_t>(config_.partition_fetch_bytes_max);
-  if (bytes > 0 && most >= static_cast<std::size_t>(from.bytes_max)) ++from.full_responses;
+  // A batch that does not fit into half of the limit comes first in a later response, which then counts.
+  const std::int32_t room = std::min(config_.partition_fetch_bytes_max, from.bytes_max / 2);
+  if (bytes > 0 && bytes >= static_cast<std::size_t>(from.bytes_max - room)) ++from.full_responses;
   const answer_origin origin{std::move(answer.broker),
                              bytes > 0 ? std::make_shared<fetch_charge>(budget_, bytes) : nullptr};
   is_idle_ = is_idle_ && response.responses.empty();
-  from.size.on_response(answer.timing, {.largest_batch = largest_batch_of(response, answer.timing)});
+  from.size.on_response(answer.timing, largest_batch_of(response, answer.timing));
   if (bytes > 0) round_trip_ = from.size.round_trip();
   for (auto& topic : response.responses) {
     const std::string_view name = from.session.name_of(topic);

@@ -37,11 +37,6 @@ auto& partitions_under(std::vector<Topic>& topics, const uuid& id) {
   return topics.back().partitions;
 }
 
-/// The size of a range, even if it is damaged.
-std::int64_t offsets_in(std::int64_t first, std::int64_t last) noexcept {
-  return first < 0 || last < first ? 0 : std::min<std::int64_t>(last - first, INT32_MAX) + 1;
-}
-
 /// Whether a response with this code has the current leader. Otherwise that field is 0, which is a valid node id.
 bool names_leader(std::int16_t code) noexcept {
   const auto why = static_cast<broker_errc>(code);
@@ -120,6 +115,21 @@ void share_session::update_partitions(share_fetch_request& request, share_ledger
   });
 }
 
+void share_session::fit_to_link(share_fetch_request& request, std::int32_t& records) const {
+  const std::int32_t most = context_.config.fetch_bytes_max;
+  request.max_bytes = size_.limit(request.min_bytes, most);
+  if (last_batches_.records == 0 || size_.takes_single_batches() || request.max_bytes == most) return;
+  // A broker divides max_bytes equally among the partitions. It returns nothing for a part that is smaller than a
+  // batch, and removes the batch that it has cut off only behind two complete ones. So each part gets room for three,
+  // and the number of records limits the response instead.
+  const auto limit = static_cast<std::uint64_t>(request.max_bytes);
+  const std::uint64_t fitting = limit * last_batches_.records / last_batches_.bytes;
+  records =
+      static_cast<std::int32_t>(std::min(std::max<std::uint64_t>(fitting, 1), static_cast<std::uint64_t>(records)));
+  const std::uint64_t parts = std::uint64_t{3} * last_batches_.largest * partitions_.size();
+  request.max_bytes = static_cast<std::int32_t>(std::clamp(parts, limit, static_cast<std::uint64_t>(most)));
+}
+
 bool share_session::fetch(const turn& core, share_demand demand, milliseconds wait) {
   if (request_ != 0 || epoch_ == 0 || ledger_.renews_next() || ledger_.repeats()) return false;
   if (!context_.has_reached(std::max(send_at_, fetch_at_))) return false;
@@ -142,7 +152,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
   request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
-  request.max_bytes = asked_bytes_ = size_.limit(request.min_bytes, context_.config.fetch_bytes_max);
+  fit_to_link(request, demand.records);
   asked_records_ = static_cast<std::int32_t>(std::min<std::int64_t>(
       demand.records + skipped_.offsets / skipped_per_extra_record, std::max(demand.records, demand.records_max)));
   request.max_records = request.batch_size = asked_records_;
@@ -266,18 +276,21 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
   return leaders;
 }
 
-void share_session::measure(const response_timing& timing, std::int64_t acquired) {
-  // Brokers give each partition an equal part of the limit. Locks run while the response is in transit.
-  size_.on_response(timing,
-                    {.parts = acquired < asked_records_ ? known_.size() : 1,
-                     .time_max = std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4)});
-  if (acquired == 0) return;
-  const bool is_above_limit = timing.bytes > static_cast<std::size_t>(asked_bytes_);
-  batch_transfer_ = is_above_limit ? timing.transfer : steady_time::duration();
+void share_session::measure(const share_fetch_response& response, const response_timing& timing) {
+  batch_sizes sizes;
+  for (const auto& topic : response.responses) {
+    for (const auto& one : topic.partitions) sizes.add(one.records);
+  }
+  // Locks run while the response is in transit.
+  size_.on_response(timing, sizes.largest,
+                    std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4));
+  if (sizes.records == 0) return;
+  last_batches_ = sizes;
+  batch_transfer_ = sizes.largest * 2 > timing.bytes ? timing.transfer : steady_time::duration();
 }
 
 void share_session::on_records(share_fetch_response& response, const reply& answer) {
-  std::int64_t acquired = 0;
+  measure(response, answer.timing);
   bool has_acquired = false;
   bool has_failed = false;
   const std::size_t chunks = context_.out.records.size();
@@ -288,7 +301,6 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       has_failed = has_failed || one.error_code != 0;
       if (one.error_code == 0 && !one.acquired_records.empty()) {
         has_acquired = true;
-        for (const auto& range : one.acquired_records) acquired += offsets_in(range.first_offset, range.last_offset);
         acquire(key, one, answer);
       } else if (const auto found = partitions_.find(key); one.error_code != 0 && found != partitions_.end()) {
         found->second.failure = context_.error_of(one.error_code, one.error_message, api_key::share_fetch, answer);
@@ -296,7 +308,6 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       }
     }
   }
-  measure(answer.timing, acquired);
   if (asked_ != asking::records) return;
   for (auto& [key, one] : partitions_) {
     if (one.failures == 0 || one.retry_at > sent_at_) continue;

@@ -73,13 +73,15 @@ class share_session {
 
   template <class Request>
   void send(const turn& core, asking what, Request request, share_ledger::ranges named);
+  /// Sets the request's max_bytes, and may reduce the number of records to request.
+  void fit_to_link(protocol::share_fetch_request& request, std::int32_t& records) const;
   /// Adds the partitions that join the session to `named`, and those that leave it to the request.
   void update_partitions(protocol::share_fetch_request& request, share_ledger::ranges& named);
   template <class Response>
   std::vector<node> on_response(Response& response, const reply& answer, metadata& topics);
   void on_refusal(const error& why);
   void on_records(protocol::share_fetch_response& response, const reply& answer);
-  void measure(const response_timing& timing, std::int64_t acquired);
+  void measure(const protocol::share_fetch_response& response, const response_timing& timing);
   void acquire(const share_key& key, protocol::share_fetch_response::partition& fetched, const reply& answer);
 
   share_context& context_;
@@ -106,9 +108,10 @@ class share_session {
 
   request_id last_fetch_ = 0;
   std::int32_t asked_records_ = 0;
-  std::int32_t asked_bytes_ = 0;
   fetch_size size_;
-  /// How long the last response with records took to arrive, if it was a single batch above the limit; otherwise zero.
+  /// Of the last response with records.
+  batch_sizes last_batches_;
+  /// How long that took to arrive, if it consisted mostly of one batch; otherwise zero.
   steady_time::duration batch_transfer_{};
   bool has_backlog_ = false;
   /// The latest consecutive fetches that only skipped aborted or compacted offsets.
