@@ -67,7 +67,7 @@ void silence_watch::said(const client::actions& step, steady_time now) {
     if (found == partitions_.end() || found->second.version != one.version) continue;
     if (std::exchange(found->second.next_offset, one.next_offset) != one.next_offset) {
       found->second.since = found->second.moved_at = now;
-      found->second.let_others_first = false;
+      found->second.others_first = 0;
     }
     if (one.high_watermark < 0) continue;
     // Answers take their time: before, the client had every reason to believe that it was at the end.
@@ -131,8 +131,9 @@ std::string silence_watch::judge(fake::cluster& cluster, bool is_alone, steady_t
     const bool is_at_end = partition && one.next_offset >= 0 && partition->log.high_watermark() <= one.next_offset;
     if (is_silent(!is_at_end && !one.paused && !is_full, one.since, now) && !is_explained(where)) {
       // A response has room for some partitions. Those that it left out have their turn in the next ones.
+      // On a thin link, each of the others may need a response of its own first.
       const steady_time turn = last_turn_of_others(cluster, where);
-      if (turn > one.since && !std::exchange(one.let_others_first, true)) {
+      if (turn > one.since && ++one.others_first < partitions_.size()) {
         one.since = turn;
         continue;
       }

@@ -41,8 +41,8 @@ class silence_watch {
     /// The client was told of records that it does not have yet.
     bool knows_more = false;
     steady_time moved_at{};
-    /// The leader answered with records of other partitions, and the wait began anew.
-    bool let_others_first = false;
+    /// How often the leader answered with records of other partitions, and the wait began anew.
+    std::size_t others_first = 0;
   };
 
   void begin(const client::fetch_machine::assigned& one, steady_time now);
