@@ -41,7 +41,7 @@ using thread_start_handler = std::function<void(std::string_view purpose)>;
 
 /// How the client connects to brokers. The same for every kind of client.
 struct connection_config {
-  /// The longest time one request may take, from when it is queued for its connection until its response arrives.
+  /// The longest time from queueing a request until its response. Each 32 KiB of a message in transit restarts it.
   std::chrono::milliseconds request_timeout = std::chrono::seconds(30);
   /// connect_timeout limits one attempt to connect, without the DNS lookup, and then the wait for the first response.
   /// Repeated failures lengthen the timeout up to connect_timeout_max (KIP-601).

@@ -83,6 +83,14 @@ TEST_CASE("an idempotent producer that is denied a producer id gets a fatal erro
   CHECK(rd_kafka_error_is_fatal(why.get()) == 1);
 }
 
+TEST_CASE("a message is delivered although the broker needs longer than a very short socket.timeout.ms") {
+  const cluster brokers;
+  REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, 60) == 0);
+  const auto producer = brokers.producer({{"socket.timeout.ms", "10"}});
+  REQUIRE(cluster::send(producer.get(), "x") == 0);
+  CHECK(rd_kafka_flush(producer.get(), 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
+}
+
 TEST_CASE("a commit after a send_offsets timeout requires an abort, and the next transaction succeeds") {
   const cluster brokers;
   transactional_producer producer(brokers);

@@ -57,9 +57,11 @@ kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.
   share_records_test.cpp share_sim_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
 
+kafka_add_test(sim_link SOURCES thin_link_test.cpp LIBS kafka_test_simulation)
+
 kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
 
 # The exchanges that precede the first request of a connection.
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_parallel sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_link sim_parallel sim_responses sim_share sim_telemetry)

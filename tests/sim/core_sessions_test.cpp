@@ -318,14 +318,14 @@ TEST_CASE("fetching goes on at half of the budget, not with every record that is
 
 TEST_CASE("each broker may answer with its share of the room, so that all together keep to the budget") {
   consumer_config config;
-  config.prefetch_bytes_max = 3U << 20U;
+  config.prefetch_bytes_max = 3U << 16U;
   config.partition_fetch_bytes_max = 1000;
   watched_consumer self(config, 3);
   self.create_topic("t", 3);
   self.assign_all("t", 3, position::at(0));
   self.client.run_for(3s);
   REQUIRE(self.sent.size() >= 6);
-  for (std::size_t index = 3; index < self.sent.size(); ++index) REQUIRE(self.sent[index].max_bytes == 1 << 20);
+  for (std::size_t index = 3; index < self.sent.size(); ++index) REQUIRE(self.sent[index].max_bytes == 1 << 16);
 }
 
 TEST_CASE_METHOD(watched_consumer, "a partition that was added by a request that never left is read all the same") {

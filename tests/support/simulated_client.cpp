@@ -260,7 +260,7 @@ steady_time simulated_client::deadline() const {
 void simulated_client::tick() {
   if (stopped_) return;
   if (core_.deadline() <= now().steady) ++ticks_;
-  for (auto& [id, one] : links_) one.session->tick(now().steady);
+  for (auto& [id, one] : links_) one.session->tick(now().steady, {.unsent = one.leaving.waiting_bytes()});
   step(client::event::tick{});
 }
 

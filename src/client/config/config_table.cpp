@@ -81,8 +81,9 @@ constexpr std::string_view log_doc = "Receives the log messages of the client, o
 using connection_row = config_row<connection_config>;
 constexpr std::array connection_rows{
     connection_row{"request.timeout.ms", "request_timeout", &connection_config::request_timeout,
-                   "The longest time one request may take, from when it is queued until its response arrives.", 1,
-                   longest},
+                   "The longest time one request may take, from when it is queued until its response arrives. It "
+                   "restarts with each 32 KiB of a large request or response that is still in transit.",
+                   1, longest},
     connection_row{"socket.connection.setup.timeout.ms", "connect_timeout", &connection_config::connect_timeout,
                    "The longest time one attempt to connect may take, without the DNS lookup (KIP-601).", 1, longest},
     connection_row{"socket.connection.setup.timeout.max.ms", "connect_timeout_max",

@@ -25,6 +25,7 @@ kafka_add_test(unit_schedule SOURCES consume/processed_ranges_test.cpp consume/k
 if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one
   kafka_add_test(unit_fetching
     SOURCES
+      cluster/fetch_size_test.cpp
       consume/consume_metrics_test.cpp
       consume/fetch_budget_test.cpp
       consume/fetch_session_test.cpp

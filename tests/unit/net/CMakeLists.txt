@@ -8,6 +8,7 @@ kafka_add_test(unit_net SOURCES
   inflight_test.cpp
   resolver_test.cpp
   session_login_test.cpp
+  slow_transfer_test.cpp
   APART ../../support/heap_watch.cpp session_test.cpp)
 if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
   return()
