@@ -10,8 +10,8 @@ error produce_machine::why_stalled(const produce_state& state, const producer_ba
   if (brokers.throttles(node_id, now)) {
     return {broker_errc::throttling_quota_exceeded, brokers.describe(node_id) + " is throttling this client"};
   }
-  if (const std::string transfer = brokers.slow_transfer(batch.node_id, lane::produce, now); !transfer.empty()) {
-    return {client_errc::timed_out, "Produce to " + brokers.describe(batch.node_id) + " is slow: " + transfer};
+  if (const std::string transfer = brokers.slow_transfer(node_id, lane::produce, now); !transfer.empty()) {
+    return {client_errc::timed_out, "Produce to " + brokers.describe(node_id) + " is slow: " + transfer};
   }
   if (batch.last_error) return batch.last_error;
   if (identity_.last_error()) return identity_.last_error();
