@@ -105,6 +105,31 @@ TEST_CASE("run skips records whose lock is lost and reports the failed acknowled
   REQUIRE(worker.flush().at(0).first_offset == 1);
 }
 
+TEST_CASE("failed acknowledgements do not pile up with lost connections while the application does not flush") {
+  constexpr std::size_t losses = 30;
+  job_queue jobs(1);
+  consumer_config config = jobs.config();
+  config.connection.retry_backoff = config.connection.retry_backoff_max = 1ms;
+  config.connection.reconnect_backoff = config.connection.reconnect_backoff_max = 1ms;
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  const auto lose_one = [&] {
+    jobs.cluster.append("t", 0, {{.value = "v"}});
+    const acquired_records found = worker.poll(30s);
+    REQUIRE_FALSE(found.empty());
+    jobs.cluster.drop_connections(1);
+    while (!(*found.begin()).is_lost()) std::this_thread::yield();
+    const std::uint64_t before = worker.metrics().failed_decisions;
+    (*found.begin()).accept();
+    while (worker.metrics().failed_decisions == before) std::this_thread::yield();
+  };
+  for (std::size_t count = 0; count < losses; ++count) lose_one();
+  const std::size_t kept = worker.flush().size();
+  CHECK((kept > 1 && kept <= 21));
+  lose_one();
+  CHECK(worker.flush().size() == 1);
+}
+
 TEST_CASE("close returns an earlier failed acknowledgement unless another call has reported it") {
   const bool flushes = GENERATE(false, true);
   job_queue jobs(1);

@@ -12,6 +12,9 @@ namespace {
 /// For users who never ask. The log and the decision_handler get all.
 constexpr std::size_t problems_max = 100;
 constexpr std::size_t failed_ranges_max = 10'000;
+/// Each lost connection fails some acknowledgements. An application that lets this many pass without a flush probably
+/// never flushes, like the loops.
+constexpr std::uint64_t unflushed_connections_max = 20;
 
 void check_for_sharing(const consumer_config& config) {
   if (config.group_id.empty()) throw error(client_errc::invalid_config, "a share consumer requires group.id");
@@ -296,13 +299,20 @@ error share_engine::next_problem() {
   return out;
 }
 
+void share_engine::keep_for_flush(decided_range failed) {
+  const std::uint64_t closed = runtime_->meter().added_to(share_metrics()).connections.closed;
+  if (failed_.empty()) closed_before_failed_ = closed;
+  if (failed_.size() < failed_ranges_max && closed - closed_before_failed_ <= unflushed_connections_max)
+    failed_.push_back(std::move(failed));
+}
+
 void share_engine::keep(share_results& results) {
   for (decided_range& one : results.decided) {
     if (one.decision != decision::renew) counter_of(metrics_, one) += one.size();
     if (!one.failure) continue;
     results.problems.push_back(problem_of(one));
     if (!unreported_ && (is_closed() || !on_decided_)) unreported_ = results.problems.back();
-    if (failed_.size() < failed_ranges_max) failed_.push_back(std::move(one));
+    keep_for_flush(std::move(one));
   }
   for (error& one : results.problems) {
     if (problems_.size() < problems_max) problems_.push_back(std::move(one));

@@ -108,9 +108,10 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   bool has_ready() override;
   /// Calls the machine on the strand, and lets a step follow.
   void command(std::function<void(share_machine&)> what);
-  /// These two with the lock held.
+  /// These three with the lock held.
   [[nodiscard]] error next_problem();
   void keep(share_results& results);
+  void keep_for_flush(decided_range failed);
 
   const consumer_config config_;
   const decision_handler on_decided_;
@@ -136,6 +137,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// No broker accepts this client at present. The next poll fails with it.
   error shut_out_;
   std::vector<decided_range> failed_;
+  /// How many connections had been closed before the first of these.
+  std::uint64_t closed_before_failed_ = 0;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
   /// The first failed decision that no call has returned. Closing returns it.
