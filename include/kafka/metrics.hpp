@@ -153,6 +153,7 @@ struct consumer_metrics {
   std::map<std::int32_t, broker> brokers;
 
   /// How far the polls are behind the end of each assigned partition, in offsets, where known. See consumer::lag_of.
+  /// While a loop runs, such as run_parallel, it counts from the first record that the handler has not finished.
   std::map<topic_partition, std::int64_t> lag;
 
   /// Current use and limit of prefetch_bytes_max, in bytes.
@@ -175,7 +176,8 @@ struct consumer_metrics {
   std::string member_id = {};
   /// Records that were fetched and wait for polls.
   std::uint64_t records_waiting = 0;
-  /// The current stalls. Partitions that are paused or read up to their end are not stalled.
+  /// The current stalls. Partitions that are paused or read up to their end are not stalled. While a loop runs, a
+  /// handler that has not returned for a second is a stall too, with the error timed_out. It is reported only here.
   std::vector<stall> stalls = {};
 
   connection_counts connections = {};

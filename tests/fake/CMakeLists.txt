@@ -63,7 +63,7 @@ if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
   kafka_add_test(fake_sealing SOURCES producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
     LIBS ${CMAKE_DL_LIBS})
 endif()
-kafka_add_test(fake_telemetry SOURCES telemetry_test.cpp)
+kafka_add_test(fake_telemetry SOURCES consumer_overload_test.cpp telemetry_test.cpp)
 kafka_add_test(fake_unpacking SOURCES
     consumer_unpacking_test.cpp)
 

@@ -17,7 +17,7 @@ namespace kafka::client {
 struct application_counts {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
-  /// The time between a poll that returned records and the next poll.
+  /// How long the application was busy with records.
   std::uint64_t handling_us = 0;
   /// Of a share consumer, in records.
   std::uint64_t acknowledgements = 0;

@@ -27,11 +27,35 @@ void consume_metrics::begin_poll(steady_time now) {
   returned_at_.reset();
   const std::lock_guard lock(mutex_);
   counted_.handling_time_us.add(microseconds(took));
+  if (!is_measured_by_loop_) change_load(0, now);
+}
+
+steady_time::duration consume_metrics::busy_until(steady_time now) const {
+  const steady_time::duration lasts = std::max(now, load_since_) - load_since_;
+  return busy_before_ + std::chrono::duration_cast<steady_time::duration>(lasts * load_);
+}
+
+void consume_metrics::change_load(double share, steady_time now) {
+  busy_before_ = busy_until(now);
+  load_since_ = std::max(load_since_, now);
+  load_ = share;
+}
+
+void consume_metrics::set_load(double share, bool is_measured_by_loop, steady_time now) {
+  const std::lock_guard lock(mutex_);
+  is_measured_by_loop_ = is_measured_by_loop;
+  change_load(share, now);
+}
+
+steady_time::duration consume_metrics::busy_time(steady_time now) const {
+  const std::lock_guard lock(mutex_);
+  return busy_until(now);
 }
 
 void consume_metrics::count(const std::vector<record_chunk>& polled, steady_time now) {
   returned_at_ = now;
   const std::lock_guard lock(mutex_);
+  if (!is_measured_by_loop_) change_load(1, now);
   const std::uint64_t before = counted_.total.records;
   const std::string* topic = nullptr;
   consume_counts* of_topic = nullptr;

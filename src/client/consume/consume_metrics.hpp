@@ -23,6 +23,11 @@ class consume_metrics {
   void begin_poll(steady_time now);
   /// Counts the records that a poll is about to return; there must be some.
   void count(const std::vector<record_chunk>& polled, steady_time now);
+  /// From now on, the application uses this share of its capacity, from 0 to 1. Polls set it too, unless
+  /// `is_measured_by_loop`.
+  void set_load(double share, bool is_measured_by_loop, steady_time now);
+  /// The time so far, weighted by that share.
+  [[nodiscard]] steady_time::duration busy_time(steady_time now) const;
   void count(const observed_request& fetch);
   void update(const broker_condition& broker);
   void update(std::vector<stall> now);
@@ -35,10 +40,18 @@ class consume_metrics {
   [[nodiscard]] consumer_metrics snapshot(steady_time now = never) const;
 
  private:
+  /// These two with the lock.
+  [[nodiscard]] steady_time::duration busy_until(steady_time now) const;
+  void change_load(double share, steady_time now);
+
   /// Used only by the polling thread.
   std::optional<steady_time> returned_at_;
   mutable std::mutex mutex_;
   std::int32_t generation_ = -1;
+  double load_ = 0;
+  bool is_measured_by_loop_ = false;
+  steady_time load_since_{};
+  steady_time::duration busy_before_{};
   consumer_metrics counted_;
   broker_conditions brokers_;
 };

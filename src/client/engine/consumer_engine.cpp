@@ -105,9 +105,13 @@ consumer_metrics consumer_engine::metrics() const {
   consumer_metrics out = common_metrics();
   out.prefetch_bytes_used = budget_->used();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
+  const std::lock_guard attached(loop_mutex_);
+  if (loop_) loop_->add_stalls(std::chrono::steady_clock::now(), out.stalls);
   const auto guard = lock();
   for (const auto& [where, one] : partitions_) {
-    if (const auto lag = partitions_.lag_of(one)) out.lag.emplace(where, *lag);
+    const auto unfinished = loop_ ? partitions_.progress_of(one, progress_stage::processed) : std::nullopt;
+    if (const auto lag = partitions_.lag_at(one, unfinished ? unfinished->offset : one.position))
+      out.lag.emplace(where, *lag);
     if (one.position) out.positions.emplace(where, *one.position);
   }
   out.member_id = inbox_.member_id();

@@ -101,6 +101,10 @@ class consumer_engine final : public consumer_reader {
   void advance(const topic_partition& partition, std::uint64_t seek_version, progress_report report) {
     locked([&] { partitions_.advance(partition, seek_version, std::move(report)); });
   }
+  /// The partitions of which the loop has read records that it has not reported as processed.
+  [[nodiscard]] std::vector<topic_partition> unprocessed_partitions() const;
+  /// For run_parallel, whose polls say nothing about its threads: the share of their capacity that is in use.
+  void set_load(double share) { metrics_.set_load(share, true, std::chrono::steady_clock::now()); }
   /// The records of this partition that were read but not processed are read again.
   void rewind(const topic_partition& partition) {
     locked([&] { rewind_locked(partition); });
@@ -240,7 +244,7 @@ class consumer_engine final : public consumer_reader {
 
   pending_poll async_poll_;
   /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.
-  std::mutex loop_mutex_;
+  mutable std::mutex loop_mutex_;
   record_loop* loop_ = nullptr;  // the polling thread changes it, with both locks
   record_loop::style loop_style_{};
 

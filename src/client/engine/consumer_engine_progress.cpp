@@ -29,6 +29,16 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.rewind_all();
   engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
   engine_.loop_ = nullptr;
+  engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
+}
+
+std::vector<topic_partition> consumer_engine::unprocessed_partitions() const {
+  std::vector<topic_partition> out;
+  const auto guard = lock();
+  for (const auto& [where, one] : partitions_) {
+    if (partitions_.has_unprocessed(one)) out.push_back(where);
+  }
+  return out;
 }
 
 void consumer_engine::update_progress() {

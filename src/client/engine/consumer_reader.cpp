@@ -44,15 +44,12 @@ consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime
 void consumer_reader::start(const core_config& settings, const consumer_rules& rules) {
   auto machine = std::make_unique<core>(settings);
   machine->add_consumer(config_, budget_, assignors_of(config_), rules);
-  machine->telemetry().read = [this, polls = std::uint64_t{0}, handling_us = std::uint64_t{0},
-                               read_at = steady_time()]() mutable {
+  machine->telemetry().read = [this, handling_us = std::uint64_t{0}]() mutable {
     const consumer_metrics all = metrics_.snapshot();
-    const steady_time now = std::chrono::steady_clock::now();
-    const auto elapsed = std::chrono::duration_cast<std::chrono::microseconds>(now - std::exchange(read_at, now));
-    // Handling time is counted at the next poll. An application that is stuck until then must not appear idle.
-    const bool is_same_poll = std::exchange(polls, all.poll_records.count) == all.poll_records.count;
-    if (is_same_poll && polls > all.handling_time_us.count) handling_us += static_cast<std::uint64_t>(elapsed.count());
-    handling_us = std::max(handling_us, all.handling_time_us.sum);
+    const auto busy =
+        std::chrono::floor<std::chrono::microseconds>(metrics_.busy_time(std::chrono::steady_clock::now()));
+    // Another thread may end a busy period with a time from before the last call.
+    handling_us = std::max(handling_us, static_cast<std::uint64_t>(busy.count()));
     return application_counts{all.total.records, all.total.bytes, handling_us};
   };
   // Batches that the user's executor opens may outlive the consumer, so releasing them must not depend on it.

@@ -216,6 +216,9 @@ class partition_table {
   /// Seeks to the first record that was read but not processed. Null if there is none.
   assigned_partition* rewind(const topic_partition& where);
 
+  [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
+    return one.progress.unprocessed.round == processed_round_;
+  }
   /// Empty while the position is being looked up.
   [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
   /// The same as offsets to commit.
@@ -235,9 +238,6 @@ class partition_table {
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.progress.unreceived.round == received_round_;
-  }
-  [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
-    return one.progress.unprocessed.round == processed_round_;
   }
   /// Keeps automatic commits from undoing this commit while its records count as unprocessed.
   void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;

@@ -1,10 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <vector>
 
+#include <kafka/metrics.hpp>
 #include <kafka/types.hpp>
+
+#include "base/time.hpp"
 
 namespace kafka::client {
 
@@ -24,8 +28,12 @@ class record_loop {
   /// These partitions go. The loop reports their progress for the last time, and begins no more of their records.
   /// `may_store` is false if they are already lost. On the polling thread, before the listener.
   virtual void give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
+  /// Adds the partitions whose records are held up by a handler that has not returned for handler_stall. Any thread.
+  virtual void add_stalls(steady_time now, std::vector<stall>& out) = 0;
 
  protected:
+  static constexpr std::chrono::seconds handler_stall{1};
+
   record_loop() = default;
   ~record_loop() = default;
 };

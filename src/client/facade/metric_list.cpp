@@ -147,7 +147,7 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
                  &consume_counts::batches);
   list.per_topic({"kafka_consumer_consumed_bytes_total", in_bytes, "The compressed size of the batches polled."},
                  topics, &consume_counts::bytes);
-  list.per_partition({"kafka_consumer_lag", "{offset}", "How far the position is from the end of the partition."},
+  list.per_partition({"kafka_consumer_lag", "{offset}", "How far the application is from the end of the partition."},
                      snapshot.lag);
   list.per_partition({"kafka_consumer_position", "{offset}", "The offset of the next record that polls return."},
                      snapshot.positions);

@@ -77,6 +77,7 @@ void consumer_loop::run(const std::function<void(const record_view& record)>& ha
       handler(record);
       in_hand_.finish();
       if (has_group && in_hand_.is_sign_due()) keep_alive();
+      if (!has_group && in_hand_.is_report_due()) in_hand_.report_progress();
     }
     in_hand_.end();
     engine_.commit_progress();

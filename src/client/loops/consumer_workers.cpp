@@ -32,6 +32,7 @@ consumer_workers::consumer_workers(consumer_engine& engine, std::size_t threads,
       scope_(engine, *this, style::parallel) {
   const std::lock_guard lock(mutex_);  // a commit callback may already ask for the progress
   for (std::size_t count = 0; count < threads; ++count) workers_.emplace_back();
+  engine_.set_load(0);
 }
 
 consumer_workers::~consumer_workers() {
@@ -106,6 +107,7 @@ void consumer_workers::store_handled() {
     const std::lock_guard lock(mutex_);
     gather(spent);  // also so that no record waits for long behind another that was taken with it
     wake_threads();
+    report_load();
     for (auto& [where, one] : readings_) {
       const bool has_moved = schedule_.position_of(one.number).offset != one.stored;
       const bool has_more = schedule_.finished(one.number) != one.stored_count && now >= one.store_metadata_at;

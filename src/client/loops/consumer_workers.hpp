@@ -51,6 +51,7 @@ class consumer_workers final : public record_loop {
 
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
+  void add_stalls(steady_time now, std::vector<stall>& out) override;
 
  private:
   using batches = std::vector<std::unique_ptr<kept_batch>>;
@@ -86,6 +87,8 @@ class consumer_workers final : public record_loop {
     claimed_records taken;
     /// How many records to take together: more where handlers are quick.
     std::size_t pace = 1;
+    /// When it began the first of these.
+    std::atomic<steady_time> begun_at{};
     std::exception_ptr thrown;
     key_schedule::ticket failed = key_schedule::none;
     /// Batches without records, to be freed without the lock.
@@ -172,6 +175,9 @@ class consumer_workers final : public record_loop {
   void notify_of_room();
   /// Learns what all threads have handled, and takes back what they have not begun.
   void gather(batches& spent);
+  /// Tells the metrics how busy the threads are. While records wait, for a thread or for their key, no capacity counts
+  /// as spare.
+  void report_load();
   void call_thread();
   /// As many as are worth it.
   void wake_threads();
@@ -201,6 +207,8 @@ class consumer_workers final : public record_loop {
   std::vector<task> tasks_;
   std::deque<worker> workers_;
   std::size_t idle_ = 0;
+  /// What report_load() reported last, in threads.
+  std::size_t load_ = 0;
   /// How many of the idle threads were called and have not come yet.
   std::size_t called_ = 0;
   /// One of them watches the others; see rest().

@@ -71,7 +71,7 @@ void consumer_workers::poll() {
   if (hold_back(failure)) return;
   errors_.check(failure);
   if (failure) return;
-  bool is_busy = parts_;
+  bool is_busy = parts_ || std::ranges::any_of(readings_, [](const auto& one) { return one.second.is_open; });
   {
     const std::lock_guard lock(mutex_);
     is_busy = is_busy || schedule_.all().records > 0;
@@ -157,6 +157,7 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
         tasks_[ticket] = {one.record, batch.get()};
       }
       wake_threads();
+      report_load();
     }
     if (!is_closing_) (void)batch.release();  // by release(), with its last record
   }

@@ -2,6 +2,7 @@
 // The threads of run_parallel that call the handler. While all are busy, each needs the lock once for many records, and
 // wakes nobody.
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "client/loops/consumer_workers.hpp"
@@ -74,6 +75,7 @@ void consumer_workers::work(worker& self) {
 
 void consumer_workers::handle(worker& self) {
   const steady_time begun = std::chrono::steady_clock::now();
+  self.begun_at.store(begun, std::memory_order_relaxed);
   std::size_t count = 0;
   while (may_begin()) {
     const claimed_records::entry* const next = self.taken.begin_next();
@@ -151,6 +153,7 @@ void consumer_workers::rest(worker& self, std::unique_lock<std::mutex>& lock) {
   const bool watches = !is_watched_ && std::any_of(workers_.begin(), workers_.end(),
                                                    [](const worker& each) { return each.taken.hides_more(); });
   ++idle_;
+  report_load();
   if (watches) {
     is_watched_ = true;
     if (ready_.wait_for(lock, held_up_max) == std::cv_status::timeout) {
@@ -162,6 +165,7 @@ void consumer_workers::rest(worker& self, std::unique_lock<std::mutex>& lock) {
     ready_.wait(lock);
   }
   --idle_;
+  report_load();
   if (called_ > 0) --called_;
 }
 
@@ -203,6 +207,35 @@ void consumer_workers::gather(batches& spent) {
   for (worker& each : workers_) {
     report(each, spent);
     take_back(each, spent);
+  }
+}
+
+void consumer_workers::report_load() {
+  const std::size_t unfinished = schedule_.all().records;
+  const bool some_wait = unfinished > workers_.size() - idle_ + called_;
+  const std::size_t load = some_wait ? workers_.size() : std::min(unfinished, workers_.size());
+  if (std::exchange(load_, load) != load)
+    engine_.set_load(static_cast<double>(load) / static_cast<double>(workers_.size()));
+}
+
+void consumer_workers::add_stalls(steady_time now, std::vector<stall>& out) {
+  std::map<topic_partition, std::pair<steady_time, std::int64_t>> oldest;
+  {
+    const std::lock_guard lock(mutex_);
+    for (const worker& each : workers_) {
+      const record_view* const record = each.taken.running();
+      if (!record) continue;
+      const std::pair running(each.begun_at.load(std::memory_order_relaxed), record->offset());
+      if (now - running.first < handler_stall) continue;
+      auto& known = oldest.try_emplace({std::string(record->topic()), record->partition()}, running).first->second;
+      known = std::min(known, running);
+    }
+  }
+  for (const auto& [where, running] : oldest) {
+    const error why(client_errc::timed_out,
+                    "the handler has not returned from offset " + std::to_string(running.second));
+    out.push_back(
+        {where, std::chrono::floor<std::chrono::milliseconds>(now - running.first), why.with_partition(where)});
   }
 }
 

@@ -25,6 +25,8 @@ void poll_in_hand::begin(std::vector<record_chunk> polled) {
   }
   records_ = records(std::move(polled));
   due_at_ = std::chrono::steady_clock::now() + interval_;
+  stalls_from_.store(due_at_, std::memory_order_relaxed);
+  unclocked_ = 1;
 }
 
 void poll_in_hand::begin_run(const record_view& first) noexcept {
@@ -38,7 +40,16 @@ void poll_in_hand::finish_all() noexcept {
   for (auto& [where, one] : parts_) one.processed = one.received;
 }
 
+void poll_in_hand::add_stalls(steady_time now, std::vector<stall>& out) {
+  const steady_time from = stalls_from_.load(std::memory_order_relaxed);
+  if (from == never || now - from < handler_stall) return;
+  const error why(client_errc::timed_out, "the loop has not finished a record");
+  for (const topic_partition& where : engine_.unprocessed_partitions())
+    out.push_back({where, std::chrono::floor<std::chrono::milliseconds>(now - from), why.with_partition(where)});
+}
+
 void poll_in_hand::end() {
+  stalls_from_.store(never, std::memory_order_relaxed);
   if (engine_.choices() != choices_) heed_choices();
   report();
   for (const auto& [where, one] : parts_) {

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <thread>
+#include <utility>
 #include <vector>
 
 #include <kafka/record.hpp>
@@ -17,7 +19,8 @@
 namespace kafka::client {
 
 /// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
-/// wanted, and reports to the engine how far the handler has got. Only for the thread that created it.
+/// wanted, and reports to the engine how far the handler has got. Only for the thread that created it, except for
+/// add_stalls().
 class poll_in_hand final : public record_loop {
  public:
   poll_in_hand(consumer_engine& engine, style how);
@@ -51,13 +54,26 @@ class poll_in_hand final : public record_loop {
     const steady_time now = std::chrono::steady_clock::now();
     if (now < due_at_) return false;
     due_at_ = now + interval_;
+    stalls_from_.store(due_at_, std::memory_order_relaxed);
     return true;
+  }
+  /// The same for a loop without a group, where only the metrics depend on it. Reading the clock takes as long as a
+  /// quick handler, so after such records it is read less often.
+  [[nodiscard]] bool is_report_due() {
+    if (--unclocked_ > 0) return false;
+    const steady_time now = std::chrono::steady_clock::now();
+    unclocked_ = now - std::exchange(clocked_at_, now) < quick_time ? quick_records : 1;
+    return now >= due_at_ && is_sign_due();
   }
 
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
+  void add_stalls(steady_time now, std::vector<stall>& out) override;
 
  private:
+  static constexpr int quick_records = 16;
+  static constexpr std::chrono::microseconds quick_time{20};
+
   /// The first `count` records of a partition, and where they end.
   struct prefix {
     progress_mark end;
@@ -89,6 +105,10 @@ class poll_in_hand final : public record_loop {
   const std::thread::id thread_ = std::this_thread::get_id();
   const std::chrono::milliseconds interval_;
   steady_time due_at_{};
+  /// A copy of that for other threads; `never` without records. No record has been finished since this time.
+  std::atomic<steady_time> stalls_from_{never};
+  steady_time clocked_at_{};
+  int unclocked_ = 1;
   /// consumer_engine::choices() when they were last heeded.
   std::uint64_t choices_ = 0;
   records records_;
