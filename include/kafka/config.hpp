@@ -72,8 +72,8 @@ struct connection_config {
   /// Only with `rebootstrap`: after failing to get metadata for this long, the client goes back to the bootstrap
   /// servers (KIP-1102).
   std::chrono::milliseconds rebootstrap_trigger = std::chrono::minutes(5);
-  /// Sends brokers the cluster id and node id that the client expects. A different broker that reuses an address then
-  /// rejects the connection (KIP-1242).
+  /// Keeps requests from a different broker that reuses an address. Since Kafka 4.4, brokers check the cluster id and
+  /// node id that the client expects (KIP-1242). With older ones, the client checks the cluster id.
   bool check_cluster = true;
   /// Calls fail at once with resolve_failed when no name in bootstrap_servers could be resolved for this long and no
   /// broker was ever reached (KIP-909). 0: each call waits until its own timeout.

@@ -51,6 +51,7 @@ kafka_sources(asio_kafka_fast GROUP machines
   cluster/bootstrap_timeout.cpp
   cluster/broker_directory.cpp
   cluster/fetch_size.cpp
+  cluster/broker_directory_identity.cpp
   cluster/login_gate.cpp
   cluster/outage_reporter.cpp
   consume/coordinator_finder.cpp

@@ -234,17 +234,21 @@ void core::learn(const std::vector<node>& brokers, bool whole_cluster) {
   }
 }
 
+void core::take_metadata(reply& answer, steady_time now) {
+  broker_directory& directory = router_.directory();
+  const std::vector<node> brokers = metadata_.on_reply(answer, now);
+  directory.update(brokers, out_, metadata_.was_outdated());
+  if (metadata_.doubts_source()) directory.look_elsewhere(answer.connection, now, out_);
+  if (metadata_.is_lost(now)) directory.ask_bootstrap_next();
+}
+
 void core::deliver_replies(steady_time now) {
   router_.take_replies(replies_);
   for (auto& [to, answer] : replies_) {
     group_has_news_ = group_has_news_ || to != owner::fetcher;
     switch (to) {
       case owner::metadata:
-        learn(metadata_.on_reply(answer, now), true);
-        if (metadata_.is_lost(now)) router_.directory().ask_bootstrap_next();
-        if (auto* response = get_if<protocol::metadata_response>(&answer.response); response && response->cluster_id) {
-          router_.directory().belongs_to(std::move(*response->cluster_id));
-        }
+        take_metadata(answer, now);
         break;
       case owner::admin:
         learn(admin_.on_reply(answer, now), holds<protocol::metadata_response>(answer.response));
@@ -294,6 +298,7 @@ void core::step_group(std::vector<outgoing>& out, steady_time now) {
 
 void core::step_metadata(std::vector<outgoing>& out, steady_time now) {
   if (router_.directory().notices_silence(now)) metadata_.invalidate();
+  if (router_.directory().take_misrouting()) metadata_.invalidate();
   if (const request_id id = metadata_.replaceable_request(); id != 0 && !router_.is_sent(id) && router_.take_back(id))
     metadata_.on_taken_back();
   if (auto request = metadata_.next_request(next_request_, now)) {

@@ -305,7 +305,10 @@ class core {
                     std::vector<std::shared_ptr<assignor>> assignors = {}, const consumer_rules& rules = {});
 
   /// Before the first event. The machine must live until the core is closed.
-  void attach(attached_machine& machine) noexcept { attached_ = &machine; }
+  void attach(attached_machine& machine) noexcept {
+    attached_ = &machine;
+    router_.directory().fetches_by_id();
+  }
   /// What telemetry reports about this client. An engine may complete it before the first event.
   [[nodiscard]] telemetry_source& telemetry() noexcept { return telemetry_source_; }
   /// See event::last_push_wanted.
@@ -379,6 +382,7 @@ class core {
   void step_transaction(std::vector<outgoing>& out, steady_time now);
   void step_group(std::vector<outgoing>& out, steady_time now);
   void step_metadata(std::vector<outgoing>& out, steady_time now);
+  void take_metadata(reply& answer, steady_time now);
   void deliver_replies(steady_time now);
   void start_telemetry(steady_time now);
   void step_telemetry(std::vector<outgoing>& out, steady_time now);

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <cstddef>
+#include <string>
 #include <variant>
 
+#include <kafka/broker_errc.hpp>
 #include <kafka/error.hpp>
 
 #include "base/refusal.hpp"
@@ -70,6 +72,12 @@ struct closed {
 
 using connection_event = std::variant<event::ready, event::response, event::progress, event::written_out,
                                       event::request_failed, event::login_wanted, event::closed>;
+
+/// Why a connection ends whose broker belongs to another cluster.
+[[nodiscard]] inline error foreign_cluster(const std::string& found, const std::string& expected) {
+  return {broker_errc::rebootstrap_required,
+          "the broker at this address belongs to cluster " + found + " instead of " + expected};
+}
 
 /// Called on the connection's strand, one event at a time, and never from inside a call to the connection.
 class connection_observer {

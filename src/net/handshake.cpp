@@ -7,7 +7,9 @@
 
 #include <kafka/broker_errc.hpp>
 
+#include "net/connection_event.hpp"
 #include "protocol/messages/api_versions.hpp"
+#include "protocol/messages/metadata.hpp"
 #include "protocol/messages/sasl.hpp"
 #include "protocol/reader.hpp"
 
@@ -25,6 +27,8 @@ constexpr unsigned unheard_before_login_check = 2;
 constexpr std::int16_t software_name_since = 3;
 /// Since this version, it also names the intended broker. Nothing else is new in it.
 constexpr std::int16_t broker_named_since = 5;
+/// Since this version, a Metadata response has the cluster id.
+constexpr std::int16_t cluster_named_since = 2;
 /// Before this version, the messages after the mechanism have no header, and a refusal is a closed connection.
 constexpr std::int16_t framed_login_since = 1;
 
@@ -100,6 +104,7 @@ handshake::step handshake::answered(const shared_bytes& body, steady_time now) {
   if (state_ == state::login_check) return take_login_check(body);
   if (state_ == state::mechanism) return take_mechanism(body);
   if (state_ == state::login) return take_login(body);
+  if (state_ == state::cluster_check) return take_cluster(body);
   return take_versions(body, now);
 }
 
@@ -122,13 +127,34 @@ handshake::step handshake::take_versions(const shared_bytes& body, steady_time) 
   protocol::api_versions_response response;
   if (error failure = protocol::decode(body, version_, response)) return fail(std::move(failure));
   if (version_ > 0) forget_resets();
+  if (version_ >= broker_named_since) meant_.verifies_cluster = false;
   versions_ = protocol::api_versions(response);
   pause_ = std::chrono::milliseconds(response.throttle_time_ms);
   if (login_.machine) return ask_for_mechanism(state::mechanism, login_.mechanism);
   if (memory_.unheard >= unheard_before_login_check && versions_.at_least(api_key::sasl_handshake, framed_login_since))
     return ask_for_mechanism(state::login_check, "NONE");
+  return finish();
+}
+
+handshake::step handshake::finish() {
   state_ = state::finished;
-  return versions_;
+  const auto version = versions_.best(api_key::metadata);
+  if (!std::exchange(meant_.verifies_cluster, false) || !version || *version < cluster_named_since) return versions_;
+  state_ = state::cluster_check;
+  version_ = *version;
+  question asked{api_key::metadata, version_, {}};
+  if (error failure = protocol::encode(protocol::metadata_request(), version_, asked.body))
+    return fail(std::move(failure));
+  return asked;
+}
+
+handshake::step handshake::take_cluster(const shared_bytes& body) {
+  protocol::metadata_response response;
+  if (error failure = protocol::decode(body, version_, response)) return fail(std::move(failure));
+  const std::string found = response.cluster_id.value_or("");
+  if (!found.empty() && found != meant_.cluster_id) return fail(foreign_cluster(found, meant_.cluster_id));
+  pause_ = std::chrono::milliseconds(response.throttle_time_ms);
+  return finish();
 }
 
 handshake::step handshake::log_in_again(login_attempt login) {
@@ -151,7 +177,7 @@ handshake::step handshake::take_login_check(const shared_bytes& body) {
   if (static_cast<broker_errc>(response.error_code) != broker_errc::unsupported_sasl_mechanism ||
       response.mechanisms.empty()) {
     memory_.unheard = 0;
-    return versions_;
+    return finish();
   }
   return error_parts::mended_by(remedy::none,
                                 {client_errc::authentication_failed,
@@ -200,9 +226,8 @@ handshake::step handshake::take_login(const shared_bytes& body) {
   if (!next.is_done) return send_login(next.next);
   session_lifetime_ = std::chrono::milliseconds(
       std::clamp<std::int64_t>(response.session_lifetime_ms, 0, std::numeric_limits<std::int32_t>::max()));
-  state_ = state::finished;
   login_ = {};
-  return versions_;
+  return finish();
 }
 
 /// Keeps the state, so that is_logging_in() shows that the login caused the end.

@@ -43,6 +43,8 @@ struct handshake_memory {
 struct broker_identity {
   std::string cluster_id;     // empty: not known
   std::int32_t node_id = -1;  // negative: not known, as for bootstrap servers
+  /// If the broker does not check these ids itself, the client checks the cluster id, which takes a round trip.
+  bool verifies_cluster = false;
 };
 
 /// A login that is about to start.
@@ -66,7 +68,9 @@ struct login_attempt {
 /// The client requests ApiVersions in the highest version that has something to say. A broker that does not support
 /// that version responds in version 0 with error 35, and may name its highest version. A broker that does not accept
 /// the software name responds with error 42. Some brokers reset the connection. A broker other than the intended one
-/// responds with REBOOTSTRAP_REQUIRED: the address now belongs to another broker.
+/// responds with REBOOTSTRAP_REQUIRED: the address now belongs to another broker. Brokers before 4.4 do not check that,
+/// and bootstrap servers cannot. If the client verifies their cluster, it ends with a Metadata request without topics,
+/// and fails with the same error if the response names another cluster.
 ///
 /// If a client without a login keeps losing connections at their first request, it sends SaslHandshake with a mechanism
 /// that does not exist. A listener that expects a login responds with its mechanisms; any other one responds with
@@ -108,7 +112,7 @@ class handshake {
   [[nodiscard]] std::chrono::milliseconds session_lifetime() const noexcept { return session_lifetime_; }
 
  private:
-  enum class state : std::uint8_t { idle, api_versions, login_check, mechanism, login, finished };
+  enum class state : std::uint8_t { idle, api_versions, login_check, mechanism, login, cluster_check, finished };
 
   [[nodiscard]] step ask_api_versions(std::int16_t version);
   [[nodiscard]] step ask_lower_version(const shared_bytes& body);
@@ -118,6 +122,9 @@ class handshake {
   [[nodiscard]] step take_mechanism(const shared_bytes& body);
   [[nodiscard]] step send_login(const secret& message);
   [[nodiscard]] step take_login(const shared_bytes& body);
+  /// The last step but for verifying the cluster.
+  [[nodiscard]] step finish();
+  [[nodiscard]] step take_cluster(const shared_bytes& body);
   [[nodiscard]] step refused_login(std::string_view why, remedy mend = remedy::none,
                                    std::string_view advice = {}) const;
   [[nodiscard]] step fail(error why);

@@ -49,6 +49,8 @@ kafka_add_test(sim_responses SOURCES core_odd_responses_test.cpp LIBS kafka_test
 
 # The slow nodes, slow links and outdated addresses that other simulations rely on.
 kafka_add_test(sim_conditions SOURCES slow_cluster_test.cpp LIBS kafka_test_simulation)
+kafka_add_test(sim_metadata SOURCES lagging_broker_test.cpp APART reused_address_test.cpp LIBS kafka_test_simulation)
+kafka_trust_strings(sim_metadata)
 
 # Members that handle records on several threads.
 kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)

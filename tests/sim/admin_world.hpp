@@ -50,7 +50,8 @@ class admin_world : public cluster_fixture {
     victim_ = 0;
     planted_.clear();
     for (std::int32_t node = 1; node <= node_count; ++node) cluster.start_node(node);
-    client.run_for(std::chrono::seconds(1));
+    // A connection whose handshake was swallowed ends only with the timeout of that attempt.
+    client.run_for(net::session_options().handshake_timeout + std::chrono::seconds(1));
     must_succeed_ = true;
     return run(6);
   }

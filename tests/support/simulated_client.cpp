@@ -114,7 +114,7 @@ void simulated_client::open(const client::action::open_connection& what) {
   link& made = links_[what.connection];
   net::session_options options;
   options.peer = made.address = what.host + ":" + std::to_string(what.port);
-  options.broker = {what.cluster_id, what.node_id};
+  options.broker = {what.cluster_id, what.node_id, what.verifies_cluster};
   made.session = std::make_unique<net::session>(options, memories_[{what.host, what.port}]);
   made.peer = *peer;
   made.node = node;

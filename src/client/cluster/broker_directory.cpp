@@ -69,7 +69,7 @@ void broker_directory::add(const node& address, network_actions& out) {
   if (!(entry.address == address)) entry.name = to_string(address);
   entry.address = address;
   entry.in_metadata = true;
-  entry.outdated = false;
+  entry.outdated = entry.is_lost = false;
   if (!moved) return;
   entry.failures = 0;
   entry.retry_at = {};
@@ -85,24 +85,32 @@ void broker_directory::close_all(broker& entry, const char* why, network_actions
   entry.links.clear();
 }
 
+void broker_directory::close_link(connection_id connection, const char* why, network_actions& out) {
+  const broker_lane where = lanes_.extract(connection).mapped();
+  out.close.push_back({connection, {client_errc::connection_lost, why}});
+  brokers_.at(where.node_id).links.erase(where.lane);
+  changed_.insert(where.node_id);
+}
+
 void broker_directory::close_lanes(bool of_telemetry, std::int32_t except, network_actions& out) {
   for (auto next = lanes_.begin(); next != lanes_.end();) {
-    const auto [node_id, on] = next->second;
-    if ((on == lane::telemetry) != of_telemetry || node_id == except) {
-      ++next;
-      continue;
-    }
-    out.close.push_back({next->first, {client_errc::connection_lost, "the connection is not needed"}});
-    brokers_.at(node_id).links.erase(on);
-    changed_.insert(node_id);
-    next = lanes_.erase(next);
+    const auto [connection, where] = *next++;
+    if ((where.lane == lane::telemetry) == of_telemetry && where.node_id != except)
+      close_link(connection, "the connection is not needed", out);
   }
 }
 
-void broker_directory::update(const std::vector<node>& brokers, network_actions& out) {
+void broker_directory::update(const std::vector<node>& brokers, network_actions& out, bool is_outdated) {
   if (brokers.empty()) return;  // a broker that has just started may name none, but no cluster is without brokers
-  for (auto& [id, entry] : brokers_) entry.in_metadata = false;
-  learn(brokers, out);
+  for (auto& [id, entry] : brokers_) {
+    const bool stays = is_outdated && !entry.silent && std::ranges::any_of(entry.links, is_ready_for_application);
+    entry.in_metadata = entry.in_metadata && stays;
+  }
+  for (const node& address : brokers) {
+    const auto known = brokers_.find(address.id);
+    const bool stays = known != brokers_.end() && known->second.in_metadata;
+    if (!stays && address.id >= 0 && !address.host.empty()) add(address, out);
+  }
   for (auto& [id, entry] : brokers_) {
     if (id < 0 || entry.in_metadata || !std::exchange(entry.silent, false)) continue;
     constexpr const char* why = "the broker is not responding and is no longer in the cluster metadata";
@@ -151,10 +159,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   bootstrap_timeout_.begin(now);
   lanes_[made.id] = {node_id, on};
   action::open_connection open_it{made.id, entry.address.host, entry.address.port};
-  if (config_.check_cluster && node_id >= 0 && !cluster_id_.empty()) {
-    open_it.cluster_id = cluster_id_;
-    open_it.node_id = node_id;
-  }
+  identify({node_id, on}, made, open_it, now);
   open_it.is_telemetry = on == lane::telemetry;
   out.open.push_back(std::move(open_it));
   return state::connecting;
@@ -163,11 +168,14 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
 void broker_directory::connect_early(std::int32_t node_id, lane on, steady_time now, network_actions& out) {
   const auto found = brokers_.find(node_id);
   if (found == brokers_.end() || gate_.is_in_doubt()) return;
-  broker& entry = found->second;
-  if (entry.links.contains(on) || entry.failures > 0 || entry.outdated) return;
+  const broker& entry = found->second;
+  if (!entry.links.contains(on) && entry.failures == 0 && !entry.outdated) open_early(node_id, on, now, out);
+}
+
+void broker_directory::open_early(std::int32_t node_id, lane on, steady_time now, network_actions& out) {
   if (acquire(node_id, on, now, out) != state::connecting) return;
   out.open.back().is_early = true;
-  entry.links.at(on).unused_until = now + unused_max;
+  ready_link(node_id, on).unused_until = now + unused_max;
   unused_at_ = std::min(unused_at_, now + unused_max);
 }
 
@@ -220,13 +228,14 @@ broker_directory::link& broker_directory::ready_link(std::int32_t node_id, lane 
 }
 
 bool broker_directory::bootstrap_is_over() const {
-  return config_.metadata_recovery == metadata_recovery::none &&
+  return config_.metadata_recovery == metadata_recovery::none && !may_be_replaced() &&
          std::any_of(brokers_.begin(), brokers_.end(), [](const auto& one) { return one.second.in_metadata; });
 }
 
 std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
   const std::int32_t first = bootstrap_is_over() ? 0 : std::numeric_limits<std::int32_t>::min();
   const broker* best = nullptr;
+  const bool needs_bootstrap = may_be_replaced();
   const auto pauses = [&](const broker& entry) {
     const auto open = entry.links.find(on);
     return open != entry.links.end() && open->second.paused_until > now;
@@ -252,7 +261,10 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
       continue;
     // A broker that failed on one connection may hang on the others too.
     const auto worth = [&](const broker& one) {
-      return std::tuple(one.failures > 0 || one.silent, rank(one), one.last_tried);
+      const bool is_suspect = (one.failures > 0 || one.silent) && !(needs_bootstrap && one.address.id < 0);
+      const auto open = one.links.find(on);
+      const steady_time lagged_at = open == one.links.end() ? steady_time{} : open->second.lagged_at;
+      return std::tuple(is_suspect, rank(one), lagged_at, one.last_tried);
     };
     if (!best || worth(entry) < worth(*best)) best = &entry;
   }
@@ -406,6 +418,7 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
   }
   if (auto line = outages_.connected(entry.address, entry.name)) out.log.push_back(std::move(*line));
   entry.failures = 0;
+  entry.is_lost = false;
   entry.retry_at = {};
   entry.refused_for = {};
   entry.last_failure = {};
@@ -426,6 +439,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   lanes_.erase(connection);
   entry.links.erase(where->lane);
   changed_.insert(where->node_id);
+  has_lost_connection_ = has_lost_connection_ || open.ready || where->node_id >= 0;
   if (where->lane == lane::telemetry) return where;
   // It is normal that the peer closes an idle connection; the next use opens a new one at once. When a broker goes
   // away, all its connections end together, which counts as one failure.
@@ -439,7 +453,8 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   entry.last_failure = own;
   if (auto line = outages_.failed(entry.address, entry.name, own, now)) out.log.push_back(std::move(*line));
   ++entry.failures;
-  if (why == broker_errc::rebootstrap_required && !entry.outdated) start_anew(out);
+  entry.is_lost = true;
+  if (why == broker_errc::rebootstrap_required) on_misrouting(entry, out);
   // An answer from a peer that is not Kafka explains more than a later timeout.
   const bool known_better = last_failure_ == client_errc::not_kafka && why == client_errc::request_timed_out;
   if (!known_better) {

@@ -29,6 +29,10 @@ namespace kafka::client {
 ///
 /// A connection is identified by (node, lane). Bootstrap servers are nodes with negative ids. They are kept after
 /// metadata has named the real brokers, as a fallback when every known broker is gone (KIP-899, KIP-1102).
+///
+/// An address may pass to another broker. Such a connection fails like any other, before it carries a request. The
+/// client moves to another cluster only if it has lost its own, and a bootstrap server belongs to the other one.
+/// broker_directory_identity.cpp has these rules, and those for brokers whose metadata lags.
 class broker_directory {
  public:
   enum class state : std::uint8_t {
@@ -56,6 +60,16 @@ class broker_directory {
     /// The last progress of a message that takes long, and until when it counts as being in transit.
     net::event::progress transfer;
     steady_time transfer_until{};
+    /// Nothing has shown yet that the peer belongs to the client's cluster.
+    bool is_unverified = false;
+    /// When its responses last seemed outdated.
+    steady_time lagged_at{};
+    /// The latest series of coordinator lookups.
+    struct {
+      steady_time first{};
+      steady_time last{};
+      unsigned count = 0;
+    } lookups;
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
@@ -64,8 +78,8 @@ class broker_directory {
 
   /// Takes the brokers that metadata named. A broker whose address changed gets new connections. A broker that is gone
   /// keeps its connections until they are idle. If it is also silent, they are closed, so that its requests can go to
-  /// other brokers.
-  void update(const std::vector<node>& brokers, network_actions& out);
+  /// other brokers. Metadata that `is_outdated` neither moves nor removes a broker that has a ready connection.
+  void update(const std::vector<node>& brokers, network_actions& out, bool is_outdated = false);
 
   /// A broker reports that this client's metadata is outdated (KIP-1102). Until metadata names the brokers again,
   /// requests that any broker can answer go to the bootstrap servers, whose host names are resolved again. Does nothing
@@ -75,10 +89,19 @@ class broker_directory {
   /// metadata_recovery::none.
   void ask_bootstrap_next();
 
-  /// Sets the id of the cluster that the brokers belong to. Each new connection sends it together with the broker's id.
-  /// A server that has since taken over the address refuses the connection, and this client starts again with the
-  /// bootstrap servers.
-  void belongs_to(std::string cluster_id) { cluster_id_ = std::move(cluster_id); }
+  /// A Metadata response on this connection named its cluster, after `round_trip`. Returns why the response must not be
+  /// used. If the client moves to that cluster instead, all other connections are closed.
+  [[nodiscard]] error on_cluster_id(connection_id connection, const std::string& cluster_id,
+                                    steady_time::duration round_trip, steady_time now, network_actions& out);
+  /// Whether another broker was found at an address since the last call. That is a reason to request metadata.
+  [[nodiscard]] bool take_misrouting() noexcept { return std::exchange(has_misrouting_, false); }
+  /// Requests on lane::fetch name topics only by id, so another cluster would reject them.
+  void fetches_by_id() noexcept { fetches_by_id_ = true; }
+
+  /// The broker of this connection may have outdated metadata. Connects to another one, which choose() then prefers.
+  void look_elsewhere(connection_id connection, steady_time now, network_actions& out);
+  /// A FindCoordinator response arrived. If the client keeps asking, the responses may be outdated.
+  void on_coordinator_lookup(connection_id connection, steady_time now, network_actions& out);
 
   /// Adds brokers that a response named together with a new leader (KIP-951). Removes none.
   void learn(const std::vector<node>& brokers, network_actions& out);
@@ -101,7 +124,8 @@ class broker_directory {
 
   /// The node for a request that any broker can answer: one with a ready connection on this lane, else one that is not
   /// backing off. Known brokers come before bootstrap servers, and the least recently tried comes first. A broker that
-  /// pauses because of a quota is chosen only if no other is known. Nothing while all back off.
+  /// pauses because of a quota is chosen only if no other is known. Of the ready connections, those that seemed to lag
+  /// come last. Nothing while all back off.
   [[nodiscard]] std::optional<std::int32_t> choose(lane on, steady_time now);
 
   /// Why no request may go to this broker at present, or to any broker (any_node). No error if requests may be sent.
@@ -197,6 +221,7 @@ class broker_directory {
     bool in_metadata = false;
     bool outdated = false;  // named only by metadata that the cluster has declared outdated
     bool silent = false;
+    bool is_lost = false;  // it has failed since a response last named it
     error refused_for;
     unsigned failures = 0;
     steady_time retry_at{};
@@ -210,6 +235,16 @@ class broker_directory {
 
   void add(const node& address, network_actions& out);
   void close_all(broker& entry, const char* why, network_actions& out);
+  /// Sets what the handshake of a new connection checks.
+  void identify(broker_lane where, link& made, action::open_connection& opening, steady_time now) const;
+  /// Whether no broker of the latest metadata works.
+  [[nodiscard]] bool has_lost_cluster() const;
+  /// The same, and another broker has one of the addresses.
+  [[nodiscard]] bool may_be_replaced() const;
+  /// Another broker has the address of this one.
+  void on_misrouting(const broker& entry, network_actions& out);
+  void open_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
+  void close_link(connection_id connection, const char* why, network_actions& out);
   void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);
   /// Gives a broker the connection of the bootstrap server at its address. False: there is none that can be used.
   bool take_over(broker& entry, lane from, lane to, steady_time now);
@@ -226,6 +261,11 @@ class broker_directory {
 
   connection_config config_;
   std::string cluster_id_;  // empty: not known
+  /// Until then, the addresses are taken on trust, unless a connection was ever lost.
+  steady_time trusted_until_{};
+  bool has_lost_connection_ = false;
+  bool has_misrouting_ = false;
+  bool fetches_by_id_ = false;
   random_source random_;
   std::map<std::int32_t, broker> brokers_;
   std::map<connection_id, broker_lane> lanes_;

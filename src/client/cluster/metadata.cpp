@@ -8,8 +8,13 @@ namespace kafka::client {
 
 namespace {
 
-/// After this many responses in a row with an older epoch than the known one, the known epoch counts as outdated.
-constexpr unsigned agreeing_stale_answers = 3;
+/// Before this version of Metadata, brokers may report old epochs with current leaders during a reassignment
+/// (KAFKA-9212).
+constexpr std::int16_t reliable_epochs_since = 9;
+/// When responses have not helped for this long, their broker may lag.
+constexpr auto vain_max = std::chrono::seconds(1);
+/// In leader_disputes: the topic's id, which no leader's response confirms.
+constexpr std::int32_t whole_topic = -1;
 /// The timeout of a metadata request. It is short because any broker can answer, so another can replace one that hangs.
 /// While requests time out, it doubles up to the request timeout, because all brokers may be slow.
 constexpr auto patience = std::chrono::milliseconds(5000);
@@ -65,6 +70,7 @@ void metadata::forget_idle(steady_time now) {
       return false;
     }
     view_.topics.erase(name);
+    disputes_.end(name);
     add_change(name);
     return true;
   });
@@ -124,6 +130,7 @@ void metadata::learn_leader(std::string_view topic, std::int32_t partition, std:
   const auto index = static_cast<std::size_t>(partition);
   if (index >= partitions.size() || leader < 0 || leader_epoch <= partitions[index].leader_epoch) return;
   partitions[index] = {leader, leader_epoch};
+  if (has_disputes()) disputes_.end({found->first, partition});
   add_change(found->first);
   ++view_.version;
 }
@@ -179,6 +186,7 @@ std::optional<outgoing> metadata::next_request(request_id id, steady_time now) {
   if (asked_ != question::ids) {
     ++questions_;
     has_new_question_ = false;
+    was_invalidated_ = std::exchange(is_invalidated_, false);
     asked_at_ = now;
     insisted_due_ = never;
   }
@@ -234,8 +242,23 @@ std::vector<std::vector<std::string>> metadata::racks_of(std::string_view topic)
   return out;
 }
 
-bool metadata::merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked) {
-  bool complete = true;
+bool metadata::keeps_leader(const topic_view& known, std::int32_t partition, std::int32_t reported, steady_time now) {
+  if (!has_reliable_epochs_) return false;
+  const bool is_leaderless = known.partitions[static_cast<std::size_t>(partition)].leader < 0;
+  const bool loses = disputes_.on_older({known.name, partition}, is_leaderless, known.id.is_zero(), now);
+  return !loses || std::ranges::find(listed_brokers_, reported) == listed_brokers_.end();
+}
+
+bool metadata::keeps_topic(const topic_view& known, steady_time now) {
+  bool loses = disputes_.on_older({known.name, whole_topic}, false, false, now);
+  std::int32_t partition = 0;
+  for (const partition_view& one : known.partitions)
+    loses = disputes_.on_older({known.name, partition++}, one.leader < 0, false, now) || loses;
+  return !loses;
+}
+
+void metadata::merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked,
+                                steady_time now) {
   for (auto& partition : topic.partitions) {
     // Partition ids are dense in Kafka. The bound prevents a huge allocation for a wrong index in a bad response.
     if (partition.partition_index < 0 ||
@@ -245,19 +268,19 @@ bool metadata::merge_partitions(protocol::metadata_response::topic& topic, topic
     const auto index = static_cast<std::size_t>(partition.partition_index);
     if (index >= known.partitions.size()) known.partitions.resize(index + 1);
     partition_view& entry = known.partitions[index];
-    if (partition.leader_id < 0) leaderless_ = true;
-    if (partition.leader_epoch >= 0 && partition.leader_epoch < entry.leader_epoch) {
-      if (++asked.stale_answers[partition.partition_index] < agreeing_stale_answers) {
-        complete = false;
-        continue;
-      }
+    const bool is_older = partition.leader_epoch >= 0 && partition.leader_epoch < entry.leader_epoch;
+    if (is_older && keeps_leader(known, partition.partition_index, partition.leader_id, now)) {
+      was_outdated_ = true;
+      leaderless_ = leaderless_ || entry.leader < 0;
+      continue;
     }
-    asked.stale_answers.erase(partition.partition_index);
-    entry = {partition.leader_id, partition.leader_epoch};
+    if (has_disputes()) disputes_.end({known.name, partition.partition_index});
+    const partition_view reported{partition.leader_id, partition.leader_epoch};
+    has_changed_leader_ = std::exchange(entry, reported) != reported || has_changed_leader_;
+    leaderless_ = leaderless_ || entry.leader < 0;
     asked.replicas.resize(known.partitions.size());
     asked.replicas[index] = std::move(partition.replica_nodes);
   }
-  return complete;
 }
 
 bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_time now) {
@@ -283,6 +306,7 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
     known.failure = {static_cast<broker_errc>(topic.error_code),
                      "Metadata to " + answered_by_ + " for topic " + known.name};
     known.failure_as_of = asked_at_;
+    disputes_.end(known.name);
     open_.insert(known.name);
     if (is_refusal(known.failure)) {
       // This ends every wait. A later want() requests the topic again.
@@ -292,14 +316,46 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
     // An unusable topic is requested again only while a caller waits for it.
     return asked->second.wanted_until <= now;
   }
-  known.failure = {};
   if (!topic.topic_id.is_zero() && !known.id.is_zero() && known.id != topic.topic_id) {
+    if (topic.topic_id == asked->second.former_id && keeps_topic(known, now)) {
+      was_outdated_ = true;
+      return !known.failure || asked->second.wanted_until <= now;
+    }
     known.partitions.clear();  // deleted and recreated: its epochs start again
-    asked->second.stale_answers.clear();
+    disputes_.end(known.name);
+    asked->second.former_id = known.id;
     asked->second.replicas.clear();
   }
+  if (has_disputes()) disputes_.end({known.name, whole_topic});
+  known.failure = {};
   known.id = topic.topic_id;
-  return merge_partitions(topic, known, asked->second);
+  merge_partitions(topic, known, asked->second, now);
+  return true;
+}
+
+void metadata::begin_merge(const protocol::metadata_response& response, const reply& answer) {
+  answered_by_ = answer.broker;
+  has_reliable_epochs_ = answer.version >= reliable_epochs_since;
+  leaderless_ = has_changed_leader_ = false;
+  listed_brokers_.clear();
+  for (const auto& broker : response.brokers) listed_brokers_.push_back(broker.node_id);
+  if (!response.cluster_id || *response.cluster_id == cluster_id_) return;
+  cluster_id_ = *response.cluster_id;
+  // Epochs and former ids of another cluster say nothing about this one.
+  disputes_ = {};
+  all_changed_ = all_changed_ || !view_.topics.empty();
+  for (auto& [name, asked] : interests_) asked.former_id = {};
+  for (auto& [name, topic] : view_.topics) {
+    for (partition_view& partition : topic.partitions) partition.leader_epoch = -1;
+  }
+}
+
+void metadata::judge_source(bool is_complete, steady_time now) {
+  const bool is_vain = (was_invalidated_ || !is_complete) && !has_changed_leader_;
+  vain_since_ = is_vain ? std::min(vain_since_, now) : never;
+  doubts_source_ = was_outdated_ || (is_vain && now - vain_since_ >= vain_max);
+  if (doubts_source_) vain_since_ = never;
+  if (has_disputes()) look_again_at_ = std::min(look_again_at_, now + leader_disputes::review_interval);
 }
 
 bool metadata::merge(protocol::metadata_response& response, steady_time now) {
@@ -323,7 +379,7 @@ bool metadata::merge(protocol::metadata_response& response, steady_time now) {
 }
 
 std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
-  in_flight_ = false;
+  in_flight_ = was_outdated_ = doubts_source_ = false;
   auto* response = get_if<protocol::metadata_response>(&answer.response);
   if (answer.failure || !response || response->error_code != 0) {
     last_failure_ = answer.failure ? answer.failure
@@ -345,8 +401,7 @@ std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
   }
   view_.controller = response->controller_id;
   learn_racks(response->brokers);
-  answered_by_ = answer.broker;
-  leaderless_ = false;
+  begin_merge(*response, answer);
   const bool complete = merge(*response, now);
   forget_idle(now);
   ++view_.version;
@@ -358,6 +413,7 @@ std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
     leaderless_answers_ = 0;
     look_again_at_ = never;
   }
+  judge_source(complete, now);
   if (complete && leaderless_) {
     const bool was_stale = stale_;
     schedule_retry(now);

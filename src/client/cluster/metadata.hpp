@@ -18,17 +18,17 @@
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "client/cluster/cluster_view.hpp"
+#include "client/cluster/leader_disputes.hpp"
 #include "client/cluster/wire.hpp"
 
 namespace kafka::client {
 
 /// Keeps the metadata of the topics that the client needs, and decides when to request it again. Pure.
 ///
-/// A leader epoch never goes backwards while the topic keeps its id (KIP-320, KAFKA-7190): stale responses of lagging
-/// brokers are ignored. Three in a row are accepted, because the cluster may have been restored from a backup. If a
-/// response reports an error for a partition or topic, what was known of it is kept. A response may also lack a topic,
-/// so other machines must not drop state such as sequence numbers only because the last response did not name its
-/// topic.
+/// A lagging broker may report an older leader epoch (KIP-320), or the former id of a recreated topic. That is ignored
+/// unless leader_disputes finds that the cluster has really gone back. If a response reports an error for a partition
+/// or topic, what was known of it is kept. A response may also lack a topic, so other machines must not drop state such
+/// as sequence numbers only because the last response did not name its topic.
 class metadata {
  public:
   metadata(const connection_config& config, bool allow_auto_create, std::uint64_t seed)
@@ -54,9 +54,18 @@ class metadata {
   [[nodiscard]] const std::optional<std::set<std::string>>& matching() const noexcept { return matching_; }
   /// A broker's response showed that the metadata is wrong: request it again soon.
   void invalidate() noexcept {
-    stale_ = true;
+    stale_ = is_invalidated_ = true;
     only_new_ = false;
   }
+  /// The same, because a request to the leader of this partition failed.
+  void on_leader_failed(const topic_partition& where) {
+    invalidate();
+    disputes_.on_failure(where);
+  }
+  /// The leader has served a request for this partition.
+  void on_leader_served(const topic_partition& where) { disputes_.end(where); }
+  /// Without disputes, on_leader_failed() only invalidates, and on_leader_served() does nothing.
+  [[nodiscard]] bool has_disputes() const noexcept { return !disputes_.empty(); }
   /// A broker named a newer leader in its response (KIP-951).
   void learn_leader(std::string_view topic, std::int32_t partition, std::int32_t leader, std::int32_t leader_epoch);
 
@@ -71,6 +80,10 @@ class metadata {
   void on_taken_back() noexcept { in_flight_ = false; }
   /// Handles the reply. Returns the brokers that it names, for the directory; none after a failure.
   std::vector<node> on_reply(reply& answer, steady_time now);
+  /// Whether that response was older than the view.
+  [[nodiscard]] bool was_outdated() const noexcept { return was_outdated_; }
+  /// Whether another broker should be asked: that response was outdated, or responses have not helped for a while.
+  [[nodiscard]] bool doubts_source() const noexcept { return doubts_source_; }
   [[nodiscard]] steady_time deadline() const;
   /// Whether requests have failed for config.rebootstrap_trigger; true only once per such period.
   [[nodiscard]] bool is_lost(steady_time now) noexcept;
@@ -110,7 +123,7 @@ class metadata {
     steady_time insisted_at = none;
     steady_time answered_at{};
     unsigned vain_answers = 0;                        // in a row, each requested because the one before did not help
-    std::map<std::int32_t, unsigned> stale_answers;   // by partition: responses in a row with an older epoch
+    uuid former_id;                                   // before the topic was last recreated
     std::vector<std::vector<std::int32_t>> replicas;  // of each partition; not in the view, because that is copied
   };
 
@@ -129,7 +142,14 @@ class metadata {
   void forget_idle(steady_time now);
   bool merge(protocol::metadata_response& response, steady_time now);
   bool merge_topic(protocol::metadata_response::topic& topic, steady_time now);
-  bool merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked);
+  void merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked, steady_time now);
+  void begin_merge(const protocol::metadata_response& response, const reply& answer);
+  /// Whether to keep the known leader of this partition although the response names `reported`, with an older epoch.
+  [[nodiscard]] bool keeps_leader(const topic_view& known, std::int32_t partition, std::int32_t reported,
+                                  steady_time now);
+  /// Whether to keep the known topic although the response has its former id.
+  [[nodiscard]] bool keeps_topic(const topic_view& known, steady_time now);
+  void judge_source(bool is_complete, steady_time now);
   void schedule_retry(steady_time now);
   /// When to request metadata although nothing is known to be wrong.
   [[nodiscard]] steady_time refresh_at() const noexcept;
@@ -176,7 +196,21 @@ class metadata {
   bool refreshed_once_ = false;
   error last_failure_;
   steady_time failing_since_ = never;
-  std::string answered_by_;  // the broker whose response is being merged, as text
+  std::string cluster_id_;
+  leader_disputes disputes_;
+  /// Whether invalidate() was called since the last request, and before it.
+  bool is_invalidated_ = false;
+  bool was_invalidated_ = false;
+  /// Since when responses were needed, but changed no leader.
+  steady_time vain_since_ = never;
+
+  // Of the response that is being merged, or was merged last.
+  std::string answered_by_;  // its broker, as text
+  std::vector<std::int32_t> listed_brokers_;
+  bool has_reliable_epochs_ = true;
+  bool has_changed_leader_ = false;
+  bool was_outdated_ = false;
+  bool doubts_source_ = false;
 };
 
 }  // namespace kafka::client

@@ -32,13 +32,15 @@ struct open_connection {
   connection_id connection = 0;
   std::string host;
   std::int32_t port = 0;
-  /// The broker to connect to, if metadata named it and its cluster (KIP-1242); empty and -1 otherwise.
+  /// The cluster and the broker that must be at this address (KIP-1242); empty and -1 for any.
   std::string cluster_id = {};
   std::int32_t node_id = -1;
   /// No request needs the connection yet, so it is no error if the broker cannot be reached.
   bool is_early = false;
   /// The connection is for client telemetry, whose failures the application is not told about.
   bool is_telemetry = false;
+  /// See net::broker_identity.
+  bool verifies_cluster = false;
 };
 /// A quota keeps the broker from reading from this connection for some time. The responses to requests that were sent
 /// may come that much later (KIP-219).

@@ -60,6 +60,7 @@ bool needs_help(const error& why) noexcept {
 }
 
 bool breaks_connection(const error& why) noexcept {
+  if (why == broker_errc::rebootstrap_required) return true;
   if (why.code().category() != client_category()) return false;
   switch (static_cast<client_errc>(why.code().value())) {
     case client_errc::request_timed_out:

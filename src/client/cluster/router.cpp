@@ -48,6 +48,12 @@ std::string request_name(api_key key, std::int16_t version) {
 /// Since this version OffsetFetch can ask for stable offsets only. Older brokers know no others.
 constexpr std::int16_t stable_offsets_since = 7;
 
+/// Kafka does not list REBOOTSTRAP_REQUIRED as retriable, because its client handles it below the requests. For those,
+/// it is a broker that cannot be reached.
+error as_misrouting(const error& why) {
+  return why.with_severity(error_class::retriable);
+}
+
 void fit_to_version(any_request& request, std::int16_t version) {
   auto* offsets = get_if<protocol::offset_fetch_request>(&request);
   if (offsets && version < stable_offsets_since) offsets->require_stable = false;
@@ -141,6 +147,7 @@ void router::pause(connection_id connection, broker_directory::broker_lane where
 }
 
 void router::handle(connection_id connection, net::event::closed& closed, steady_time now) {
+  if (closed.why == broker_errc::rebootstrap_required) closed.why = as_misrouting(closed.why);
   const auto where = directory_.closed(connection, closed.why, now, out_, closed.refused);
   if (!where) return;
   // Requests that wait for this connection fail at once, because another broker may be better than waiting for the
@@ -205,6 +212,16 @@ void router::finish(request_id id, reply&& done) {
   replies_.push_back({sent.from, std::move(done)});
 }
 
+error router::judge_source(const sent_request& sent, const any_response& response, steady_time now) {
+  if (sent.key == api_key::find_coordinator) directory_.on_coordinator_lookup(sent.connection, now, out_);
+  const auto* metadata = get_if<protocol::metadata_response>(&response);
+  if (!metadata) return {};
+  if (static_cast<broker_errc>(metadata->error_code) == broker_errc::rebootstrap_required) directory_.start_anew(out_);
+  if (metadata->error_code != 0 || !metadata->cluster_id || metadata->cluster_id->empty()) return {};
+  const error foreign = directory_.on_cluster_id(sent.connection, *metadata->cluster_id, now - sent.at, now, out_);
+  return foreign ? as_misrouting(foreign) : foreign;
+}
+
 void router::handle(connection_id, net::event::response& response, steady_time now) {
   const shared_bytes body = std::move(response.body);  // so that its memory is free before callbacks run
   const auto found = sent_.find(response.id);
@@ -219,16 +236,15 @@ void router::handle(connection_id, net::event::response& response, steady_time n
   } else {
     done.failure = decoders<request_types>[sent.type](body, sent.version, done.response);
   }
+  if (!done.failure) done.failure = judge_source(sent, done.response, now);
   if (done.failure) {
     // Later responses on this connection cannot be trusted either.
-    done.outcome = write_outcome::unknown;
+    const bool is_foreign = done.failure == broker_errc::rebootstrap_required;
+    done.outcome = is_foreign ? write_outcome::not_written : write_outcome::unknown;
+    if (is_foreign) done.response = any_response();
     out_.close.push_back({sent.connection, done.failure});
   } else {
     pacer_.answered(sent.asked, done.response, now - sent.at);
-    const auto* metadata = get_if<protocol::metadata_response>(&done.response);
-    if (metadata && static_cast<broker_errc>(metadata->error_code) == broker_errc::rebootstrap_required) {
-      directory_.start_anew(out_);
-    }
     const std::chrono::milliseconds throttle(
         visit([](const auto& typed) { return throttle_of(typed); }, done.response));
     if (meter_ && sent.from != owner::telemetry) {

@@ -89,6 +89,8 @@ class router {
   void handle(connection_id connection, net::event::request_failed& failed, steady_time now);
   void handle(connection_id, net::event::login_wanted&, steady_time) {}  // whoever drives the session logs in
   void handle(connection_id connection, net::event::closed& closed, steady_time now);
+  /// Tells the directory what a response shows about its broker. Returns why the response must not be used.
+  [[nodiscard]] error judge_source(const sent_request& sent, const any_response& response, steady_time now);
   void enqueue(outgoing&& request);
   [[nodiscard]] bool can_send_at_once(const outgoing& request, steady_time now);
   void release_delayed(steady_time now);

@@ -202,8 +202,9 @@ constexpr std::array connection_rows{
                    "servers (KIP-1102).",
                    0, longest},
     connection_row{"metadata.cluster.check.enable", "check_cluster", &connection_config::check_cluster,
-                   "Sends brokers the cluster id and node id that the client expects. A different broker that reuses "
-                   "an address then rejects the connection (KIP-1242).",
+                   "Keeps requests from a different broker that reuses an address. Since Kafka 4.4, brokers check the "
+                   "cluster id and node id that the client expects (KIP-1242). With older ones, the client checks the "
+                   "cluster id.",
                    0, 0, truth},
     connection_row{"enable.metrics.push",
                    "push_metrics",

@@ -342,6 +342,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   const auto code = static_cast<broker_errc>(response.error_code);
   fetch_state& state = partition.second;
   if (code == broker_errc::none) {
+    cluster.on_leader_served(partition.first);
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
     if (response.diverging_epoch.epoch >= 0) {
       if (state.failures++ > 0) state.retry_at = now + pause_.wait(state.failures - 2, random_);
@@ -484,7 +485,7 @@ void fetch_machine::on_error(entry& partition, const error& why, metadata& clust
   state.retry_at = now + pause_.wait(state.failures++, random_);
   state.waits_for_metadata_after = cluster.view().version;
   if (state.preferred >= 0) leave_follower(state, now);
-  cluster.invalidate();
+  cluster.on_leader_failed(partition.first);
   const bool is_new = std::exchange(state.last_error, why).code() != why.code();
   if (rules_.fetch_error_backoff) state.retry_at = now + *rules_.fetch_error_backoff;
   if (why.retriable()) return;

@@ -71,7 +71,7 @@ void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error 
   const backoff pause{soon ? std::chrono::milliseconds(20) : config_.connection.retry_backoff,
                       config_.connection.retry_backoff_max};
   state.retry_at = now + pause.wait(state.failures++, random_);
-  cluster.invalidate();
+  cluster.on_leader_failed(batch.partition);
 }
 
 void produce_machine::on_out_of_order(sent_batch& sent, produce_verdict verdict, error why, metadata& cluster,
@@ -150,6 +150,7 @@ void produce_machine::on_answer(sent_batch& sent, const protocol::produce_respon
   const auto code = static_cast<broker_errc>(answer.error_code);
   produce_verdict verdict = judge(code, answer.base_offset);
   if (verdict == produce_verdict::written) {
+    cluster.on_leader_served(sent.batch->partition);
     return deliver(sent, code == broker_errc::none ? answer.base_offset : -1, answer.log_append_time_ms, now);
   }
   produce_state& state = *sent.state;

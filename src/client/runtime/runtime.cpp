@@ -228,7 +228,8 @@ class driver final : public runtime, public net::connection_observer, public std
     }
     for (const auto& [connection, why] : wanted.close) pool_->close(connection, why);
     for (auto& one : wanted.open) {
-      pool_->open(one.connection, std::move(one.host), one.port, {std::move(one.cluster_id), one.node_id});
+      pool_->open(one.connection, std::move(one.host), one.port,
+                  {std::move(one.cluster_id), one.node_id, one.verifies_cluster});
     }
     for (const auto& [connection, by] : wanted.postpone) pool_->postpone(connection, by);
     for (auto& [connection, request] : wanted.send) pool_->send(connection, std::move(request));

@@ -203,6 +203,7 @@ std::vector<node> share_session::on_reply(reply& answer, metadata& topics) {
     failure_ = answer.failure;
     send_at_ = context_.after_failure(failures_);
     topics.invalidate();
+    for (const auto& [key, one] : partitions_) judge_leader(key, false, topics);
     return {};
   }
   if (asked_ == asking::ending) {
@@ -214,6 +215,12 @@ std::vector<node> share_session::on_reply(reply& answer, metadata& topics) {
   if (auto* const fetched = response_to<share_fetch_request>(answer.response))
     return on_response(*fetched, answer, topics);
   return on_response(*response_to<share_acknowledge_request>(answer.response), answer, topics);
+}
+
+void share_session::judge_leader(const share_key& key, bool has_served, metadata& topics) const {
+  if (!topics.has_disputes() || !partitions_.contains(key)) return;
+  const topic_partition where{*context_.names.at(key.first), key.second};
+  has_served ? topics.on_leader_served(where) : topics.on_leader_failed(where);
 }
 
 void share_session::on_refusal(const error& why) {
@@ -255,6 +262,7 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
         result = error_of(one.error_code, one.error_message);
       }
       if (one.error_code != 0 || result.retriable()) topics.invalidate();
+      if (asked_ == asking::records || one.error_code != 0) judge_leader(key, one.error_code == 0, topics);
       if (!names_leader(one.error_code) || !context_.names.contains(key.first)) continue;
       ledger_.lose([&](const share_lease::origin& from) {
         return from.key == key ? error_of(one.error_code, one.error_message) : error();

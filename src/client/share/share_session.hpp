@@ -79,6 +79,7 @@ class share_session {
   void update_partitions(protocol::share_fetch_request& request, share_ledger::ranges& named);
   template <class Response>
   std::vector<node> on_response(Response& response, const reply& answer, metadata& topics);
+  void judge_leader(const share_key& key, bool has_served, metadata& topics) const;
   void on_refusal(const error& why);
   void on_records(protocol::share_fetch_response& response, const reply& answer);
   void measure(const protocol::share_fetch_response& response, const response_timing& timing);

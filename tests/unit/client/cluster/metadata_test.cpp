@@ -42,6 +42,7 @@ reply answer(std::vector<protocol::metadata_response::topic> topics) {
   response.topics = std::move(topics);
   reply out;
   out.broker = "h:9 (id 3)";
+  out.version = 12;
   out.response = std::move(response);
   return out;
 }
@@ -281,17 +282,88 @@ TEST_CASE_METHOD(fixture, "without being told to, metadata forgets no topic") {
   REQUIRE(known.view().find("t"));
 }
 
-TEST_CASE_METHOD(fixture, "a leader epoch does not go back, unless three answers in a row say so") {
-  known.want("t", now + 1min, now);
-  round(answer({topic("t", first_id, {{1, 5}})}));
-  for (int stale = 0; stale < 2; ++stale) {
-    known.invalidate();
-    round(answer({topic("t", first_id, {{2, 4}})}));
-    REQUIRE(*known.view().find("t", 0) == partition_view{1, 5});
+/// Knows leader 1 at epoch 5.
+struct disputed : fixture {
+  const topic_partition where{"t", 0};
+
+  explicit disputed(uuid id = first_id) {
+    known.want("t", now + 1min, now);
+    round(answer({topic("t", id, {{1, 5}})}));
   }
+  /// Gives this response every 500 ms, each time after `before`. Returns how long the view stays, up to ten minutes.
+  steady_time::duration resists(const std::function<reply()>& reported, const std::function<void()>& before) {
+    const steady_time from = now;
+    const topic_view old = *known.view().find("t");
+    while (*known.view().find("t") == old && now < from + 10min) {
+      now += 500ms;
+      before();
+      known.invalidate();
+      round(reported());
+    }
+    return now - from;
+  }
+  static reply older() { return answer({topic("t", first_id, {{3, 4}})}); }
+};
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is ignored while the known leader serves") {
+  CHECK(resists(older, [&] {
+          known.on_leader_failed(where);
+          known.on_leader_served(where);
+        }) == 10min);
+  CHECK(known.was_outdated());
+  CHECK(known.doubts_source());
+}
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is accepted after the known leader has failed for three seconds") {
+  CHECK(resists(older, [&] { known.on_leader_failed(where); }) == 4s);
+  CHECK(*known.view().find("t", 0) == partition_view{3, 4});
+}
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is ignored while some responses have the known one") {
+  int count = 0;
+  const auto mixed = [&] { return ++count % 3 == 0 ? answer({topic("t", first_id, {{1, 5}})}) : older(); };
+  CHECK(resists(mixed, [&] { known.on_leader_failed(where); }) == 10min);
+}
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is ignored if the response does not list its leader") {
+  CHECK(resists([] { return answer({topic("t", first_id, {{2, 4}})}); }, [&] { known.on_leader_failed(where); }) ==
+        10min);
+}
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is accepted after a minute without word from the known leader") {
   known.invalidate();
-  round(answer({topic("t", first_id, {{2, 4}})}));
-  REQUIRE(*known.view().find("t", 0) == partition_view{2, 4});
+  const steady_time from = now;
+  while (known.view().find("t", 0)->leader == 1) round(older());
+  CHECK((now - from >= 1min && now - from < 2min));
+}
+
+TEST_CASE_METHOD(disputed, "an older leader epoch is accepted at once from a broker before 2.4 or another cluster") {
+  const bool is_old = GENERATE(false, true);
+  const auto reported = [&] {
+    reply out = older();
+    if (is_old) out.version = 8;
+    if (!is_old) get<protocol::metadata_response>(out.response).cluster_id = "another";
+    return out;
+  };
+  CHECK(resists(reported, [] {}) == 500ms);
+  CHECK(*known.view().find("t", 0) == partition_view{3, 4});
+}
+
+TEST_CASE("an older leader epoch of a topic without an id is accepted after three failures") {
+  disputed self(uuid{});
+  CHECK(self.resists([] { return answer({topic("t", {}, {{3, 0}})}); },
+                     [&] { self.known.on_leader_failed(self.where); }) == 2s);
+}
+
+TEST_CASE_METHOD(disputed, "the former id of a recreated topic counts as outdated like an older epoch") {
+  known.invalidate();
+  round(answer({topic("t", second_id, {{1, 0}})}));
+  if (GENERATE(false, true)) {
+    CHECK(resists(older, [&] { known.on_leader_failed(where); }) == 4s);
+  } else {
+    CHECK(resists(older, [&] { known.on_leader_served(where); }) == 60'500ms);
+  }
+  CHECK(known.view().find("t")->id == first_id);
 }
 
 TEST_CASE_METHOD(fixture, "a topic that was deleted and made again begins with new epochs") {

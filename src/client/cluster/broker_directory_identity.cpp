@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// The part of broker_directory that decides whom to believe: a broker may belong to another cluster, or lag behind its
+// own.
+#include <algorithm>
+
+#include "client/cluster/broker_directory.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// The connections of a starting client follow its metadata within this time and this many round trips. Verifying them
+/// would delay the start, and their addresses have hardly had time to change hands.
+constexpr auto trust_min = std::chrono::milliseconds(100);
+constexpr int trusted_round_trips = 12;
+constexpr auto trust_max = std::chrono::seconds(10);
+
+/// A client that doubts its metadata takes turns with at most this many brokers.
+constexpr std::size_t sources_max = 3;
+/// So many coordinator lookups in a series, over at least this time, are a reason for doubt.
+constexpr unsigned vain_lookups = 3;
+constexpr auto vain_lookups_time = std::chrono::seconds(1);
+/// A longer pause ends a series. This is more than an attempt to reach a coordinator takes by default.
+constexpr auto lookup_pause_max = std::chrono::minutes(1);
+
+}  // namespace
+
+void broker_directory::identify(broker_lane where, link& made, action::open_connection& opening,
+                                steady_time now) const {
+  if (!config_.check_cluster) return;
+  made.is_unverified = cluster_id_.empty();
+  if (cluster_id_.empty() || (where.node_id < 0 && has_lost_cluster())) return;
+  const bool is_harmless = fetches_by_id_ && where.lane == lane::fetch;
+  made.is_unverified = where.node_id >= 0 && !has_lost_connection_ && (now < trusted_until_ || is_harmless);
+  opening.cluster_id = cluster_id_;
+  opening.node_id = std::max(where.node_id, -1);
+  opening.verifies_cluster = !made.is_unverified;
+}
+
+bool broker_directory::has_lost_cluster() const {
+  return std::ranges::none_of(
+      brokers_, [](const auto& one) { return one.second.in_metadata && !one.second.is_lost && !one.second.silent; });
+}
+
+bool broker_directory::may_be_replaced() const {
+  const auto is_misrouted = [](const auto& one) {
+    return one.second.last_failure == broker_errc::rebootstrap_required;
+  };
+  return has_lost_cluster() && std::ranges::any_of(brokers_, is_misrouted);
+}
+
+error broker_directory::on_cluster_id(connection_id connection, const std::string& cluster_id,
+                                      steady_time::duration round_trip, steady_time now, network_actions& out) {
+  const auto where = find(connection);
+  link* const from = where ? &ready_link(where->node_id, where->lane) : nullptr;
+  if (config_.check_cluster && !cluster_id_.empty() && cluster_id != cluster_id_) {
+    if (!from || from->is_unverified) return net::foreign_cluster(cluster_id, cluster_id_);
+    // Either the cluster was lost when this connection was opened, or a proxy has switched it over.
+    out.log.push_back({log_level::warning, "cluster " + cluster_id + " has replaced cluster " + cluster_id_ + " at " +
+                                               describe(where->node_id) + "; continuing with the new cluster"});
+    for (auto next = lanes_.begin(); next != lanes_.end();) {
+      const connection_id other = next++->first;
+      if (other != connection) close_link(other, "the cluster was replaced", out);
+    }
+  }
+  cluster_id_ = cluster_id;
+  if (from) from->is_unverified = false;
+  trusted_until_ = now + std::min<steady_time::duration>(trust_min + trusted_round_trips * round_trip, trust_max);
+  return {};
+}
+
+void broker_directory::on_misrouting(const broker& entry, network_actions& out) {
+  has_misrouting_ = true;
+  if (entry.failures < 2 || entry.address.id < 0) return;
+  // New metadata has not helped. After a failover, all addresses may lead to another cluster while the old one still
+  // responds on the connections that were open. Only new connections can show that.
+  for (auto next = lanes_.begin(); next != lanes_.end();) {
+    const auto [connection, where] = *next++;
+    const link& open = ready_link(where.node_id, where.lane);
+    if (where.lane == lane::control && open.ready && open.in_flight == 0)
+      close_link(connection, "reconnecting to refresh the metadata", out);
+  }
+}
+
+void broker_directory::look_elsewhere(connection_id connection, steady_time now, network_actions& out) {
+  const auto where = find(connection);
+  if (!where || gate_.is_in_doubt()) return;
+  const lane on = where->lane;
+  ready_link(where->node_id, on).lagged_at = now;
+  const node& lagging = address_of(where->node_id);
+  const broker* best = nullptr;
+  std::size_t sources = 0;
+  for (const auto& [id, entry] : brokers_) {
+    if (const auto open = entry.links.find(on); open != entry.links.end()) {
+      const bool is_untried = open->second.lagged_at == steady_time{} && entry.failures == 0 && !entry.silent;
+      if ((is_untried && open->second.ready) || ++sources == sources_max) return;
+      continue;
+    }
+    const bool is_same = entry.address.host == lagging.host && entry.address.port == lagging.port;
+    if (!entry.in_metadata || entry.silent || is_same || backing_off(entry, now) || throttles(id, now)) continue;
+    if (!best || entry.last_tried < best->last_tried) best = &entry;
+  }
+  if (best) open_early(best->address.id, on, now, out);
+}
+
+void broker_directory::on_coordinator_lookup(connection_id connection, steady_time now, network_actions& out) {
+  const auto where = find(connection);
+  if (!where) return;
+  auto& series = ready_link(where->node_id, where->lane).lookups;
+  if (series.count == 0 || now - series.last > lookup_pause_max) series = {now, now, 0};
+  series.last = now;
+  if (++series.count < vain_lookups || now - series.first < vain_lookups_time) return;
+  series.count = 0;
+  look_elsewhere(connection, now, out);
+}
+
+}  // namespace kafka::client
