@@ -51,6 +51,23 @@ add_test(NAME random/programs_with_parallel_threads COMMAND random_programs --pa
 set_tests_properties(random/programs random/programs_with_parallel_threads
   PROPERTIES LABELS random PROCESSORS 2 TIMEOUT 900)
 
+# In the same virtual time. It is not for sanitizers, which would take minutes.
+if(NOT KAFKA_SANITIZE)
+  add_executable(level_memory ${world} level_memory.cpp)
+  set_target_properties(level_memory PROPERTIES CXX_EXTENSIONS OFF)
+  target_include_directories(level_memory PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+  target_link_libraries(level_memory PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+  target_link_options(level_memory PRIVATE ${kafka_fast_linker})
+  kafka_trust_strings(level_memory)
+  foreach(client IN ITEMS producer classic_member consumer_member share_consumer admin)
+    set(name random/memory_of_${client}_stays_level)
+    add_test(NAME ${name} COMMAND level_memory ${client} 400)
+    add_test(NAME ${name}_for_thousands_of_restarts COMMAND level_memory ${client} 3000)
+    set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900)
+    set_tests_properties(${name}_for_thousands_of_restarts PROPERTIES LABELS "random;slow" TIMEOUT 900)
+  endforeach()
+endif()
+
 # The arguments are what the family's checker must report for each injected bug.
 function(kafka_test_random_checker family lost repeated premature)
   foreach(bug IN ITEMS lost repeated premature)
