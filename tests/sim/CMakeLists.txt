@@ -52,6 +52,14 @@ kafka_add_test(sim_conditions SOURCES slow_cluster_test.cpp LIBS kafka_test_simu
 kafka_add_test(sim_metadata SOURCES lagging_broker_test.cpp APART reused_address_test.cpp LIBS kafka_test_simulation)
 kafka_trust_strings(sim_metadata)
 
+# Whether clients keep up under those conditions.
+kafka_add_test(sim_progress
+  SOURCES
+    progress_metadata_test.cpp
+    progress_producing_test.cpp
+    progress_reading_test.cpp
+  LIBS kafka_test_simulation)
+
 # Members that handle records on several threads.
 kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)
 
@@ -67,3 +75,4 @@ kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simu
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
 kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_link sim_parallel sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_parallel sim_progress sim_responses sim_share sim_telemetry)

@@ -17,8 +17,10 @@ using namespace std::chrono_literals;
 
 class share_world : public cluster_fixture {
  public:
-  explicit share_world(std::int32_t node_count = 1, std::int32_t partitions = 1) : cluster_fixture(node_count, "4.4") {
-    if (partitions > 0) create_topic("t", partitions, static_cast<std::int16_t>(node_count));
+  explicit share_world(std::int32_t node_count = 1, std::int32_t partitions = 1)
+      : share_world(nodes(node_count, "4.4"), partitions) {}
+  share_world(const fake_cluster_options& options, std::int32_t partitions) : cluster_fixture(options) {
+    if (partitions > 0) create_topic("t", partitions, static_cast<std::int16_t>(options.nodes));
     set("share.auto.offset.reset", "earliest");
   }
 
