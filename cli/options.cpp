@@ -61,8 +61,8 @@ constexpr const char* socks5_doc =
 
 constexpr const char* timeout_doc =
     "How long to wait for brokers, in seconds or with a unit, such as 500ms or 2m (default: 10). Without "
-    "this option, produce and consume keep waiting during an outage. With it, they exit when an outage "
-    "lasts this long.";
+    "this option, produce and consume keep waiting during an outage. With it, they exit when brokers "
+    "are unreachable, or too slow to respond, for this long.";
 
 /// Seconds, such as 0.5, or a number with its unit, such as 500ms.
 std::chrono::milliseconds timeout_of(const std::string& text) {

@@ -47,7 +47,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       look_up_wanted_(std::move(look_up_wanted)),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
-      watch_(options.cluster, warnings_, watched()) {
+      watch_(options.cluster, warnings_, probe_, watched()) {
   if (options.filter.empty()) {
     done_.records_total = options.count;
   } else {
@@ -57,6 +57,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
 
 consumer_config member_reading::listening(consumer_config config) {
   config.log = warnings_.before(std::move(config.log));
+  probe_.connect_like(config);
   config.on_rebalance.on_assigned = [this](const auto& partitions) {
     owned_ += static_cast<std::int64_t>(partitions.size());
     ++assignments_;
@@ -107,7 +108,7 @@ std::map<topic_partition, error> member_reading::stalled_for(std::chrono::millis
 }
 
 void member_reading::check_stalled() {
-  if (clock::now() - last_read_.load() < options_.cluster.timeout) return;
+  if (clock::now() - std::max(last_read_.load(), watch_.held_up_at()) < options_.cluster.timeout) return;
   const std::map<topic_partition, error> stalled = stalled_for(options_.cluster.timeout);
   if (stalled.empty()) return;
   const std::vector<topic_partition> mine = from_.assigned();

@@ -14,6 +14,7 @@
 #include "cli/session/delivery_count.hpp"
 #include "cli/session/progress.hpp"
 #include "cli/session/rate_limit.hpp"
+#include "cli/session/send_window.hpp"
 #include "cli/session/topic_trouble.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
@@ -61,6 +62,13 @@ std::string remedy_for(const error& failure, const std::string& topic) {
     return "start the missing brokers, or lower the minimum with kafka-cli configs set " + topic +
            " min.insync.replicas=...";
   return {};
+}
+
+/// Whether brokers respond in this way once the coordinator has aborted the producer's transaction.
+bool follows_abort(const error& failure) {
+  return failure == broker_errc::invalid_producer_epoch || failure == broker_errc::producer_fenced ||
+         failure == broker_errc::invalid_txn_state || failure == broker_errc::transaction_abortable ||
+         failure == broker_errc::invalid_producer_id_mapping;
 }
 
 error with_remedy(const error& failure, const std::string& remedy) {
@@ -111,9 +119,18 @@ std::uint64_t line_bytes_of(const records& of) {
   return bytes;
 }
 
+/// About the size of the record in a batch, before compression.
+std::uint64_t batch_bytes_of(const message& record) {
+  constexpr std::uint64_t framing = 8;
+  std::uint64_t bytes = framing + record.key.size() + record.value.size();
+  for (const bytes_view piece : record.value_pieces) bytes += piece.size();
+  for (const header& one : record.headers) bytes += one.key.size() + one.value.size();
+  return bytes;
+}
+
 /// `lost_bytes` counts what was not delivered.
 producer_config config_of(const produce_options& options, delivery_count& count, std::atomic<std::uint64_t>& lost_bytes,
-                          warning_log& warnings, interrupts& interrupted) {
+                          warning_log& warnings, broker_probe& probe, interrupts& interrupted) {
   producer_config config = make_producer_config(options.cluster);
   if (options.compression) config.compression = *options.compression;
   lift_size_limit(config);
@@ -125,6 +142,7 @@ producer_config config_of(const produce_options& options, delivery_count& count,
     interrupted.end_waiting();
   };
   config.log = warnings.before(std::move(config.log));
+  probe.connect_like(config);
   give_up_soon(options.cluster, config.connection);
   return config;
 }
@@ -142,9 +160,10 @@ class production {
       : options_(options),
         work_(work),
         encoder_(encoder_of(options, work)),
-        config_(config_of(options, count_, lost_bytes_, warnings_, work.interrupted)),
+        config_(config_of(options, count_, lost_bytes_, warnings_, probe_, work.interrupted)),
         to_(config_),
-        watch_(options.cluster, warnings_, watched()) {
+        window_(config_.delivery_timeout),
+        watch_(options.cluster, warnings_, probe_, watched()) {
     work.interrupted.set_last_words([this] { return "produce: interrupted: " + counts(); });
   }
   production(const production&) = delete;
@@ -213,10 +232,9 @@ class production {
                   const bool waits =
                       now.records_pending > 0 ||
                       (sending_ && warnings_.count() > 0 && (options_.cluster.timeout_given || !now.brokers.empty()));
-                  const bool is_refused = std::any_of(now.brokers.begin(), now.brokers.end(), [](const auto& one) {
-                    return one.second.last_error == client_errc::authentication_failed;
-                  });
-                  return outage::signs{.answers = count_.delivered(), .awaited = waits, .is_refused = is_refused};
+                  outage::signs seen = signs_of(now, count_.delivered(), waits);
+                  seen.is_slow = is_slow_;
+                  return seen;
                 },
             .give_up =
                 [this] {
@@ -241,6 +259,10 @@ class production {
     std::string remedy = remedy_for(failure, options_.topic);
     if (failure == client_errc::timed_out && !work_.interrupted && !lacks_brokers())
       remedy = remedy_for(why_not_stored(options_.cluster, options_.topic, options_.partition), options_.topic);
+    if (is_overdue_ && follows_abort(failure)) {
+      remedy = "the load took longer than the transaction timeout of " + seconds_text(config_.transaction_timeout) +
+               "; raise it with -X transaction.timeout.ms=..., up to the brokers' transaction.max.timeout.ms";
+    }
     return with_remedy(failure, remedy);
   }
 
@@ -259,6 +281,7 @@ class production {
     try {
       to_.init_transactions(std::max(options_.cluster.timeout, std::chrono::milliseconds(1)));
       to_.begin();
+      began_at_ = std::chrono::steady_clock::now();
     } catch (const error&) {
       if (work_.interrupted) ending_ = "nothing was sent";
       say_interrupted();
@@ -315,6 +338,7 @@ class production {
         work_.interrupted.wait_until(std::chrono::steady_clock::now() + 50ms);
         continue;
       }
+      if (window_.is_due() && !wait_for_room(input, meter)) return;
       const message* record = input.next();
       if (record && encoder_) record = encoded(*record, input);
       if (!record) return;
@@ -323,10 +347,31 @@ class production {
         failed_at_ = input.place_of(record->opaque);
         return;
       }
+      window_.add(batch_bytes_of(*record));
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
     }
+  }
+
+  /// Waits until brokers have taken enough of the earlier records. Returns false if the command ends before that.
+  bool wait_for_room(const record_input& input, progress_meter& meter) {
+    const auto began = std::chrono::steady_clock::now();
+    std::uint64_t finished = count_.finished();
+    if (window_.has_room(finished, began)) return true;
+    // Open batches get no more records for now, so they need not linger.
+    (void)to_.flush(0ms);
+    bool had_outage = false;
+    do {
+      update_progress(input, meter);
+      count_.wait_for_more(finished, 100ms);
+      if (!goes_on()) return false;
+      had_outage = had_outage || watch_.sees_outage();
+      finished = count_.finished();
+    } while (!window_.has_room(finished, std::chrono::steady_clock::now()));
+    if (!had_outage) held_up_ += std::chrono::steady_clock::now() - began;
+    is_slow_ = held_up_ >= 3s;
+    return true;
   }
 
   /// The record with the value that the program makes of it. Null after a signal. Valid until the next call.
@@ -401,6 +446,8 @@ class production {
            count_.delivered() == accepted_;
   }
 
+  void note_duration() { is_overdue_ = std::chrono::steady_clock::now() - began_at_ >= config_.transaction_timeout; }
+
   /// Commits or aborts. Unless it commits, `ending_` says what happened.
   void end(bool good) {
     if (good) {
@@ -408,16 +455,23 @@ class production {
       to_.commit(failure_, std::max<std::chrono::milliseconds>(options_.cluster.timeout, config_.delivery_timeout));
       committed_ = !failure_;
       if (committed_) return;
+      note_duration();
       // If a record timed out, the error has the same code, but the transaction must be aborted.
       const bool open_end = failure_ == client_errc::timed_out && failure_.retriable();
       if (open_end || failure_ == client_errc::closed) {
         ending_ = "it is not known whether the transaction was committed";
         return;
       }
+    } else {
+      note_duration();
     }
     // This needs no guard, because a second Ctrl-C ends the program.
     error failure;
     to_.abort(failure, work_.interrupted.closing_time());
+    if (is_overdue_ && follows_abort(failure) && failure_.outcome() != write_outcome::unknown) {
+      ending_ = "the coordinator has aborted the transaction";
+      return;
+    }
     ending_ = failure ? std::string("the transaction could not be aborted, so the coordinator will abort it: ") +
                             failure.what()
                       : "the transaction was aborted";
@@ -475,7 +529,7 @@ class production {
     }
     if (work_.interrupted) return transactional() ? say_interrupted() : distinguish();
     if (lost > 0) throw error(with_ending(first.with_context(losses)));
-    if (failure_) throw error(with_ending(failure_));
+    if (failure_) throw error(with_ending(explained(failure_)));
   }
 
   const produce_options& options_;
@@ -483,6 +537,7 @@ class production {
   delivery_count count_;
   std::atomic<std::uint64_t> lost_bytes_{0};
   warning_log warnings_;
+  broker_probe probe_;
   /// How many records the producer accepted, and whether one waits to be accepted. Other threads read these.
   std::atomic<std::uint64_t> accepted_{0};
   std::atomic<bool> sending_{false};
@@ -490,6 +545,10 @@ class production {
   message encoded_;
   const producer_config config_;
   producer to_;
+  send_window window_;
+  /// How long the input has waited for brokers, apart from outages. The watch reads whether that is long.
+  std::chrono::steady_clock::duration held_up_{};
+  std::atomic<bool> is_slow_{false};
   /// The size of the lines whose records the producer accepted.
   std::uint64_t accepted_bytes_ = 0;
   std::uint64_t refused_ = 0;
@@ -503,6 +562,9 @@ class production {
   std::string failed_at_;
   /// What is wrong with the input.
   std::string complaint_;
+  std::chrono::steady_clock::time_point began_at_;
+  /// Whether the transaction failed after its timeout had passed.
+  bool is_overdue_ = false;
   bool committed_ = false;
   std::string ending_;
   /// The last member, because its thread uses the others.

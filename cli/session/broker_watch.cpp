@@ -15,13 +15,36 @@ using namespace std::chrono_literals;
 
 constexpr std::chrono::milliseconds refusal_patience = 10s;
 
+/// Whether a stall is one that slow brokers would cause.
+bool only_waits(const stall& one) {
+  return one.last_error == client_errc::timed_out || one.last_error == client_errc::request_timed_out ||
+         one.last_error == broker_errc::throttling_quota_exceeded;
+}
+
+/// The signs that producers and consumers have in common.
+template <class Metrics>
+outage::signs connection_signs(const Metrics& now, bool awaited) {
+  outage::signs out{.awaited = awaited, .is_cut_off = !std::ranges::all_of(now.stalls, only_waits)};
+  for (const auto& [node, broker] : now.brokers) {
+    // The client closes the connection to a broker that is too slow.
+    const bool may_be_there = broker.connected || broker.last_error == client_errc::request_timed_out;
+    if (may_be_there) out.brokers.push_back(node);
+    out.is_refused = out.is_refused || broker.last_error == client_errc::authentication_failed;
+    out.is_cut_off = out.is_cut_off || (broker.last_error && !may_be_there);
+    out.is_throttled = out.is_throttled || broker.throttled;
+    out.requests_failed += broker.requests_failed;
+  }
+  out.is_cut_off = out.is_cut_off || out.brokers.empty();
+  return out;
+}
+
+}  // namespace
+
 std::string seconds_text(std::chrono::milliseconds time) {
   char text[32];
   std::snprintf(text, sizeof text, "%.1f s", static_cast<double>(time.count()) / 1000);
   return text;
 }
-
-}  // namespace
 
 bool breaks_connections(const error& why) noexcept {
   return why == client_errc::connection_lost || why == client_errc::connect_failed ||
@@ -57,17 +80,21 @@ stall longest_stall(std::vector<stall> stalls, std::chrono::steady_clock::time_p
 }
 
 outage::signs signs_of(const consumer_metrics& now, bool awaited) {
-  outage::signs out{.awaited = awaited};
-  for (const auto& [node, counts] : now.brokers) {
-    out.answers += counts.requests - counts.requests_failed;
-    out.is_refused = out.is_refused || counts.last_error == client_errc::authentication_failed;
-  }
+  outage::signs out = connection_signs(now, awaited);
+  for (const auto& [node, counts] : now.brokers) out.answers += counts.requests - counts.requests_failed;
   return out;
 }
 
-broker_watch::broker_watch(const cluster_options& options, const warning_log& warnings, subject of)
+outage::signs signs_of(const producer_metrics& now, std::uint64_t delivered, bool awaited) {
+  outage::signs out = connection_signs(now, awaited);
+  out.answers = delivered;
+  return out;
+}
+
+broker_watch::broker_watch(const cluster_options& options, const warning_log& warnings, broker_probe& probe, subject of)
     : timeout_(options.timeout_given ? std::optional(options.timeout) : std::nullopt),
       warnings_(warnings),
+      probe_(probe),
       of_(std::move(of)),
       outage_(of_.patience),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
@@ -87,43 +114,76 @@ void broker_watch::run(const std::stop_token& stop) {
 void broker_watch::look(const std::stop_token& stop) {
   outage::signs seen = of_.look();
   seen.failures = warnings_.count();
-  const outage::news news = outage_.look(seen, outage::clock::now());
-  lasts_ = outage_.lasts();
-  const std::string cause = outage_.has_failure() ? warnings_.last() : "no response";
-  if (news == outage::news::ended && std::exchange(reported_, false)) {
-    notice(std::string("kafka-cli: ") + of_.command + ": brokers are available again after " +
-           seconds_text(outage_.length()));
-  }
-  const auto obstacle = [this] { return of_.obstacle ? of_.obstacle() : error(); };
+  seen.probes = probe_.rounds_answered();
+  const auto now = outage::clock::now();
+  const outage::news news = outage_.look(seen, now);
+  if (seen.is_throttled && !seen.is_cut_off) held_up_at_ = throttled_at_ = now;
+  if (outage_.is_only_late()) held_up_at_ = now;
+  lasts_ = outage_.lasts() && outage_.why() != outage::cause::slow;
+  if (outage_.needs_probe()) probe_.ask(seen.brokers);
+  report_pace(seen, news);
+  report_outage(seen, news, stop);
+  if (timeout_ && !verdict() && !stop.stop_requested()) enforce(*timeout_);
+}
+
+void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
+  if (seen.is_throttled && !std::exchange(reported_throttled_, true))
+    say("throttled by brokers because a quota is exceeded; continuing at the rate that they allow");
+  // A late response on the same connection shows it as well as a probe does.
+  const bool is_late = outage_.lasts() ? outage_.why() == outage::cause::slow
+                                       : news == outage::news::ended && outage_.why() != outage::cause::unreachable;
+  if ((is_late || seen.is_slow) && !reported_ && !reported_throttled_ && !std::exchange(reported_slow_, true))
+    say("brokers are slow, or the link to them is; continuing at their pace");
+}
+
+void broker_watch::report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop) {
+  if (news == outage::news::ended && std::exchange(reported_, false))
+    say("brokers are available again after " + seconds_text(outage_.length()));
   // The command's own error usually reports a refused login soon, and an outage if the timeout is short.
-  if (news == outage::news::began) {
-    reported_from_ = seen.is_refused ? refusal_patience : 0ms;
-  }
-  const bool is_due = outage_.lasts() && outage_.length() >= reported_from_;
-  if (is_due && !reported_ && (!timeout_ || *timeout_ > 2 * of_.patience)) {
-    const error why = obstacle();
-    // Meanwhile the command may have ended, and said its last words.
-    if (stop.stop_requested()) return;
-    reported_ = true;
-    notice(std::string("kafka-cli: ") + of_.command + ": brokers are unreachable; " + of_.consequence + ": " +
-           (why ? why.what() : cause));
-  }
-  if (!timeout_ || verdict()) return;
-  const std::string length = seconds_text(*timeout_);
+  if (news == outage::news::began) reported_from_ = seen.is_refused ? refusal_patience : 0ms;
+  const bool is_due =
+      outage_.lasts() && outage_.why() == outage::cause::unreachable && outage_.length() >= reported_from_;
+  if (!is_due || reported_ || (timeout_ && *timeout_ <= 2 * of_.patience)) return;
+  const std::string cause = last_cause();
+  const error why = of_.obstacle ? of_.obstacle() : error();
+  // Meanwhile the command may have ended, and said its last words.
+  if (stop.stop_requested()) return;
+  reported_ = true;
+  say(std::string("brokers are unreachable; ") + of_.consequence + ": " + (why ? why.what() : cause));
+}
+
+void broker_watch::enforce(std::chrono::milliseconds timeout) {
+  const std::string length = seconds_text(timeout);
   const auto out_of_reach = [&length](const std::string& why) {
     return error(client_errc::timed_out, "brokers were unreachable for " + length + ": " + why);
   };
+  const stall found = of_.stalled ? of_.stalled() : stall{};
   if (!outage_.lasts()) {
-    const stall found = of_.stalled ? of_.stalled() : stall{};
-    if (found.lasts < *timeout_) return;
+    if (found.lasts < timeout || outage::clock::now() < throttled_at_ + timeout) return;
     // A stall may last for the whole time before the outage that causes it does.
     end_with(breaks_connections(found.last_error) ? out_of_reach(found.last_error.message())
                                                   : found.last_error.with_context("no progress for " + length));
     return;
   }
-  if (outage_.length() < *timeout_) return;
-  const error why = obstacle();
+  if (outage_.length() < timeout) return;
+  if (outage_.why() == outage::cause::slow) {
+    // A consumer knows better: a response that is arriving is no stall at first.
+    if (of_.stalled && found.lasts < timeout && outage_.is_only_late()) return;
+    end_with({client_errc::timed_out,
+              "no progress for " + length + ": brokers are slow, or the link to them is; raise or omit --timeout"});
+    return;
+  }
+  const std::string cause = last_cause();
+  const error why = of_.obstacle ? of_.obstacle() : error();
   end_with(why ? why.with_context("no progress for " + length) : out_of_reach(cause));
+}
+
+std::string broker_watch::last_cause() const {
+  return outage_.has_failure() ? warnings_.last() : "no response";
+}
+
+void broker_watch::say(const std::string& text) const {
+  notice(std::string("kafka-cli: ") + of_.command + ": " + text);
 }
 
 void broker_watch::end_with(error why) {

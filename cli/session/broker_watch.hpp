@@ -16,6 +16,7 @@
 #include <kafka/error.hpp>
 #include <kafka/metrics.hpp>
 
+#include "cli/session/broker_probe.hpp"
 #include "cli/session/cluster_options.hpp"
 #include "cli/session/outage.hpp"
 
@@ -51,9 +52,15 @@ inline constexpr std::chrono::milliseconds heartbeat_pause{5000};
 
 /// What a consumer's brokers have responded, for the watch.
 [[nodiscard]] outage::signs signs_of(const consumer_metrics& now, bool awaited);
+/// The same for a producer, for which only `delivered` records count as responses.
+[[nodiscard]] outage::signs signs_of(const producer_metrics& now, std::uint64_t delivered, bool awaited);
 
-/// Reports on standard error when brokers become unreachable and when they are back, while the command continues. If
-/// --timeout was given, an outage of that length ends the command.
+/// `4.0 s`.
+[[nodiscard]] std::string seconds_text(std::chrono::milliseconds time);
+
+/// Reports on standard error when brokers become unreachable and when they are back, while the command continues. It
+/// reports once that they are slow, or that they throttle the client. If --timeout was given, that time without a
+/// response ends the command; pauses that brokers ask for do not count.
 class broker_watch {
  public:
   struct subject {
@@ -62,8 +69,8 @@ class broker_watch {
     const char* consequence;
     /// How long a response may take while no connection fails; see answer_patience.
     std::chrono::milliseconds patience;
-    /// Returns the client's counters, to which this class adds `failures`. Called ten times a second on the watch's
-    /// thread.
+    /// Returns the client's counters, to which this class adds `failures` and `probes`. Called ten times a second on
+    /// the watch's thread.
     std::function<outage::signs()> look;
     /// Ends what the command waits for. Called at most once, on the watch's thread.
     std::function<void()> give_up;
@@ -75,29 +82,41 @@ class broker_watch {
     std::function<stall()> stalled = nullptr;
   };
 
-  broker_watch(const cluster_options& options, const warning_log& warnings, subject of);
+  broker_watch(const cluster_options& options, const warning_log& warnings, broker_probe& probe, subject of);
   broker_watch(const broker_watch&) = delete;
   broker_watch& operator=(const broker_watch&) = delete;
   ~broker_watch() = default;
 
-  /// Whether brokers are unreachable.
+  /// Whether responses are overdue, and brokers are not known to be merely slow.
   [[nodiscard]] bool sees_outage() const noexcept { return lasts_.load(std::memory_order_relaxed); }
+  /// When the command last waited for a slow broker or for the end of a quota's pause. That is no lack of progress.
+  [[nodiscard]] outage::clock::time_point held_up_at() const noexcept { return held_up_at_.load(); }
   /// Why the command was ended; no error if it was not.
   [[nodiscard]] error verdict() const;
 
  private:
   void run(const std::stop_token& stop);
   void look(const std::stop_token& stop);
+  void report_pace(const outage::signs& seen, outage::news news);
+  void report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop);
+  void enforce(std::chrono::milliseconds timeout);
+  [[nodiscard]] std::string last_cause() const;
+  void say(const std::string& text) const;
   void end_with(error why);
 
   const std::optional<std::chrono::milliseconds> timeout_;
   const warning_log& warnings_;
+  broker_probe& probe_;
   const subject of_;
   outage outage_;
   bool reported_ = false;
+  bool reported_slow_ = false;
+  bool reported_throttled_ = false;
   /// How long the outage must last before it is reported.
   std::chrono::milliseconds reported_from_{};
   std::atomic<bool> lasts_{false};
+  std::atomic<outage::clock::time_point> held_up_at_{};
+  outage::clock::time_point throttled_at_{};
   mutable std::mutex mutex_;
   error verdict_;
   /// The last member, so that the thread ends before anything that it uses.

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <limits>
 #include <mutex>
@@ -30,10 +32,19 @@ class delivery_count {
       const auto least = std::min_element(numbers.begin(), numbers.end());
       keep_failure(batch.error(), batch.count(), least == numbers.end() ? first_failed_none : *least);
     }
+    const std::lock_guard lock(mutex_);
+    noted_.notify_all();
+  }
+
+  /// Waits until a batch has made finished() exceed `known`, but at most for `patience`.
+  void wait_for_more(std::uint64_t known, std::chrono::milliseconds patience) const {
+    std::unique_lock lock(mutex_);
+    noted_.wait_for(lock, patience, [&] { return finished() > known; });
   }
 
   [[nodiscard]] std::uint64_t delivered() const noexcept { return delivered_.load(std::memory_order_relaxed); }
   [[nodiscard]] std::uint64_t failed() const noexcept { return failed_.load(std::memory_order_acquire); }
+  [[nodiscard]] std::uint64_t finished() const noexcept { return delivered() + failed(); }
   /// The first failure; no error if there was none.
   [[nodiscard]] error first_failure() const {
     const std::lock_guard lock(mutex_);
@@ -59,6 +70,7 @@ class delivery_count {
   std::atomic<std::uint64_t> delivered_{0};
   std::atomic<std::uint64_t> failed_{0};
   mutable std::mutex mutex_;
+  mutable std::condition_variable noted_;
   error first_;
   std::uint64_t first_failed_ = first_failed_none;
 };

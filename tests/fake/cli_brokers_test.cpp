@@ -228,6 +228,58 @@ TEST_CASE_METHOD(two_brokers, "a command that makes no progress fails after --ti
   }
 }
 
+TEST_CASE_METHOD(two_brokers, "commands report a broker that takes seconds as slow, and finish") {
+  const auto [api, words] = GENERATE(table<api_key, std::vector<std::string>>(
+      {{api_key::produce, {"produce", "t", "-p", "0", "-v", "d"}},
+       {api_key::produce, {"verifiable-producer", "--topic", "t", "--max-messages", "1"}},
+       {api_key::fetch, {"consume", "t", "--count", "3"}}}));
+  cluster.control(api, [](fake_request& one) { return one.delay(std::chrono::milliseconds(2500)); });
+  const captured_errors reported;
+  CHECK_FALSE(run(words).empty());
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains(words[0] + ": brokers are slow"));
+  CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
+}
+
+TEST_CASE_METHOD(two_brokers, "--timeout ends the wait for a slow broker, and the error calls it slow") {
+  cluster.control(api_key::produce, [](fake_request& one) { return one.delay(std::chrono::minutes(1)); });
+  const std::string request_timeout = GENERATE("request.timeout.ms=60000", "request.timeout.ms=1000");
+  run({"produce", "t", "-v", "d", "--timeout", "4", "-X", request_timeout});
+  CHECK(failure == client_errc::timed_out);
+  CHECK_THAT(failure.what(), Catch::Matchers::Contains("no progress for 4.0 s: brokers are slow"));
+}
+
+TEST_CASE_METHOD(two_brokers, "produce reports throttling, and waits out a pause that is longer than --timeout") {
+  cluster.throttle(api_key::produce, std::chrono::seconds(5));
+  // The second record is not read before the first has been acknowledged.
+  const scratch_folder folder;
+  const std::string line = std::string(300'000, 'x') + '\n';
+  folder.write("lines", line + "last\n");
+  const captured_errors reported;
+  run({"produce", "t", "-p", "1", folder.at("lines"), "--timeout", "4"});
+  CHECK_FALSE(failure);
+  CHECK(cluster.end_offset("t", 1) == 2);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("produce: throttled by brokers"));
+  CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
+}
+
+TEST_CASE_METHOD(two_brokers, "consume waits out a pause of a quota that is longer than --timeout") {
+  // The first response has one record, and is the only one that is throttled.
+  cluster.create_topic("u", 1);
+  cluster.append("u", 0, {{.value = "a"}});
+  cluster.append("u", 0, {{.value = "b"}});
+  cluster.throttle(api_key::fetch, std::chrono::seconds(6));
+  int fetches = 0;
+  cluster.control(api_key::fetch, [&](fake_request& one) {
+    if (++fetches == 2) cluster.throttle(api_key::fetch, {});
+    return one.pass();
+  });
+  const captured_errors reported;
+  CHECK(run({"consume", "u", "-e", "-g", "g", "-X", "max.partition.fetch.bytes=1", "--timeout", "4"}) == "a\nb\n");
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("consume: throttled by brokers"));
+}
+
 TEST_CASE_METHOD(two_brokers, "partitions that lack a leader or a replica are found among all topics") {
   CHECK(run({"topics", "describe", "--under-replicated"}).empty());
   cluster.create_topic("u", 2);

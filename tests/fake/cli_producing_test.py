@@ -361,6 +361,26 @@ class Outages(ProducingTest):
         for reader in (consuming, member):
             self.assertEqual(reader.stdout.read(10), b"meanwhile\n")
 
+    def test_a_file_is_read_only_a_little_ahead_of_the_brokers(self):
+        fake = Fake()
+        self.addCleanup(fake.end)
+        with open(self.file((b"x" * 999 + b"\n") * 20_000), "rb") as lines:
+            # The first file is a pipe, so that the broker can be stopped before the second one is read.
+            reading, writing = os.pipe()
+            process = self.start_with(fake, "produce", "t", f"/dev/fd/{reading}", "-", stdin=lines, pass_fds=[reading])
+            os.close(reading)
+            os.write(writing, b"first\n")
+            while b"first" not in self.quietly(fake, "consume", "t", "-e"):
+                pass
+            fake.process.send_signal(signal.SIGSTOP)
+            self.addCleanup(fake.process.send_signal, signal.SIGCONT)
+            os.close(writing)
+            self.assertIn(b"brokers are unreachable", process.stderr.readline())
+            self.assertLess(os.lseek(lines.fileno(), 0, os.SEEK_CUR), 3_000_000)
+        fake.process.send_signal(signal.SIGCONT)
+        self.assertEqual(process.wait(PATIENCE), 0)
+        self.assertIn(b"20001 records", process.stderr.read())
+
     def test_a_timeout_that_was_given_ends_every_command(self):
         fake = Fake()
         self.quietly(fake, "topics", "create", "t")
@@ -436,6 +456,22 @@ class Transactions(ProducingTest):
         self.assertEqual(process.wait(PATIENCE), 130)
         told = process.stderr.read().decode()
         self.assertEqual(told, "kafka-cli: produce: interrupted: the transaction was aborted\n")
+        self.assertEqual(self.committed(name), [])
+
+    def test_a_load_that_outlasts_it_names_the_timeout(self):
+        name = self.topic()
+        for number, rest in enumerate((b"", b"second\n")):
+            with self.subTest(rest):
+                process = self.start("produce", name, "--transactional-id", f"long-{number}", "-X", "transaction.timeout.ms=1000",
+                                     stdin=subprocess.PIPE)
+                self.feed(process, b"first\n")
+                end = time.monotonic() + PATIENCE
+                while f"long-{number}\tCompleteAbort".encode() not in self.out("transactions", "list"):
+                    self.assertLess(time.monotonic(), end)
+                _, told = process.communicate(rest, timeout=PATIENCE)
+                self.assertEqual(process.returncode, 1, told)
+                self.assertIn(b"the transaction timeout of 1.0 s; raise it with -X transaction.timeout.ms=", told)
+                self.assertNotIn(b"could not be aborted", told)
         self.assertEqual(self.committed(name), [])
 
     def test_it_needs_idempotence(self):

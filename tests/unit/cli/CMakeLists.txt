@@ -39,6 +39,7 @@ if(TARGET kafka_cli_parts)
       session/progress_test.cpp
       session/rate_limit_test.cpp
       session/reading_range_test.cpp
+      session/send_window_test.cpp
       session/topic_choice_test.cpp
       streams_test.cpp
       text/aligned_table_test.cpp

@@ -82,3 +82,42 @@ TEST_CASE("time during which the process was suspended does not count as an outa
   one.now += 1h;
   CHECK(one.look(1s, {.answers = 1, .awaited = true}).empty());
 }
+
+TEST_CASE("silent brokers are slow while they answer probes, and unreachable when they no longer do") {
+  watching one;
+  one.look(500ms, {.awaited = true});
+  CHECK_FALSE(one.seen.needs_probe());
+  one.look(1500ms, {.awaited = true});
+  CHECK(one.seen.needs_probe());
+  CHECK(one.seen.why() == outage::cause::unknown);
+  for (std::uint64_t probes = 1; probes < 10; ++probes) {
+    one.look(3s, {.awaited = true, .probes = probes});
+    CHECK(one.seen.why() == outage::cause::slow);
+  }
+  one.look(1s, {.awaited = true, .probes = 9});
+  CHECK(one.seen.why() == outage::cause::unreachable);
+}
+
+TEST_CASE("after a failed connection, brokers are unreachable without a probe") {
+  watching one;
+  one.look(1s, {.awaited = true, .failures = 1, .is_cut_off = true});
+  CHECK(one.seen.why() == outage::cause::unreachable);
+  CHECK_FALSE(one.seen.needs_probe());
+}
+
+TEST_CASE("the pause of a quota is no outage, unless a connection fails meanwhile") {
+  watching one;
+  CHECK(one.look(60s, {.awaited = true, .failures = 1, .is_throttled = true}).empty());
+  CHECK(one.look(1s, {.awaited = true, .failures = 1}).empty());
+  CHECK(one.look(1s, {.awaited = true, .failures = 2, .is_cut_off = true, .is_throttled = true}) ==
+        all_news{outage::news::began});
+}
+
+TEST_CASE("the response of a slow broker is only late until a request fails") {
+  watching one;
+  one.look(2s, {.awaited = true});
+  one.look(1s, {.awaited = true, .probes = 1});
+  CHECK(one.seen.is_only_late());
+  one.look(1s, {.awaited = true, .probes = 2, .requests_failed = 1});
+  CHECK_FALSE(one.seen.is_only_late());
+}
