@@ -14,7 +14,8 @@ add_library(kafka_bench_parts STATIC
   steady.cpp
   steady_report.cpp
   steady_roles.cpp
-  stopwatch.cpp)
+  stopwatch.cpp
+  trace.cpp)
 target_include_directories(kafka_bench_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_bench_parts PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_link_libraries(kafka_bench_parts PUBLIC asio_kafka_client PRIVATE kafka_boost_json CLI11::CLI11)

@@ -11,5 +11,6 @@ int growth(int argc, char** argv);
 int produce(int argc, char** argv);
 int latency(int argc, char** argv);
 int steady(int argc, char** argv);
+int trace(int argc, char** argv);
 
 }  // namespace kafka::bench

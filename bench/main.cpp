@@ -23,6 +23,7 @@ constexpr std::array commands{
     command{"consume", "consumer throughput and CPU usage", kafka::bench::consume},
     command{"latency", "producer latency, one record at a time", kafka::bench::latency},
     command{"steady", "CPU usage, requests and latency at a given rate", kafka::bench::steady},
+    command{"trace", "when each record gets through, with default settings", kafka::bench::trace},
     command{"growth", "overhead of many mostly idle topics or partitions", kafka::bench::growth},
 };
 

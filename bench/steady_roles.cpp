@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/steady_roles.hpp"
 
-#include <cerrno>
 #include <chrono>
 #include <cstring>
-#include <ctime>
 #include <stdexcept>
 #include <utility>
 
@@ -12,14 +10,10 @@
 #include <kafka/producer.hpp>
 
 #include "bench/arrivals.hpp"
+#include "bench/wall_clock.hpp"
 
 namespace kafka::bench {
 namespace {
-
-/// The wall clock, because it is the only one that programs in all languages can compare.
-std::int64_t wall_ns() {
-  return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-}
 
 std::int64_t ns_of(double seconds) {
   return static_cast<std::int64_t>(seconds * 1e9);
@@ -27,13 +21,6 @@ std::int64_t ns_of(double seconds) {
 
 std::chrono::milliseconds ms_of(std::int64_t nanoseconds) {
   return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(nanoseconds));
-}
-
-/// The programs in bench/peers make the same system call.
-void wait_until(std::int64_t time) {
-  if (wall_ns() >= time) return;
-  const timespec until{time / 1'000'000'000, time % 1'000'000'000};
-  while (::clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &until, nullptr) == EINTR) continue;
 }
 
 template <class Client>

@@ -2,6 +2,7 @@
 """The programs that a comparison runs: the peers, kafka-cli and the embedded cluster."""
 
 import functools
+import os
 import signal
 import subprocess
 import sys
@@ -10,13 +11,23 @@ from contextlib import contextmanager
 from pathlib import Path
 
 PATIENCE = 300
+BENCH = Path(__file__).resolve().parents[1]
 
 
 @functools.cache
 def peers_folder() -> Path:
     """Builds the peers' programs if necessary."""
-    script = Path(__file__).resolve().parents[1] / "peers" / "build"
+    script = BENCH / "peers" / "build"
     return Path(subprocess.run([script], stdout=subprocess.PIPE, text=True, check=True).stdout.strip())
+
+
+@functools.cache
+def java_program(name: str) -> tuple[str, ...]:
+    """Compiles a class of bench/peers, and returns the command that runs it."""
+    jars = subprocess.run([BENCH.parent / "scripts" / "broker", "fetch"], stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
+    folder = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "asio-kafka" / "peers"
+    subprocess.run(["javac", "-proc:none", "-cp", f"{jars}/*", "-d", folder, BENCH / "peers" / f"{name}.java"], check=True)
+    return "java", "-XX:+UseSerialGC", "-cp", f"{jars}/*:{folder}", name
 
 
 def run_cli(folder: Path, brokers: str, *arguments: str) -> str:

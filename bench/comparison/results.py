@@ -10,7 +10,8 @@ OURS = "asio-kafka"
 LIBRARY = "librdkafka.so.1"  # asio-kafka behind librdkafka's interface
 BASELINE = "baseline"  # another build of asio-kafka
 PEERS = ("librdkafka", "franz-go")
-MORE_IS_BETTER = {"records_per_second"}
+JAVA = "java"
+MORE_IS_BETTER = {"records_per_second", "link_percent"}
 
 Figures = dict[str, float]
 # For each client, the figures of each round.

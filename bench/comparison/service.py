@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .programs import PATIENCE
-from .results import LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
+from .results import JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
 from .roles import TOPIC, Stage, stage
 
 LINGER_MS = 5
@@ -67,7 +67,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def settings_of(arguments: argparse.Namespace, runs: int) -> Settings:
-    return Settings(arguments.bin, arguments.clients, runs, arguments.seconds, arguments.rates, arguments.delays,
+    clients = [client for client in arguments.clients if client != JAVA]
+    return Settings(arguments.bin, clients, runs, arguments.seconds, arguments.rates, arguments.delays,
                     arguments.start_delay, arguments.burst, arguments.rest_seconds, arguments.idle_seconds)
 
 

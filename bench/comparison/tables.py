@@ -4,11 +4,11 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from .results import BASELINE, LIBRARY, OURS, PEERS, Summary
+from .results import BASELINE, JAVA, LIBRARY, OURS, PEERS, Summary
 
 CPU, THROUGHPUT = "cpu_seconds_per_million_records", "records_per_second"
-COLUMNS = (OURS, LIBRARY, BASELINE, *PEERS, "java")
-HEADINGS = {LIBRARY: "our `librdkafka.so.1`", "java": "Java"}
+COLUMNS = (OURS, LIBRARY, BASELINE, *PEERS, JAVA)
+HEADINGS = {LIBRARY: "our `librdkafka.so.1`", JAVA: "Java"}
 
 
 def each_role(figure: str) -> tuple[str, str]:
@@ -35,6 +35,13 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("start", "round trips until a group's first record, without / with committed offsets",
          ["new_group_round_trips", "known_group_round_trips"]),
     ],
+    "Bad days": [
+        ("slow-broker", "{}: median wait, s", ["median_wait_s"]),
+        ("slow-share-", "{}: its share, %", ["share_percent"]),
+        ("thin-link-", "{}: use of the link / records missing, %", ["link_percent", "missing_percent"]),
+        ("real-slow-broker", "{}: median wait, s", ["median_wait_s"]),
+        ("real-quota", "{}: use of the quota / records missing, %", ["link_percent", "missing_percent"]),
+    ],
     "Memory": [
         ("memory", "before the burst, producer / consumer, MiB", each_role("before_mib")),
         ("memory", "peak, MiB", each_role("peak_mib")),
@@ -59,6 +66,8 @@ def conditions(run: dict[str, Any]) -> str:
     machine, load = run["machine"], run["load_average"]
     parts = [f"{broker}: medians of {runs} rounds (least-most); " for broker, runs in
              ((run["broker"], run["runs"]), ("service jobs on embedded clusters", run["service_runs"])) if runs]
+    if run.get("bad_days"):
+        parts.append("bad days: one round; ")
     return (f"{''.join(parts)}{machine['cores']} cores of {machine['cpu']}; "
             f"load average {load['before']:.1f} before, {load['after']:.1f} after")
 
@@ -94,6 +103,7 @@ def medians(result: Summary, client: str, figures: Iterable[str]) -> str:
 
 def ratios(result: Summary, figures: Sequence[str]) -> str:
     found = result.get("ratios", {})
+    figures = [figure for figure in figures if figure != "missing_percent"]  # usually zero
     # Differences can be zero or negative, which makes their ratios meaningless.
     if not all(figure in found and "growth" not in figure for figure in figures):
         return ""

@@ -6,9 +6,11 @@ Usage: compare_test.py FOLDER_OF_KAFKA_BENCH [unittest's own arguments]
 
 import json
 import math
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from pathlib import Path
 from xml.etree import ElementTree
@@ -18,6 +20,8 @@ sys.path.insert(0, str(BENCH))
 from comparison import tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
+from comparison.slow_proxy import slow_proxy  # noqa: E402
+from comparison.traces import Passed, Trace, share_percent, transfer_of, waits  # noqa: E402
 
 FOLDER = "."
 SVG = "{http://www.w3.org/2000/svg}"
@@ -109,6 +113,45 @@ class Reports(unittest.TestCase):
                 self.assertEqual(compare("--load", saved.name, "--check").returncode, code)
 
 
+class BadDays(unittest.TestCase):
+    def test_a_record_without_an_acknowledgement_has_waited_until_the_limit(self):
+        run = Trace([Passed(0, 0, 9), Passed(1, 0, 1.5), Passed(2, 0, 2.5)], records=6, limit=20, was_stopped=True)
+        self.assertEqual(waits(run, rate=1), {"median_wait_s": 15, "longest_wait_s": 17, "missing_percent": 50})
+
+    def test_the_share_of_a_slow_broker_includes_overtaken_records_but_not_the_warm_up_or_unsent_ones(self):
+        passed = [Passed(number, partition, 0) for number, partition in ((0, 7), (1, 7), (2, 1), (4, 1), (5, 1))]
+        run = Trace(passed, records=9, limit=1, was_stopped=True)
+        self.assertAlmostEqual(share_percent(run, {7}), 40)
+
+    def test_the_use_of_a_link_counts_until_the_limit_if_the_program_was_stopped(self):
+        passed = [Passed(0, 0, 1), Passed(1, 0, 2)]
+        self.assertEqual(transfer_of(Trace(passed, 4, 10, False), 1000), {"link_percent": 100, "missing_percent": 50})
+        self.assertEqual(transfer_of(Trace(passed, 4, 10, True), 1000), {"link_percent": 20, "missing_percent": 50})
+
+    def test_the_proxy_holds_the_produce_requests_of_a_connection_one_after_the_other(self):
+        produce = b"\0\0\0\3\0\0x"
+        with socket.create_server(("127.0.0.1", 0)) as broker, slow_proxy(broker.getsockname()[1], 0.1) as port, \
+                socket.create_connection(("127.0.0.1", port), 30) as client, broker.accept()[0] as served:
+            began = time.monotonic()
+            client.sendall(3 * produce)
+            self.assertEqual(served.recv(3 * len(produce), socket.MSG_WAITALL), 3 * produce)
+            self.assertGreaterEqual(time.monotonic() - began, 0.3)
+            served.sendall(produce)
+            self.assertEqual(client.recv(100), produce)
+
+    def test_a_short_run_meets_the_slow_broker_and_the_link_and_gives_a_table(self):
+        done = compare("--clients", OURS, "--jobs", "bad-days", "--slow-seconds", "0.5", "--link", "500000", "--link-records", "500", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        ours = {each["job"]: each["clients"][OURS] for each in run["results"]}
+        self.assertEqual(list(ours), ["slow-broker", "slow-share-200", "slow-share-1000", "thin-link-read", "thin-link-load"])
+        self.assertGreaterEqual(ours["slow-broker"]["median_wait_s"]["median"], 0.2)
+        for job in ("thin-link-read", "thin-link-load"):
+            self.assertEqual(ours[job]["missing_percent"]["median"], 0)
+            self.assertLess(ours[job]["link_percent"]["median"], 110)
+        self.assertEqual(sum(line.startswith("| ") for line in tables.markdown(run).splitlines()), 1 + len(ours))
+
+
 class Runs(unittest.TestCase):
     def test_a_saved_run_of_the_service_jobs_gives_the_same_tables_and_a_chart(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -136,6 +179,7 @@ class Runs(unittest.TestCase):
 
     def test_invalid_options_exit_with_two(self):
         for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
+                        ("--jobs", "bad-days", "--tls"), ("--jobs", "steady", "--clients", "java"),
                         ("--baseline", str(BENCH / "peers"))):
             self.assertEqual(compare(*options).returncode, 2, options)
 

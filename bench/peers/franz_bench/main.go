@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// franz_bench: franz-go doing what kafka-bench produce, latency, consume and steady do; one line of JSON with the same fields.
+// franz_bench: franz-go doing what kafka-bench produce, latency, consume, steady and trace do, with the same output.
 package main
 
 import (
@@ -256,8 +256,12 @@ func main() {
 		steady(os.Args[2:])
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "trace" {
+		trace(os.Args[2:])
+		return
+	}
 	if len(os.Args) < 2 || (os.Args[1] != "produce" && os.Args[1] != "latency" && os.Args[1] != "consume") {
-		die("usage", "franz_bench produce|latency|consume|steady [options]")
+		die("usage", "franz_bench produce|latency|consume|steady|trace [options]")
 	}
 	job := os.Args[1]
 	r := run{options: parse(os.Args[2:])}
