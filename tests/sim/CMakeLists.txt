@@ -74,5 +74,4 @@ kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simu
 # The exchanges that precede the first request of a connection.
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_link sim_parallel sim_responses sim_share sim_telemetry)
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_parallel sim_progress sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_link sim_parallel sim_progress sim_responses sim_share sim_telemetry)
