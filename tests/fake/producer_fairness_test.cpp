@@ -4,6 +4,7 @@
 #include <chrono>
 #include <future>
 #include <string>
+#include <thread>
 
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
@@ -47,6 +48,28 @@ TEST_CASE("a large record gets buffer space although another thread keeps the bu
   is_over = true;
   others.get();
   CHECK_FALSE(failure);
+}
+
+TEST_CASE("a record that has waited for buffer space in vain keeps none from later records") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 256U << 10U, .max_block = 200ms});
+  while (!sender.try_send({.topic = "t", .value = "first"}, [](const delivery_result&) {})) std::this_thread::yield();
+  REQUIRE_FALSE(sender.flush());
+  std::promise<error> outcome;
+  cluster.control(
+      api_key::produce,
+      [expired = outcome.get_future().share()](fake_request& request) {
+        expired.wait();
+        return request.pass();
+      },
+      1);
+  std::promise<void> delivered;
+  sender.send({.topic = "t", .value = "held"}, [&](const delivery_result&) { delivered.set_value(); });
+  sender.enqueue({.topic = "t", .value = std::string(200'000, 'l')},
+                 [&](const delivery_result& result) { outcome.set_value(result.error()); });
+  delivered.get_future().wait();
+  CHECK(sender.try_send({.topic = "t", .value = "later"}, [](const delivery_result&) {}));
 }
 
 TEST_CASE("a broker that stops responding gets few records without a key, long before a batch for it is full") {

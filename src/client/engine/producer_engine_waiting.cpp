@@ -310,7 +310,6 @@ void producer_engine::append_waiting(lock_type& lock) {
       return records_.claim_room(place_, wanted_bytes);
     }
   }
-  drop_claim(place_);  // its record has expired or was removed
 }
 
 void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
@@ -354,7 +353,8 @@ void producer_engine::advance_waiting(bool has_delivered) {
   const steady_time now = std::chrono::steady_clock::now();
   append_waiting(lock);
   expire_waiting(lock, now);
-  if (!on_result_) {  // records with notes have no waiting_limit
+  if (!lacks_room_ || waiting_.empty()) drop_claim(place_);  // its record has expired or was removed
+  if (!on_result_) {                                         // records with notes have no waiting_limit
     outage_.check(waiting_, lacks_room_, machine_->brokers(), now);
     if (has_delivered) outage_.on_delivery();
     if (!waiting_.empty()) runtime_->wake_at(now + outage_watch::check_interval);
