@@ -49,10 +49,11 @@ bool produce_flow::takes_requests(std::size_t count, steady_time now) const noex
   return requests_ + count <= (measures_again_ ? 1 : limit);
 }
 
-produce_flow::duration produce_flow::transfer_time(std::size_t bytes) const noexcept {
-  if (!slow_rate_) return {};
+produce_flow::duration produce_flow::transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept {
+  if (repeats && bytes_ + bytes >= large_flight && timed_out_after_ > duration()) return 2 * timed_out_after_;
+  if (now >= slow_until_) return {};
   constexpr double seconds_max = 3600;
-  const double seconds = std::min(2 * static_cast<double>(bytes_ + bytes) / *slow_rate_, seconds_max);
+  const double seconds = std::min(2 * static_cast<double>(bytes_ + bytes) / slow_rate_, seconds_max);
   return std::chrono::duration_cast<duration>(std::chrono::duration<double>(seconds));
 }
 
@@ -106,13 +107,13 @@ void produce_flow::fit_bytes(const flight& done, ending how, steady_time now) {
   const double rate = static_cast<double>(done.all_bytes) / seconds_of(took);
   const auto fitting =
       static_cast<std::size_t>(std::clamp(rate * seconds_of(horizon_), double{flow_bytes_min}, double{flow_bytes_max}));
-  if (took > horizon_) {
-    bytes_max_ = std::min(bytes_max_, fitting);
-    slow_rate_ = rate;
-  } else if (how == ending::completed) {
-    bytes_max_ = std::max(bytes_max_, fitting);
-    slow_rate_.reset();
-  }
+  const bool is_slow = took > horizon_;
+  const bool is_completed = how == ending::completed;
+  if (is_slow) bytes_max_ = std::min(bytes_max_, fitting);
+  if (!is_slow && is_completed) bytes_max_ = std::max(bytes_max_, fitting);
+  slow_rate_ = rate;
+  slow_until_ = is_slow && is_completed ? now + took : steady_time();
+  timed_out_after_ = is_completed ? duration() : took;
 }
 
 }  // namespace kafka::client

@@ -35,8 +35,9 @@ class produce_flow {
   [[nodiscard]] bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
     return bytes_ + planned == 0 || bytes_ + planned + batch <= bytes_max_;
   }
-  /// The time that a request of this size needs at most on a link that has proved slow; otherwise zero.
-  [[nodiscard]] duration transfer_time(std::size_t bytes) const noexcept;
+  /// The time that a request of this size needs at most if the link has lately proved slow; otherwise zero. A timeout
+  /// may also mean a hung broker, so it counts only for a request that `repeats` a batch.
+  [[nodiscard]] duration transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept;
   /// How long the broker needs for each request, if requests have queued there. Its distance does not count.
   [[nodiscard]] duration service_time() const noexcept { return service_; }
   /// The same, or how long the next response is overdue.
@@ -68,8 +69,11 @@ class produce_flow {
   std::size_t bytes_ = 0;
   std::size_t requests_max_;
   std::size_t bytes_max_;
-  /// In bytes per second, if the last large request took longer than the horizon.
-  std::optional<double> slow_rate_;
+  /// The bytes per second of the last large request, if it took longer than the horizon, and until when that holds.
+  double slow_rate_ = 0;
+  steady_time slow_until_{};
+  /// How long the last large request had taken, if it timed out.
+  duration timed_out_after_{};
   std::optional<duration> fastest_;
   /// Since when all responses have taken longer than usual_time().
   steady_time late_since_ = never;

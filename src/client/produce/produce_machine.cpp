@@ -347,7 +347,8 @@ outgoing produce_machine::make_request(const request_plan& plan, const produce_f
   for (const sent_batch& one : plan.batches)
     timeout = std::max(timeout, 2 * one.state->queue.settings().delivery_timeout);
   // A batch that may have been written cannot be split, so it needs the time that the link takes for it.
-  const auto transfer = std::chrono::ceil<std::chrono::milliseconds>(flow.transfer_time(plan.bytes));
+  const bool repeats = std::ranges::any_of(plan.batches, [](const sent_batch& one) { return one.batch->attempts > 1; });
+  const auto transfer = std::chrono::ceil<std::chrono::milliseconds>(flow.transfer_time(plan.bytes, repeats, now));
   timeout = std::min(timeout, std::max(config_.connection.request_timeout, transfer));
   const topic_settings& settings = plan.batches.front().state->queue.settings();
   protocol::produce_request request;

@@ -106,10 +106,18 @@ TEST_CASE_METHOD(modelled_broker, "the bytes in flight arrive well within the re
 
 TEST_CASE_METHOD(modelled_broker, "only a large request that timed out gets more time for its next attempt") {
   const auto [bytes, time] = GENERATE(std::pair{1'000'000U, 60s}, std::pair{1000U, 0s});
-  CHECK(flow.transfer_time(bytes) == 0s);
+  CHECK(flow.transfer_time(bytes, true, now) == 0s);
   flow.on_sent(1, bytes, true, now);
   flow.on_ended(1, produce_flow::ending::timed_out, now + 30s);
-  CHECK(std::chrono::round<std::chrono::seconds>(flow.transfer_time(bytes)) == time);
+  CHECK(flow.transfer_time(bytes, true, now + 30s) == time);
+  CHECK(flow.transfer_time(bytes, false, now + 30s) == 0s);
+}
+
+TEST_CASE_METHOD(modelled_broker, "after a slow transfer, only the requests that follow soon get more time") {
+  flow.on_sent(1, 1'000'000, true, now);
+  flow.on_ended(1, produce_flow::ending::completed, now + 25s);
+  CHECK(flow.transfer_time(1'000'000, false, now + 25s) == 50s);
+  CHECK(flow.transfer_time(1'000'000, false, now + 60s) == 0s);
 }
 
 }  // namespace
