@@ -73,6 +73,11 @@ struct closed {
 using connection_event = std::variant<event::ready, event::response, event::progress, event::written_out,
                                       event::request_failed, event::login_wanted, event::closed>;
 
+/// Whether the id in a Metadata response identifies a cluster. A new Redpanda cluster reports a placeholder at first.
+[[nodiscard]] inline bool identifies_cluster(const std::string& id) noexcept {
+  return !id.empty() && id != "redpanda.initializing";
+}
+
 /// Why a connection ends whose broker belongs to another cluster.
 [[nodiscard]] inline error foreign_cluster(const std::string& found, const std::string& expected) {
   return {broker_errc::rebootstrap_required,

@@ -152,7 +152,7 @@ handshake::step handshake::take_cluster(const shared_bytes& body) {
   protocol::metadata_response response;
   if (error failure = protocol::decode(body, version_, response)) return fail(std::move(failure));
   const std::string found = response.cluster_id.value_or("");
-  if (!found.empty() && found != meant_.cluster_id) return fail(foreign_cluster(found, meant_.cluster_id));
+  if (identifies_cluster(found) && found != meant_.cluster_id) return fail(foreign_cluster(found, meant_.cluster_id));
   pause_ = std::chrono::milliseconds(response.throttle_time_ms);
   return finish();
 }

@@ -68,6 +68,23 @@ TEST_CASE("records stay in their cluster and do not fail when another cluster ta
   CHECK_FALSE(other.was_used());
 }
 
+TEST_CASE("a cluster that reports a placeholder for its id at first is not taken for another one later") {
+  test::producer_fixture self({}, 1, "3.9");
+  self.create_topic("t");
+  self.create_topic("u");
+  const auto placeholder = self.cluster.control(api_key::metadata, [](auto&) {
+    return fake::verdict::edited<protocol::metadata_response>(
+        [](protocol::metadata_response& response) { response.cluster_id = "redpanda.initializing"; });
+  });
+  self.send("t", "before");
+  REQUIRE(self.run_until_completed(1));
+  self.cluster.remove_control(placeholder);
+  const std::size_t opened = self.client.opened();
+  self.send("u", "after");
+  REQUIRE(self.run_until_completed(2));
+  CHECK(self.client.opened() == opened);
+}
+
 TEST_CASE("no record fails when two brokers of a cluster exchange their addresses") {
   test::producer_fixture self({}, 3, GENERATE("3.9", "4.4"));
   self.create_topic("t", 1, 3);

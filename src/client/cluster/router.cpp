@@ -217,7 +217,7 @@ error router::judge_source(const sent_request& sent, const any_response& respons
   const auto* metadata = get_if<protocol::metadata_response>(&response);
   if (!metadata) return {};
   if (static_cast<broker_errc>(metadata->error_code) == broker_errc::rebootstrap_required) directory_.start_anew(out_);
-  if (metadata->error_code != 0 || !metadata->cluster_id || metadata->cluster_id->empty()) return {};
+  if (metadata->error_code != 0 || !metadata->cluster_id || !net::identifies_cluster(*metadata->cluster_id)) return {};
   const error foreign = directory_.on_cluster_id(sent.connection, *metadata->cluster_id, now - sent.at, now, out_);
   return foreign ? as_misrouting(foreign) : foreign;
 }
