@@ -76,8 +76,7 @@ void consumer_loop::run(const std::function<void(const record_view& record)>& ha
       if (!in_hand_.receive(record)) continue;
       handler(record);
       in_hand_.finish();
-      if (has_group && in_hand_.is_sign_due()) keep_alive();
-      if (!has_group && in_hand_.is_report_due()) in_hand_.report_progress();
+      if (in_hand_.is_sign_due()) has_group ? keep_alive() : in_hand_.report_progress();
     }
     in_hand_.end();
     engine_.commit_progress();

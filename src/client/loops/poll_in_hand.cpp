@@ -26,7 +26,6 @@ void poll_in_hand::begin(std::vector<record_chunk> polled) {
   records_ = records(std::move(polled));
   due_at_ = std::chrono::steady_clock::now() + interval_;
   stalls_from_.store(due_at_, std::memory_order_relaxed);
-  unclocked_ = 1;
 }
 
 void poll_in_hand::begin_run(const record_view& first) noexcept {

@@ -48,8 +48,8 @@ class poll_in_hand final : public record_loop {
   /// The same for all received records.
   void finish_all() noexcept;
 
-  /// Whether the member must contact the group again: ten times a second, or ten times within max.poll.interval.ms if
-  /// that is more often.
+  /// Whether the loop must report its progress and contact its group again: ten times a second, or ten times within
+  /// max.poll.interval.ms if that is more often.
   [[nodiscard]] bool is_sign_due() {
     const steady_time now = std::chrono::steady_clock::now();
     if (now < due_at_) return false;
@@ -57,23 +57,12 @@ class poll_in_hand final : public record_loop {
     stalls_from_.store(due_at_, std::memory_order_relaxed);
     return true;
   }
-  /// The same for a loop without a group, where only the metrics depend on it. Reading the clock takes as long as a
-  /// quick handler, so after such records it is read less often.
-  [[nodiscard]] bool is_report_due() {
-    if (--unclocked_ > 0) return false;
-    const steady_time now = std::chrono::steady_clock::now();
-    unclocked_ = now - std::exchange(clocked_at_, now) < quick_time ? quick_records : 1;
-    return now >= due_at_ && is_sign_due();
-  }
 
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
   void add_stalls(steady_time now, std::vector<stall>& out) override;
 
  private:
-  static constexpr int quick_records = 16;
-  static constexpr std::chrono::microseconds quick_time{20};
-
   /// The first `count` records of a partition, and where they end.
   struct prefix {
     progress_mark end;
@@ -107,8 +96,6 @@ class poll_in_hand final : public record_loop {
   steady_time due_at_{};
   /// A copy of that for other threads; `never` without records. No record has been finished since this time.
   std::atomic<steady_time> stalls_from_{never};
-  steady_time clocked_at_{};
-  int unclocked_ = 1;
   /// consumer_engine::choices() when they were last heeded.
   std::uint64_t choices_ = 0;
   records records_;
