@@ -67,8 +67,8 @@ class share_consumer {
   void set_poll_records_max(std::size_t count) noexcept;
 
   /// Waits until all acknowledgements so far have completed. Returns those that failed since the last flush, the first
-  /// 10,000 ranges at most, and only until 20 more connections were lost. Throws kafka::error (timed_out,
-  /// cancelled, would_deadlock).
+  /// 10,000 ranges at most; before the first flush, only until 20 more connections were lost. Throws kafka::error
+  /// (timed_out, cancelled, would_deadlock).
   std::vector<decided_range> flush(std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                    const std::stop_token& stop = {});
 

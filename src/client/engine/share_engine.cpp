@@ -217,6 +217,7 @@ operation_id share_engine::flush(steady_time until, std::function<void(error)> d
     done({});
     return 0;
   }
+  has_flushed_ = true;
   const operation_id id = flushes_.add(std::move(done));
   command([id, until](share_machine& machine) { machine.flush(id, until); });
   return id;
@@ -302,8 +303,8 @@ error share_engine::next_problem() {
 void share_engine::keep_for_flush(decided_range failed) {
   const std::uint64_t closed = runtime_->meter().added_to(share_metrics()).connections.closed;
   if (failed_.empty()) closed_before_failed_ = closed;
-  if (failed_.size() < failed_ranges_max && closed - closed_before_failed_ <= unflushed_connections_max)
-    failed_.push_back(std::move(failed));
+  const bool is_wanted = has_flushed_ || closed - closed_before_failed_ <= unflushed_connections_max;
+  if (is_wanted && failed_.size() < failed_ranges_max) failed_.push_back(std::move(failed));
 }
 
 void share_engine::keep(share_results& results) {

@@ -139,6 +139,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   std::vector<decided_range> failed_;
   /// How many connections had been closed before the first of these.
   std::uint64_t closed_before_failed_ = 0;
+  bool has_flushed_ = false;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
   /// The first failed decision that no call has returned. Closing returns it.
