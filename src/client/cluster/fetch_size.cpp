@@ -54,6 +54,7 @@ void fetch_size::on_response(const response_timing& timing, std::size_t largest_
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
 
+  const bool was_single = takes_single_batches();
   batch_bytes_ = batches_ = 0;
   if (largest_batch == 0) return;
   const span per_batch = timing.transfer * (static_cast<double>(largest_batch) / static_cast<double>(timing.bytes));
@@ -62,7 +63,8 @@ void fetch_size::on_response(const response_timing& timing, std::size_t largest_
   batch_bytes_ = largest_batch;
   double count = target / per_batch;
   if (count < parts_per_loss) {
-    const bool fills_link = per_batch >= parts_per_loss * round_trip_;
+    // One smaller batch is no reason to request several, because the next ones may be large again.
+    const bool fills_link = per_batch >= (was_single ? parts_per_loss * 2 / 3 : parts_per_loss) * round_trip_;
     count = fills_link ? 1 : std::clamp<double>(time_max / per_batch, 1, parts_per_loss);
   }
   batches_ = static_cast<std::size_t>(count);
