@@ -30,8 +30,8 @@ using namespace std::chrono_literals;
 
 constexpr std::int32_t partitions = 3;
 constexpr std::uint64_t few_rounds = 100;
-/// Queues and pools keep the size of their fullest moment.
-constexpr std::int64_t growth_max = 16 << 10;
+/// Queues and pools keep the size of their fullest moment. A producer gains 32 KiB once.
+constexpr std::int64_t growth_max = 48 << 10;
 
 void pass(std::chrono::nanoseconds time) {
   world::pass_ns(time.count());
