@@ -61,7 +61,8 @@ class incident_world {
     CHECK(longest.count() <= patience.count());
     INFO(reader.count << " records were read");
     CHECK(has_read_all);
-    CHECK(complaint == "");
+    INFO(complaint);
+    CHECK(complaint.empty());
   }
 
   /// Several reconnect and retry backoffs.
@@ -86,7 +87,7 @@ class incident_world {
 };
 
 TEST_CASE("no record fails or stalls while one node reports a leader that has stopped") {
-  for (const std::uint64_t seed : seeds(30)) {
+  for (const std::uint64_t seed : seeds(30, {127, 223, 1490, 1520})) {
     incident_world tested(seed);
     INFO(again(seed, "sim_progress") << '\n' << tested.text());
     tested.judge([&] {

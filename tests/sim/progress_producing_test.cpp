@@ -97,7 +97,7 @@ std::map<std::int32_t, std::vector<milliseconds>> waits_under(const steady_load&
 }
 
 TEST_CASE("records wait for a few service times and round trips of their own broker, whatever the partitions") {
-  for (const std::uint64_t seed : seeds(40)) {
+  for (const std::uint64_t seed : seeds(40, {92, 589})) {
     random_source random(seed);
     const steady_load load = draw_load(random);
     INFO(again(seed, "sim_progress") << '\n' << text_of(load));

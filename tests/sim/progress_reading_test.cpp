@@ -20,8 +20,9 @@ TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads
     const milliseconds round_trip = any_of(random, {0ms, 30ms, 100ms});
     const auto value_bytes = any_of<std::size_t>(random, {1000, 10'000});
     const std::size_t batch_records = std::max<std::size_t>(1, bandwidth / (1 + random.size_below(8)) / value_bytes);
-    // A reader that has seen a fast link must notice the change.
-    const bool begins_fast = random.below(3) == 0;
+    // A reader that has seen a fast link must notice the change. A share consumer cannot do that in time: the response
+    // that shows the change may take longer than the locks of its records last.
+    const bool begins_fast = random.below(3) == 0 && reader_of(seed) != reader_kind::share;
     INFO(again(seed, "sim_progress") << '\n'
                                      << name_of(reader_of(seed)) << ", " << bandwidth << " bytes/s, round trip "
                                      << round_trip.count() << " ms, " << node_count << " nodes, " << partitions
@@ -53,7 +54,8 @@ TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads
     const milliseconds start = begins_fast ? 0ms : 20 * round_trip + 5s;
     CHECK(in_ms(world.now() - begin).count() <= (needed * 10 / 9 + start).count());
     CHECK(reader.client().bytes_received() - received_before <= bytes + bytes / 10);
-    CHECK(complaint == "");
+    INFO(complaint);
+    CHECK(complaint.empty());
   }
 }
 
