@@ -352,7 +352,9 @@ void metadata::begin_merge(const protocol::metadata_response& response, const re
 
 void metadata::judge_source(bool is_complete, steady_time now) {
   const bool is_vain = (was_invalidated_ || !is_complete) && !has_changed_leader_;
-  vain_since_ = is_vain ? std::min(vain_since_, now) : never;
+  // A periodic refresh between two vain ones does not show that the trouble is over.
+  if (has_changed_leader_ || (!is_vain && now - vain_since_ > 10 * vain_max)) vain_since_ = never;
+  if (is_vain) vain_since_ = std::min(vain_since_, now);
   doubts_source_ = was_outdated_ || (is_vain && now - vain_since_ >= vain_max);
   if (doubts_source_) vain_since_ = never;
   if (has_disputes()) look_again_at_ = std::min(look_again_at_, now + leader_disputes::review_interval);
