@@ -82,7 +82,7 @@ void accumulator::configure(const std::string& topic, const topic_settings& sett
 std::chrono::milliseconds accumulator::open_time(const topic_settings& settings,
                                                  steady_time::duration service_time) noexcept {
   return std::max(std::clamp(settings.delivery_timeout / open_fraction, open_min, open_max),
-                  std::min(std::chrono::floor<std::chrono::milliseconds>(2 * service_time),
+                  std::min(std::chrono::floor<std::chrono::milliseconds>(4 * service_time),
                            settings.delivery_timeout / slow_open_fraction));
 }
 
