@@ -40,7 +40,9 @@ produce_flow::produce_flow(std::chrono::milliseconds request_timeout)
       bytes_max_(flow_bytes_first) {}
 
 produce_flow::duration produce_flow::usual_time() const noexcept {
-  return fastest_ ? *fastest_ + *fastest_ / 2 + harmless_queue : first_response_time;
+  if (!fastest_) return first_response_time;
+  const duration distance = *fastest_ - std::min(service_, *fastest_);
+  return *fastest_ + distance / 2 + harmless_queue;
 }
 
 bool produce_flow::takes_requests(std::size_t count, steady_time now) const noexcept {

@@ -55,6 +55,13 @@ TEST_CASE_METHOD(modelled_broker, "a slow broker has one request waiting, howeve
   CHECK(flow.service_time() == service);
 }
 
+TEST_CASE_METHOD(modelled_broker, "a slow broker does not count as distant if its first response takes longer") {
+  service = 200ms;
+  busy_until = now + 100ms;
+  run_for(3s);
+  CHECK(run_for(10s) <= 2 * service);
+}
+
 TEST_CASE_METHOD(modelled_broker, "a distant broker gets every request at once, and does not count as slow") {
   round_trip = GENERATE(30ms, 100ms, 500ms);
   run_for(10 * round_trip);
