@@ -233,7 +233,7 @@ TEST_CASE_METHOD(two_brokers, "commands report a broker that takes seconds as sl
       {{api_key::produce, {"produce", "t", "-p", "0", "-v", "d"}},
        {api_key::produce, {"verifiable-producer", "--topic", "t", "--max-messages", "1"}},
        {api_key::fetch, {"consume", "t", "--count", "3"}}}));
-  cluster.control(api, [](fake_request& one) { return one.delay(std::chrono::milliseconds(2500)); });
+  cluster.control(api, [](fake_request& one) { return one.delay(std::chrono::seconds(5)); });
   const captured_errors reported;
   CHECK_FALSE(run(words).empty());
   CHECK_FALSE(failure);
@@ -241,7 +241,7 @@ TEST_CASE_METHOD(two_brokers, "commands report a broker that takes seconds as sl
   CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
 }
 
-TEST_CASE_METHOD(two_brokers, "--timeout ends the wait for a slow broker, and the error calls it slow") {
+TEST_CASE_METHOD(two_brokers, "produce gives up on a slow broker at --timeout, and the error calls it slow") {
   cluster.control(api_key::produce, [](fake_request& one) { return one.delay(std::chrono::minutes(1)); });
   const std::string request_timeout = GENERATE("request.timeout.ms=60000", "request.timeout.ms=1000");
   run({"produce", "t", "-v", "d", "--timeout", "4", "-X", request_timeout});
