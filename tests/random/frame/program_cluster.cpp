@@ -89,9 +89,11 @@ void program_cluster::judge_telemetry() const {
   }
   // A request waits for all earlier ones on its connection.
   std::map<std::uint64_t, bool> is_for_telemetry;
+  std::set<std::uint64_t> begun;
   for (const recorded_request& request : requests()) {
     // These set up a connection.
     if (request.key == api_key::api_versions || request.key == api_key::sasl_handshake) continue;
+    if (begun.insert(request.connection).second && request.key == api_key::metadata) continue;  // checks the cluster id
     const bool is_telemetry =
         request.key == api_key::push_telemetry || request.key == api_key::get_telemetry_subscriptions;
     if (is_for_telemetry.try_emplace(request.connection, is_telemetry).first->second != is_telemetry)
