@@ -4,6 +4,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/deadline.hpp"
+#include "protocol/records/record_cursor.hpp"
+
 namespace kafka::client {
 
 namespace {
