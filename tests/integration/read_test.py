@@ -93,8 +93,9 @@ class ReadKcat(ReadTest):
 
         def compacted():
             # A segment is closed by what comes behind its time, and the last one is never compacted.
-            if now() - begin > 1000:
-                self.out("produce", "compacted", "-k", "newest", "-v", "x")
+            if now() - begin <= 1000:
+                return False
+            self.out("produce", "compacted", "-k", "newest", "-v", "x")
             return len(self.cli_records("compacted")) < 200
 
         self.wait_until(compacted, "the log cleaner")
