@@ -95,8 +95,10 @@ class TooLarge(ChaosTest):
         self.check_split(topic, self.java_log(topic, 1, "--isolation-level", "read_committed"), lines)
 
     def test_a_record_that_no_split_makes_smaller_fails_alone(self):
+        # kafka-cli stops reading at the first failure, so the input must be less than it reads ahead at the start.
+        self.limit = 20_000
         topic = self.create("one-large", f"max.message.bytes={self.limit}")
-        lines = self.lines(2000)
+        lines = self.lines(2000, size=80)
         large = noise(self.limit + 1, 99)
         _, told = self.run_cli("produce", topic, "-X", "linger.ms=1000", code=1,
                                stdin=b"\n".join([*lines[:1000], large, *lines[1000:]]) + b"\n")
