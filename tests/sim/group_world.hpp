@@ -383,6 +383,8 @@ class group_world : public cluster_fixture {
     if (group && group->phase() == fake::classic_phase::stable && epoch < group->generation()) return;
     for (const auto& one : members) {
       if (one->member_id().empty() || one->member_id() != request.member_id) continue;
+      // The session expired, and the commit left before the response that says so. The group rejects it.
+      if (group && !group->members().contains(request.member_id) && !one->owned().empty()) continue;
       one->service();  // a commit may leave in the same step that reports the assignment
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       for (const auto& topic : request.topics) {
