@@ -5,6 +5,7 @@
 #include <array>
 #include <chrono>
 #include <string_view>
+#include <vector>
 
 #include "protocol/registry.hpp"
 
@@ -65,14 +66,20 @@ std::string storm_watch::answered(client::request_id id, const shared_bytes& bod
 }
 
 std::string storm_watch::judge(const std::deque<exchange>& last) {
-  std::map<std::pair<std::string, std::string>, std::size_t> seen;
-  for (const exchange& one : last) {
-    const std::string question = text_of(protocol::find_request(one.key), one.request.flatten(), one.version);
-    const std::string answer = text_of(protocol::find_response(one.key), one.answer, one.version);
-    if (++seen[{question, answer}] <= limit) continue;
-    return "a storm: " + std::string(to_string(one.key)) + " v" + std::to_string(one.version) + " to " + one.peer +
-           " was asked more than " + std::to_string(limit) +
-           " times in a second\nquestion: " + question.substr(0, 500) + "\nanswer: " + answer.substr(0, 500);
+  // Responses are compared first, because printing the records of every Produce request would take most of the time.
+  std::map<std::string, std::vector<const exchange*>> by_answer;
+  for (const exchange& one : last)
+    by_answer[text_of(protocol::find_response(one.key), one.answer, one.version)].push_back(&one);
+  for (const auto& [answer, alike] : by_answer) {
+    if (alike.size() <= limit) continue;
+    std::map<std::string, std::size_t> seen;
+    for (const exchange* one : alike) {
+      const std::string question = text_of(protocol::find_request(one->key), one->request.flatten(), one->version);
+      if (++seen[question] <= limit) continue;
+      return "a storm: " + std::string(to_string(one->key)) + " v" + std::to_string(one->version) + " to " + one->peer +
+             " was asked more than " + std::to_string(limit) +
+             " times in a second\nquestion: " + question.substr(0, 500) + "\nanswer: " + answer.substr(0, 500);
+    }
   }
   return {};
 }
