@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from .programs import embedded_cluster, peers_folder, run_cli
-from .results import LIBRARY, OURS
+from .results import BASELINE, LIBRARY, OURS
 
 TOPIC = "steady"
 PARTITIONS = 12
@@ -54,8 +54,9 @@ class Role:
 class Stage:
     """One client with a cluster of its own."""
 
-    def __init__(self, folder: Path, client: str, brokers: str, cleanup: ExitStack) -> None:
+    def __init__(self, folder: Path, client: str, brokers: str, cleanup: ExitStack, baseline: Path | None) -> None:
         self.folder, self.client, self.brokers, self.cleanup = folder, client, brokers, cleanup
+        self.bench = (baseline if baseline and client == BASELINE else folder) / "kafka-bench"
 
     def cli(self, *arguments: str) -> str:
         return run_cli(self.folder, self.brokers, *arguments)
@@ -63,8 +64,8 @@ class Stage:
     def start(self, role: str, *flags: str, **options: object) -> Role:
         """An option such as warm_up=1 becomes --warm-up 1."""
         environment, library = dict(os.environ), None
-        if self.client == OURS:
-            command = [str(self.folder / "kafka-bench"), "steady", "--events", "--json"]
+        if self.client in (OURS, BASELINE):
+            command = [str(self.bench), "steady", "--events", "--json"]
         elif self.client == "franz-go":
             command = [str(peers_folder() / "franz_bench"), "steady"]
         else:
@@ -79,9 +80,9 @@ class Stage:
 
 
 @contextmanager
-def stage(folder: Path, client: str, delay_ms: int = 0, partitions: int = PARTITIONS) -> Iterator[Stage]:
+def stage(folder: Path, client: str, delay_ms: int = 0, partitions: int = PARTITIONS, baseline: Path | None = None) -> Iterator[Stage]:
     """Starts three brokers and creates the topic. At the end, roles that still run are killed."""
     with embedded_cluster(folder, "--nodes", "3", "--delay", f"{delay_ms}ms") as brokers, ExitStack() as cleanup:
-        made = Stage(folder, client, brokers, cleanup)
+        made = Stage(folder, client, brokers, cleanup, baseline)
         made.cli("topics", "create", TOPIC, "--partitions", str(partitions))
         yield made

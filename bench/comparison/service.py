@@ -8,13 +8,14 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import AbstractContextManager
 from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from .programs import PATIENCE
-from .results import JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
-from .roles import TOPIC, Stage, stage
+from .results import BASELINE, JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
+from .roles import PARTITIONS, TOPIC, Stage, stage
 
 LINGER_MS = 5
 FAR_RATE = 2000
@@ -34,6 +35,10 @@ class Settings(NamedTuple):
     burst: int
     rest_seconds: float
     idle_seconds: float
+    baseline: Path | None  # of another build's kafka-bench
+
+    def stage(self, client: str, delay_ms: int = 0, partitions: int = PARTITIONS) -> AbstractContextManager[Stage]:
+        return stage(self.folder, client, delay_ms, partitions, self.baseline)
 
 
 def count(text: str) -> int:
@@ -67,9 +72,9 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 
 def settings_of(arguments: argparse.Namespace, runs: int) -> Settings:
-    clients = [client for client in arguments.clients if client != JAVA]
+    clients = [client for client in arguments.clients if client != JAVA] + ([BASELINE] if arguments.baseline else [])
     return Settings(arguments.bin, clients, runs, arguments.seconds, arguments.rates, arguments.delays,
-                    arguments.start_delay, arguments.burst, arguments.rest_seconds, arguments.idle_seconds)
+                    arguments.start_delay, arguments.burst, arguments.rest_seconds, arguments.idle_seconds, arguments.baseline)
 
 
 def at_once(job: str, clients: Sequence[str], runs: int, measure: Callable[[str], Figures]) -> Results:
@@ -87,11 +92,16 @@ def limits(job: str, figure: str, bound: float) -> list[Target]:
     return [Target(figure, job, "<=", bound), Target(figure, job, "<=", 1.0, PEERS)]
 
 
+def like_baseline(job: str, *figures: str) -> list[Target]:
+    """At most 5% worse than the other build, if one runs."""
+    return [Target(figure, job, "<=", 1.05, (BASELINE,)) for figure in figures]
+
+
 def both_roles(settings: Settings, client: str, rate: int, delay: int, seconds: float,
                exact: bool) -> tuple[dict[str, Any], dict[str, Any]]:
     """The figures of a producer and of a member that reads its records. `exact` favors latency over CPU time."""
     times = {"warm_up": min(WARM_UP, seconds) + 5 * delay / 1000, "seconds": seconds}
-    with stage(settings.folder, client, delay) as here:
+    with settings.stage(client, delay) as here:
         consumer = here.start("consumer", **times)
         consumer.line("assigned")
         flags = ["--poll-thread"] if exact and client in C_CLIENTS else []
@@ -115,6 +125,7 @@ def steady(settings: Settings) -> Iterator[Summary]:
         job = f"steady-{rate}"
         share = 0.7 if rate < 2000 else 0.6 if rate < 20_000 else 0.5
         targets = [Target(f"{role}_cpu_us_per_record", job, "<=", share, PEERS) for role in ("producer", "consumer")]
+        targets += like_baseline(job, "producer_cpu_us_per_record", "consumer_cpu_us_per_record", "read_p50_ms")
         if rate >= 2000:  # below, most records are alone in their request
             targets.append(Target("producer_requests_per_second", job, "<=", 1.0, PEERS))
         results = in_turns(job, settings.clients, settings.runs, partial(measure_steady, settings, rate))
@@ -132,11 +143,11 @@ def far(settings: Settings) -> Iterator[Summary]:
         job = f"far-{delay}"
         results = in_turns(job, settings.clients, settings.runs, partial(measure_far, settings, delay))
         yield summary(job, f"{FAR_RATE:,} records per second, round trip {delay} ms", results,
-                      limits(job, "acknowledged_p90_ms", delay + LINGER_MS + 1))
+                      limits(job, "acknowledged_p90_ms", delay + LINGER_MS + 1) + like_baseline(job, "acknowledged_p90_ms", "read_p90_ms"))
 
 
 def measure_start(settings: Settings, client: str) -> Figures:
-    with stage(settings.folder, client, settings.start_delay) as here:
+    with settings.stage(client, settings.start_delay) as here:
         # The warm-up puts records into every partition.
         figures = {"producer": here.start("producer", warm_up=0.2, seconds=0).figures()}
         here.cli("groups", "reset-offsets", "known_group", "--topic", TOPIC, "--to-earliest", "--yes")
@@ -154,7 +165,7 @@ def start(settings: Settings) -> Iterator[Summary]:
 
 
 def measure_pause(settings: Settings, client: str) -> Figures:
-    with stage(settings.folder, client) as here:
+    with settings.stage(client) as here:
         member = partial(here.start, "consumer", assignor="cooperative-sticky", warm_up=0)
         first = member(seconds=PATIENCE)
         first.line("assigned")
@@ -177,7 +188,7 @@ def committed(here: Stage) -> int:
 
 
 def measure_memory(settings: Settings, client: str) -> Figures:
-    with stage(settings.folder, client) as here:
+    with settings.stage(client) as here:
         consumer = here.start("consumer", seconds=PATIENCE)
         consumer.line("assigned")
         producer = here.start("producer", rate=100, warm_up=2 * WARM_UP, burst=settings.burst, seconds=settings.rest_seconds)
@@ -207,7 +218,7 @@ def memory(settings: Settings) -> Iterator[Summary]:
 
 
 def measure_idle(settings: Settings, wait: int, client: str) -> Figures:
-    with stage(settings.folder, client) as here:
+    with settings.stage(client) as here:
         here.start("producer", warm_up=0.2, seconds=0).figures()
         # The warm-up covers the first commit, and the start of the other members.
         read = here.start("consumer", fetch_wait_ms=wait, warm_up=settings.idle_seconds / 4, seconds=settings.idle_seconds).figures()
@@ -225,7 +236,7 @@ def idle(settings: Settings) -> Iterator[Summary]:
 
 
 def measure_flush(settings: Settings, client: str) -> Figures:
-    with stage(settings.folder, client, partitions=1) as here:
+    with settings.stage(client, partitions=1) as here:
         sent = here.start("producer", "--flush-each", warm_up=settings.seconds / 10, seconds=settings.seconds / 3).figures()
     return {"cpu_us_per_record": sent["cpu_us_per_record"], "us_per_record": sent["seconds"] / sent["records"] * 1e6}
 

@@ -177,6 +177,18 @@ class Runs(unittest.TestCase):
                          [([OURS, BASELINE], [BASELINE, BASELINE])] * 2)
         self.assertIn("| CPU seconds per million records | asio-kafka | baseline |", tables.markdown(run))
 
+    def test_a_baseline_runs_its_own_program_in_the_service_jobs(self):
+        with tempfile.TemporaryDirectory() as folder:
+            program = Path(folder) / "kafka-bench"
+            program.write_text(f'#!/bin/sh\necho "$1" >> "$0.calls"\nexec "{FOLDER}/kafka-bench" "$@"\n', encoding="utf-8")
+            program.chmod(0o755)
+            done = compare("--clients", OURS, "--jobs", "steady", "--rates", "500", "--seconds", "1", "--runs", "1", "--baseline", folder,
+                           "--json")
+            self.assertEqual(done.returncode, 0, done.stderr)
+            self.assertEqual(program.with_suffix(".calls").read_text(encoding="utf-8").split(), ["steady"] * 2)
+        result, = json.loads(done.stdout)["results"]
+        self.assertEqual([target["to"] for target in result["targets"]], [BASELINE] * 3)
+
     def test_invalid_options_exit_with_two(self):
         for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
                         ("--jobs", "bad-days", "--tls"), ("--jobs", "steady", "--clients", "java"),
