@@ -127,10 +127,12 @@ handshake::step handshake::take_versions(const shared_bytes& body, steady_time) 
   protocol::api_versions_response response;
   if (error failure = protocol::decode(body, version_, response)) return fail(std::move(failure));
   if (version_ > 0) forget_resets();
-  if (version_ >= broker_named_since) meant_.verifies_cluster = false;
+  const bool follows_login = versions_.range(api_key::api_versions).has_value();
   versions_ = protocol::api_versions(response);
   pause_ = std::chrono::milliseconds(response.throttle_time_ms);
   if (login_.machine) return ask_for_mechanism(state::mechanism, login_.mechanism);
+  if (version_ >= broker_named_since) meant_.verifies_cluster = false;
+  if (follows_login) return finish();
   if (memory_.unheard >= unheard_before_login_check && versions_.at_least(api_key::sasl_handshake, framed_login_since))
     return ask_for_mechanism(state::login_check, "NONE");
   return finish();
@@ -227,6 +229,9 @@ handshake::step handshake::take_login(const shared_bytes& body) {
   session_lifetime_ = std::chrono::milliseconds(
       std::clamp<std::int64_t>(response.session_lifetime_ms, 0, std::numeric_limits<std::int32_t>::max()));
   login_ = {};
+  // Before the login, a broker responds to ApiVersions without comparing the ids.
+  if (meant_.verifies_cluster && is_known(meant_) && versions_.at_least(api_key::api_versions, broker_named_since))
+    return ask_api_versions(broker_named_since);
   return finish();
 }
 

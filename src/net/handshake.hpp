@@ -43,7 +43,7 @@ struct handshake_memory {
 struct broker_identity {
   std::string cluster_id;     // empty: not known
   std::int32_t node_id = -1;  // negative: not known, as for bootstrap servers
-  /// If the broker does not check these ids itself, the client checks the cluster id, which takes a round trip.
+  /// Whether the check is worth a round trip: after a login, or if the client has to compare the cluster id itself.
   bool verifies_cluster = false;
 };
 

@@ -68,6 +68,78 @@ TEST_CASE("records stay in their cluster and do not fail when another cluster ta
   CHECK_FALSE(other.was_used());
 }
 
+/// Requires a login as alice.
+fake_cluster_options guarded(fake_cluster_options options, const char* password) {
+  options.security.protocol = security_protocol::sasl_plaintext;
+  options.security.users = {{"alice", password}};
+  return options;
+}
+
+/// A consumer that has logged in, and has read from the second node.
+struct guarded_reader : test::consumer_fixture {
+  explicit guarded_reader(const std::string& release) : consumer_fixture({}, guarded(test::nodes(3, release), "own")) {
+    client.log_in_with({.mechanism = "PLAIN", .username = "alice", .password = "own"});
+    create_topic("t", 1, 3);
+    cluster.state().set_leader(partition("t"), second_node);
+    write("t", {"a"});
+    assign("t", position::oldest());
+    REQUIRE(run_until_received(1));
+  }
+};
+
+fake_cluster_options guarded_stranger(const std::string& version, const char* password) {
+  return guarded({.nodes = 1, .port = 9091 + second_node, .broker_version = version, .cluster_id = "foreign"},
+                 password);
+}
+
+TEST_CASE("a client that logs in sends no request to another cluster that accepts its credentials") {
+  const std::string version = GENERATE("3.9", "4.4");
+  CAPTURE(version);
+  test::cluster_fixture other(guarded_stranger(version, "own"));
+  guarded_reader self(version);
+  for (const fake::node_state& one : self.cluster.state().nodes()) self.cluster.state().hold_metadata(one.id);
+  self.cluster.stop_node(second_node);
+  self.cluster.state().set_leader(self.partition("t"), -1);
+  self.client.network().add_cluster(other.cluster);
+  self.client.nudge();
+  self.client.run_for(4s);
+  CHECK(other.cluster.state().login_count() > 0);
+  CHECK(other.requests(api_key::fetch) == 0);
+}
+
+TEST_CASE("a client that logs in sends no request to another broker of its cluster at its leader's address") {
+  guarded_reader self("4.4");
+  self.cluster.state().hold_metadata(bootstrap_node);
+  self.cluster.swap_addresses(second_node, 3);
+  self.write("t", {"b"});
+  self.client.run_for(2s);
+  self.cluster.state().hold_metadata(bootstrap_node, false);
+  REQUIRE(self.run_until_received(2, 10s));
+  CHECK(std::ranges::none_of(self.cluster.requests(),
+                             [](const recorded_request& one) { return one.key == api_key::fetch && one.node == 3; }));
+}
+
+TEST_CASE("a producer finds the next leader when a cluster that rejects its login takes over the leader's address") {
+  test::cluster_fixture other(guarded_stranger("4.4", "foreign"));
+  test::producer_fixture self({}, 3, "4.4");
+  self.create_topic("t", 1, 3);
+  self.cluster.state().set_leader(self.partition("t"), second_node);
+  self.send("t", "before");
+  REQUIRE(self.run_until_completed(1));
+  self.client.run_for(1s);
+  // Only for new connections, because the fixture's cluster has no SASL.
+  self.client.log_in_with({.mechanism = "PLAIN", .username = "alice", .password = "own"});
+  self.cluster.stop_node(second_node);
+  self.client.network().add_cluster(other.cluster);
+  self.client.nudge();
+  self.client.run_for(1s);
+  self.send("t", "rejected");
+  REQUIRE(self.run_until_completed(2, 5s));
+  REQUIRE(self.done[1].failure == client_errc::authentication_failed);
+  self.client.run_for(1s);
+  CHECK(self.core.view().find("t", 0)->leader == self.partition("t").leader);
+}
+
 TEST_CASE("a cluster that reports a placeholder for its id at first is not taken for another one later") {
   test::producer_fixture self({}, 1, "3.9");
   self.create_topic("t");

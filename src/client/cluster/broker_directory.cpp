@@ -327,6 +327,8 @@ void broker_directory::user_called(steady_time now) {
 void broker_directory::on_refusal(broker& entry, refusal refused, const error& why, steady_time now) {
   entry.refused_for = why;
   entry.retry_at = now + refused_pause;
+  // The address may have passed to another cluster, which rejects the client before it can be identified.
+  has_misrouting_ = has_misrouting_ || entry.address.id >= 0;
   bool others = false;
   for (const auto& [id, one] : brokers_) {
     const bool is_ready = std::ranges::any_of(one.links, is_ready_for_application);

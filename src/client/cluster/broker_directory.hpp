@@ -93,7 +93,7 @@ class broker_directory {
   /// used. If the client moves to that cluster instead, all other connections are closed.
   [[nodiscard]] error on_cluster_id(connection_id connection, const std::string& cluster_id,
                                     steady_time::duration round_trip, steady_time now, network_actions& out);
-  /// Whether another broker was found at an address since the last call. That is a reason to request metadata.
+  /// Whether an address may have passed to another broker since the last call. That is a reason to request metadata.
   [[nodiscard]] bool take_misrouting() noexcept { return std::exchange(has_misrouting_, false); }
   /// Requests on lane::fetch name topics only by id, so another cluster would reject them.
   void fetches_by_id() noexcept { fetches_by_id_ = true; }

@@ -6,7 +6,8 @@
 //   a letter or digit. Otherwise the error is INVALID_REQUEST.
 // - Up to 3, features with the lowest level 0 are left out, because old clients cannot handle them (KAFKA-17492).
 // - 5 may name the broker that the client wants to reach, by cluster id and node id. Only one of them is
-//   INVALID_REQUEST, and another broker answers REBOOTSTRAP_REQUIRED (KIP-1242).
+//   INVALID_REQUEST, and another broker answers REBOOTSTRAP_REQUIRED (KIP-1242). Before a SASL login, the request does
+//   not reach the part of Kafka that compares the ids.
 #include <algorithm>
 #include <string_view>
 
@@ -36,7 +37,7 @@ broker_errc refusal_of(const call& one, const protocol::api_versions_request& re
     return broker_errc::invalid_request;
   }
   if (request.cluster_id.has_value() != (request.node_id != -1)) return broker_errc::invalid_request;
-  if (!request.cluster_id) return broker_errc::none;
+  if (!request.cluster_id || !one.client().is_known()) return broker_errc::none;
   const bool is_meant = *request.cluster_id == one.state().cluster_id() && request.node_id == one.node();
   return is_meant ? broker_errc::none : broker_errc::rebootstrap_required;
 }
