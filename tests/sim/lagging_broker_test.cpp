@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // Brokers with outdated metadata, and clusters whose leader epochs really go back. Through the whole pure client, in
 // virtual time.
+#include <kafka/admin_calls.hpp>
+
 #include "sim/share_world.hpp"
 #include "support/client_fixtures.hpp"
 
@@ -116,6 +118,96 @@ TEST_CASE("a consumer keeps the leader that serves it while all brokers report a
     self.client.run_for(2s);
   }
   CHECK(requests_to(self, former_leader, api_key::fetch) == 0);
+}
+
+TEST_CASE("a consumer that starts with metadata older than its position keeps the position") {
+  test::consumer_fixture self({}, 3);
+  self.create_topic("t", 1, 3);
+  lead(self, lagging);
+  self.write("t", {"a"});
+  const std::int32_t former_epoch = self.partition("t").leader_epoch;
+  self.cluster.state().hold_metadata(lagging);
+  lead(self, next_leader);
+  self.write("t", {"b", "c"});
+  // The lagging broker takes itself for the leader, and has never heard of the next epoch.
+  self.cluster.control(api_key::offset_for_leader_epoch, [&](fake::call& one) -> fake::verdict {
+    if (one.node() != lagging) return {};
+    const bool is_its =
+        one.as<protocol::offset_for_leader_epoch_request>()->topics.at(0).partitions.at(0).current_leader_epoch ==
+        former_epoch;
+    return fake::verdict::edited<protocol::offset_for_leader_epoch_response>([is_its](auto& response) {
+      auto& result = response.topics.at(0).partitions.at(0);
+      result.error_code = static_cast<std::int16_t>(is_its ? broker_errc::none : broker_errc::unknown_leader_epoch);
+      result.leader_epoch = -1;
+      result.end_offset = -1;
+    });
+  });
+  self.cluster.control(api_key::fetch, [](fake::call& one) -> fake::verdict {
+    if (one.node() != lagging) return {};
+    return fake::verdict::edited<protocol::fetch_response>([](protocol::fetch_response& response) {
+      for (auto& topic : response.responses) {
+        topic.partitions.at(0).error_code = static_cast<std::int16_t>(broker_errc::unknown_leader_epoch);
+        topic.partitions.at(0).current_leader = {};
+      }
+    });
+  });
+  self.assign("t", position::at(2, self.partition("t").leader_epoch));
+  REQUIRE(self.run_until_received(1, 2s));
+  CHECK(self.received == strings{"c"});
+}
+
+TEST_CASE("a position with an epoch that no broker knows is reset after a few seconds") {
+  test::consumer_fixture self({.offset_reset = offset_reset::earliest}, 3);
+  self.create_topic("t", 1, 3);
+  self.write("t", {"a"});
+  self.assign("t", position::at(5, 20));
+  REQUIRE(self.run_until_received(1, 8s));
+  CHECK(self.failures.empty());
+}
+
+TEST_CASE("a consumer reads although a broker before 2.4 reports an old epoch with the current leader") {
+  test::consumer_fixture self({}, test::nodes(3, "2.1"));
+  self.create_topic("t", 1, 3);
+  lead(self, former_leader);
+  lead(self, next_leader);
+  self.write("t", {"a"});
+  report_leader(self, next_leader, self.partition("t").leader_epoch - 1);
+  self.assign("t", position::oldest());
+  CHECK(self.run_until_received(1, 2s));
+}
+
+TEST_CASE("offsets are listed although a broker before 2.4 reports an old epoch with the current leader") {
+  test::admin_fixture self(3);
+  for (const std::int32_t node : {1, 2, 3}) self.cluster.state().find_node(node)->version_caps[api_key::metadata] = 8;
+  self.create_topic("t", 1, 3);
+  lead(self, former_leader);
+  lead(self, next_leader);
+  report_leader(self, next_leader, self.partition("t").leader_epoch - 1);
+  (void)self.call(admin_calls::list_offsets({{"t", 0, position::newest()}}, false), 2s);
+  CHECK(self.requests(api_key::list_offsets) == 1);
+}
+
+TEST_CASE("a response without brokers, as from one that has just started, does not make a topic unknown") {
+  test::producer_fixture self({}, 3);
+  self.create_topic("t", 1, 3);
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  const auto starting = self.cluster.control(api_key::metadata, [](fake::call&) {
+    return fake::verdict::edited<protocol::metadata_response>([](protocol::metadata_response& response) {
+      response.brokers.clear();
+      for (auto& topic : response.topics) {
+        topic.error_code = static_cast<std::int16_t>(broker_errc::unknown_topic_or_partition);
+        topic.partitions.clear();
+      }
+    });
+  });
+  self.create_topic("u");
+  self.send("u", "b");
+  self.client.run_for(3s);
+  CHECK_FALSE(self.core.view().find("t")->failure);
+  self.cluster.remove_control(starting);
+  REQUIRE(self.run_until_completed(2, 3s));
+  CHECK(self.values("u") == strings{"b"});
 }
 
 /// As after a restore from a backup.

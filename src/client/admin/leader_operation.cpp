@@ -29,7 +29,14 @@ admin_operation::question leader_operation::look_up(const items& wanted) {
 void leader_operation::on_found(reply& answer, const items& wanted) {
   const auto* response = get_if<protocol::metadata_response>(&answer.response);
   if (!response) return;
-  const std::map<std::string, topic_description> topics = topics_in(*response, answer.broker);
+  std::map<std::string, topic_description> topics = topics_in(*response, answer.broker);
+  // Brokers before 2.4 may report old epochs during a reassignment (KAFKA-9212), which the leader would reject.
+  constexpr std::int16_t reliable_epochs_since = 9;
+  if (answer.version < reliable_epochs_since) {
+    for (auto& [name, topic] : topics) {
+      for (auto& partition : topic.partitions) partition.leader_epoch = -1;
+    }
+  }
   for (const std::size_t item : wanted) {
     const auto topic = topics.find(partitions_[item].topic);
     if (topic != topics.end()) find_leader(item, topic->second);

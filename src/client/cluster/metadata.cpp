@@ -9,7 +9,7 @@ namespace kafka::client {
 namespace {
 
 /// Before this version of Metadata, brokers may report old epochs with current leaders during a reassignment
-/// (KAFKA-9212).
+/// (KAFKA-9212). The leader would reject every request with such an epoch.
 constexpr std::int16_t reliable_epochs_since = 9;
 /// When responses have not helped for this long, their broker may lag.
 constexpr auto vain_max = std::chrono::seconds(1);
@@ -243,7 +243,6 @@ std::vector<std::vector<std::string>> metadata::racks_of(std::string_view topic)
 }
 
 bool metadata::keeps_leader(const topic_view& known, std::int32_t partition, std::int32_t reported, steady_time now) {
-  if (!has_reliable_epochs_) return false;
   const bool is_leaderless = known.partitions[static_cast<std::size_t>(partition)].leader < 0;
   const bool loses = disputes_.on_older({known.name, partition}, is_leaderless, known.id.is_zero(), now);
   return !loses || std::ranges::find(listed_brokers_, reported) == listed_brokers_.end();
@@ -268,6 +267,7 @@ void metadata::merge_partitions(protocol::metadata_response::topic& topic, topic
     const auto index = static_cast<std::size_t>(partition.partition_index);
     if (index >= known.partitions.size()) known.partitions.resize(index + 1);
     partition_view& entry = known.partitions[index];
+    if (!has_reliable_epochs_) partition.leader_epoch = -1;
     const bool is_older = partition.leader_epoch >= 0 && partition.leader_epoch < entry.leader_epoch;
     if (is_older && keeps_leader(known, partition.partition_index, partition.leader_id, now)) {
       was_outdated_ = true;
@@ -383,6 +383,11 @@ bool metadata::merge(protocol::metadata_response& response, steady_time now) {
 std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
   in_flight_ = was_outdated_ = doubts_source_ = false;
   auto* response = get_if<protocol::metadata_response>(&answer.response);
+  if (!answer.failure && response && response->error_code == 0 && response->brokers.empty()) {
+    // A broker that has just started knows neither brokers nor topics.
+    answer.failure = error(broker_errc::broker_not_available, "Metadata to " + answer.broker + " lists no brokers")
+                         .with_severity(error_class::retriable);
+  }
   if (answer.failure || !response || response->error_code != 0) {
     last_failure_ = answer.failure ? answer.failure
                     : response ? error(static_cast<broker_errc>(response->error_code), "Metadata to " + answer.broker)

@@ -203,6 +203,15 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   if (state.now == phase::fetching && !may_fetch) return false;
   const partition_view* leader = leader_for(partition, cluster, now);
   if (!leader) return false;
+  if (state.asked_epoch < 0 && leader->leader_epoch >= 0 && leader->leader_epoch < state.offset_epoch) {
+    // The position is newer than the metadata (KIP-320). A deposed leader would report it as truncated. With the
+    // position's epoch in the view, the reported leader counts as outdated, unless the cluster has really gone back.
+    state.asked_epoch = state.offset_epoch;
+    cluster.learn_leader(partition.first.topic, partition.first.partition, leader->leader, state.offset_epoch);
+    state.waits_for_metadata_after = cluster.view().version;
+    cluster.invalidate();
+    return false;
+  }
   // A leader does not truncate what it wrote in its current epoch. If the offset is out of range all the same,
   // out_of_range() makes up for the check.
   const bool new_leader = state.offset_epoch >= 0 && leader->leader_epoch > state.checked_epoch &&

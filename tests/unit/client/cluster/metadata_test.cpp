@@ -346,7 +346,7 @@ TEST_CASE_METHOD(disputed, "an older leader epoch is accepted at once from a bro
     return out;
   };
   CHECK(resists(reported, [] {}) == 500ms);
-  CHECK(*known.view().find("t", 0) == partition_view{3, 4});
+  CHECK(*known.view().find("t", 0) == partition_view{3, is_old ? -1 : 4});
 }
 
 TEST_CASE("an older leader epoch of a topic without an id is accepted after three failures") {
