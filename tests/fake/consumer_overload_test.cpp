@@ -94,6 +94,27 @@ TEST_CASE_METHOD(overloaded, "a loop whose handler hangs shows lag, a stall and 
   check([&] { return reader.metrics(); });
 }
 
+TEST_CASE_METHOD(overloaded, "the stall of run ends when the handler returns, also after quick records") {
+  const bool has_group = GENERATE(false, true);
+  consumer reader(config(has_group ? "g" : ""));
+  has_group ? reader.subscribe({jobs.topic}) : reader.assign({{jobs.topic, 0, position::oldest()}});
+  constexpr std::int64_t slow_offset = 8;
+  std::chrono::steady_clock::time_point returned_at;
+  reader.run([&](const record_view& record) {
+    if (record.offset() < slow_offset) return;
+    if (record.offset() == slow_offset) {
+      CHECK(comes_true([&] { return !reader.metrics().stalls.empty(); }));
+      returned_at = std::chrono::steady_clock::now();
+      return;
+    }
+    consumer_metrics next = reader.metrics();
+    CHECK(next.lag[jobs] == backlog - record.offset());
+    // On a busy machine, this call of the handler may be a stall of its own.
+    for (const stall& one : next.stalls) CHECK(one.lasts <= std::chrono::steady_clock::now() - returned_at);
+    reader.stop();
+  });
+}
+
 TEST_CASE_METHOD(overloaded, "run_parallel counts its free threads as idle while no record waits") {
   consumer reader(config(""));
   reader.assign({{jobs.topic, 0, position::at(backlog - 1)}});
