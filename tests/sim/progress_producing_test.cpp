@@ -124,6 +124,20 @@ TEST_CASE("50 records a second wait 0.6 s for a broker that needs 200 ms, whatev
   CHECK(waits[waits.size() / 2].count() <= 600);
 }
 
+TEST_CASE("no record expires when a broker suddenly needs seconds for each request") {
+  steady_load load;
+  load.service_times = {8s};
+  load.partitions = 30;
+  load.interval = 50ms;
+  load.records = 4000;
+  load.begins_fast = true;
+  INFO(text_of(load));
+  random_source random(1);
+  const std::vector<milliseconds> waits = waits_under(load, random)[1];
+  REQUIRE_FALSE(waits.empty());
+  CHECK(waits.back() < load.config.delivery_timeout);
+}
+
 /// The percentage of records without a key that the slow one of three brokers gets, at 1 MB/s for 20 s.
 std::int64_t slow_share(milliseconds service_time, std::int32_t partitions, milliseconds round_trip,
                         std::uint64_t seed) {

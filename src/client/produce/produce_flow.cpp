@@ -20,6 +20,9 @@ constexpr auto harmless_queue = std::chrono::milliseconds(20);
 constexpr auto first_response_time = std::chrono::seconds(1);
 /// After late responses for this long, the broker may have moved, or the fastest response may have queued as well.
 constexpr auto fastest_lifetime = std::chrono::seconds(30);
+/// A longer wait for a response counts as the service time at once. Until a second one confirmed it, batches would be
+/// closed faster than the broker takes them.
+constexpr auto long_gap = std::chrono::seconds(2);
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
 constexpr std::size_t flow_bytes_first = 1U << 20U;
@@ -87,12 +90,13 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   // At the rate of these responses, so many requests are in flight if each takes the usual time.
   const double fitting = static_cast<double>(done.all_requests) * seconds_of(usual_time()) / seconds_of(took);
   const auto wanted = static_cast<std::size_t>(std::min(fitting + 1, 2 * static_cast<double>(done.all_requests)));
-  // The broker has needed no more than the gap, and all of it if the request was waiting. One pause proves nothing.
+  // The broker has needed no more than the gap, and all of it if the request was waiting. One short pause proves
+  // nothing.
   const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
   const duration gap_before = std::exchange(last_gap_, gap);
   if (took > usual_time()) {
     requests_max_ = std::max(flow_requests_min, std::min(requests_max_, wanted));
-    service_ = std::min(gap, gap_before);
+    service_ = gap > long_gap ? gap : std::min(gap, gap_before);
     late_since_ = std::min(late_since_, now);
     measures_again_ = now - late_since_ >= fastest_lifetime;
   } else {
