@@ -22,6 +22,7 @@ kafka_sources(kafka_cli_parts GROUP records
   session/interrupts.cpp
   session/progress.cpp
   session/reading_range.cpp
+  session/share_watch.cpp
   text/aligned_table.cpp
   text/base64.cpp
   text/byte_source.cpp

@@ -288,7 +288,7 @@ class reading {
     // A group that the properties name is not needed for reading.
     if (why == broker_errc::group_authorization_failed) return;
     // The watch reports an outage.
-    if (why == client_errc::request_timed_out || breaks_connections(why)) return;
+    if (why == client_errc::request_timed_out || breaks_connections(why) || watch_.explains(why)) return;
     if (!why.retriable() && why != broker_errc::unknown_topic_or_partition) throw error(why);
     notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
   }

@@ -251,7 +251,7 @@ void member_reading::get_over(const error& why) {
     admin_session admin(options_.cluster, work_.interrupted);
     (void)look_up_wanted_(admin);
   }
-  if (!watch_.sees_outage() && why.code() != poll_failure_.code())
+  if (!watch_.sees_outage() && !watch_.explains(why) && why.code() != poll_failure_.code())
     notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
   poll_failure_ = why;
   work_.interrupted.wait_until(clock::now() + interval_);

@@ -7,6 +7,7 @@
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/share_groups.hpp"
+#include "cli/session/share_watch.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -25,7 +26,6 @@ consumer_config make_share_config(const consume_options& options) {
   config.exact_records = config.exact_records || options.count;
   apply_last(options.cluster, config);
   config.group_id = options.share_group.value_or("");
-  if (!config.log) config.log = [](log_level, std::string_view) {};  // polls report the same
   return config;
 }
 
@@ -78,7 +78,8 @@ std::size_t print_and_decide(const acquired_records& found, decision what, recor
 }  // namespace
 
 void consume_for_share_group(const consume_options& options, record_writer& writer, context& work) {
-  const consumer_config config = make_share_config(options);
+  share_watch watch(options.cluster);
+  const consumer_config config = watch.attached_to(make_share_config(options));
   share_consumer from(config);
   admin_session admin(options.cluster, work.interrupted);
   const bool is_new = admin->describe_groups({config.group_id}).at(0).failure == broker_errc::group_id_not_found;
@@ -98,7 +99,7 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
     from.set_poll_records_max(static_cast<std::size_t>(std::min<std::uint64_t>(left, config.poll_records_max)));
     error problem;
     const acquired_records found = from.poll(share_poll_patience, problem);
-    if (problem) get_over_problem(problem, options, admin);
+    if (!watch.absorbs(problem) && problem) get_over_problem(problem, options, admin);
     left -= print_and_decide(found, what, writer, work.out);
     if (!found.empty() || work.interrupted) continue;
     check_reader();

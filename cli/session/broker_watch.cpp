@@ -34,7 +34,7 @@ outage::signs connection_signs(const Metrics& now, bool awaited) {
     out.is_throttled = out.is_throttled || broker.throttled;
     out.requests_failed += broker.requests_failed;
   }
-  out.is_cut_off = out.is_cut_off || out.brokers.empty();
+  out.is_connecting = out.brokers.empty();
   return out;
 }
 
@@ -99,6 +99,11 @@ broker_watch::broker_watch(const cluster_options& options, const warning_log& wa
       outage_(of_.patience),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
+bool broker_watch::explains(const error& why) const {
+  const bool is_of_pace = why == client_errc::timed_out || why == broker_errc::throttling_quota_exceeded;
+  return is_of_pace && outage::clock::now() < held_up_at() + answer_patience;
+}
+
 error broker_watch::verdict() const {
   const std::lock_guard lock(mutex_);
   return verdict_;
@@ -117,7 +122,7 @@ void broker_watch::look(const std::stop_token& stop) {
   seen.probes = probe_.rounds_answered();
   const auto now = outage::clock::now();
   const outage::news news = outage_.look(seen, now);
-  if (seen.is_throttled && !seen.is_cut_off) held_up_at_ = throttled_at_ = now;
+  if (seen.is_throttled && !seen.is_cut_off && !seen.is_connecting) held_up_at_ = throttled_at_ = now;
   if (outage_.is_only_late()) held_up_at_ = now;
   lasts_ = outage_.lasts() && outage_.why() != outage::cause::slow;
   if (outage_.needs_probe()) probe_.ask(seen.brokers);
@@ -133,7 +138,7 @@ void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
   const bool is_late = outage_.lasts() ? outage_.why() == outage::cause::slow
                                        : news == outage::news::ended && outage_.why() != outage::cause::unreachable;
   if ((is_late || seen.is_slow) && !reported_ && !reported_throttled_ && !std::exchange(reported_slow_, true))
-    say("brokers are slow, or the link to them is; continuing at their pace");
+    say(slow_notice);
 }
 
 void broker_watch::report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop) {

@@ -42,6 +42,9 @@ inline constexpr std::chrono::milliseconds answer_patience{1000};
 /// brokers for the consumer protocol.
 inline constexpr std::chrono::milliseconds heartbeat_pause{5000};
 
+/// What a command says, once, when its brokers respond late.
+inline constexpr const char* slow_notice = "brokers are slow, or the link to them is; continuing at their pace";
+
 /// The longest of a client's stalls, for a command that last got something at `last`: before that it was not stalled.
 /// The error names the partition or `group`.
 [[nodiscard]] stall longest_stall(std::vector<stall> stalls, std::chrono::steady_clock::time_point last,
@@ -91,6 +94,9 @@ class broker_watch {
   [[nodiscard]] bool sees_outage() const noexcept { return lasts_.load(std::memory_order_relaxed); }
   /// When the command last waited for a slow broker or for the end of a quota's pause. That is no lack of progress.
   [[nodiscard]] outage::clock::time_point held_up_at() const noexcept { return held_up_at_.load(); }
+  /// Whether this error of a poll only repeats the report that brokers are slow or throttle the client. A consumer has
+  /// such an error for every long response or pause.
+  [[nodiscard]] bool explains(const error& why) const;
   /// Why the command was ended; no error if it was not.
   [[nodiscard]] error verdict() const;
 

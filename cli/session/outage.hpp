@@ -30,8 +30,10 @@ class outage {
     std::chrono::milliseconds pause{};
     /// Whether a broker refuses the login.
     bool is_refused = false;
-    /// Whether the client knows what is wrong: it has no connection, one has failed, or requests are rejected.
+    /// Whether the client knows what is wrong: a connection has failed, or requests are rejected.
     bool is_cut_off = false;
+    /// Whether the client has no connection. Over a long distance, the first one takes seconds.
+    bool is_connecting = false;
     /// Whether a broker has told the client to pause. That time is no silence.
     bool is_throttled = false;
     /// Whether the command has noticed that brokers are slow, although they respond in time.
@@ -53,7 +55,7 @@ class outage {
     last_look_ = now;
     const std::uint64_t failures_before = std::exchange(last_failures_, seen.failures);
     const bool is_probed = std::exchange(probes_, seen.probes) != seen.probes;
-    const bool pauses = seen.is_throttled && !seen.is_cut_off;
+    const bool pauses = seen.is_throttled && !seen.is_cut_off && !seen.is_connecting;
     if (seen.answers != answers_ || pauses) {
       answers_ = seen.answers;
       // A failure since the last look may have followed the response. The warning of a pause is none.
@@ -67,8 +69,10 @@ class outage {
     if (!lasts_ && !(seen.awaited && (has_failure_ || seen.pause == seen.pause.zero()))) return end();
     silence_ += step;
     const auto limit = seen.pause + (has_failure_ ? patience_after_failure : patience_);
-    find_cause(seen.is_cut_off || seen.is_refused, is_probed, step);
-    needs_probe_ = !seen.is_cut_off && !seen.is_refused && (lasts_ || silence_ + probe_lead >= limit);
+    const bool cannot_connect = seen.is_connecting && (has_failure_ || silence_ >= limit + probe_patience);
+    const bool is_cut_off = seen.is_cut_off || seen.is_refused || cannot_connect;
+    find_cause(is_cut_off, is_probed, step);
+    needs_probe_ = !is_cut_off && !seen.is_connecting && (lasts_ || silence_ + probe_lead >= limit);
     if (lasts_ || silence_ < limit) return news::none;
     lasts_ = true;
     return news::began;

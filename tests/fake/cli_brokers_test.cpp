@@ -280,6 +280,41 @@ TEST_CASE_METHOD(two_brokers, "consume waits out a pause of a quota that is long
   CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("consume: throttled by brokers"));
 }
 
+/// The share group s reads from the beginning of each partition.
+struct read_by_share_group : two_brokers {
+  read_by_share_group() {
+    run({"configs", "set", "group:s", "share.auto.offset.reset=earliest"});
+    REQUIRE_FALSE(failure);
+  }
+};
+
+TEST_CASE_METHOD(read_by_share_group, "consume --share-group reports a slow broker, and finishes") {
+  cluster.set_service_time(api_key::share_fetch, std::chrono::seconds(2), 1);
+  const captured_errors reported;
+  CHECK(run({"consume", "t", "--share-group", "s", "-n", "3"}) == "a\nb\nc\n");
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("consume: brokers are slow"));
+}
+
+TEST_CASE_METHOD(read_by_share_group, "--timeout ends the wait of consume --share-group for a slow broker") {
+  cluster.set_service_time(api_key::share_fetch, std::chrono::minutes(1));
+  run({"consume", "t", "--share-group", "s", "--timeout", "5"});
+  CHECK(failure == client_errc::timed_out);
+  CHECK_THAT(failure.what(), Catch::Matchers::Contains("no progress for 5.0 s"));
+}
+
+TEST_CASE_METHOD(two_brokers, "consume reports a response that takes long to arrive as a slow link, not as an error") {
+  cluster.create_topic("u", 1);
+  const std::string value(1'200'000, 'x');
+  cluster.append("u", 0, {{.value = value}});
+  cluster.set_bandwidth(100'000);
+  const captured_errors reported;
+  CHECK(run({"consume", "u", "-n", "1"}).size() == value.size() + 1);
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("consume: brokers are slow"));
+  CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("error"));
+}
+
 TEST_CASE_METHOD(two_brokers, "partitions that lack a leader or a replica are found among all topics") {
   CHECK(run({"topics", "describe", "--under-replicated"}).empty());
   cluster.create_topic("u", 2);

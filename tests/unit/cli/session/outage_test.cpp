@@ -121,3 +121,24 @@ TEST_CASE("the response of a slow broker is only late until a request fails") {
   one.look(1s, {.awaited = true, .probes = 2, .requests_failed = 1});
   CHECK_FALSE(one.seen.is_only_late());
 }
+
+TEST_CASE("brokers are not unreachable while the first connection takes a few seconds") {
+  watching one;
+  one.look(4s, {.awaited = true, .is_connecting = true});
+  CHECK(one.seen.why() == outage::cause::unknown);
+  CHECK_FALSE(one.seen.needs_probe());
+  SECTION("they are slow if it succeeds") {
+    one.look(2s, {.awaited = true});
+    CHECK(one.seen.why() == outage::cause::unknown);
+    one.look(1s, {.awaited = true, .probes = 1});
+    CHECK(one.seen.why() == outage::cause::slow);
+  }
+  SECTION("they are unreachable as soon as it fails") {
+    one.look(100ms, {.awaited = true, .failures = 1, .is_connecting = true});
+    CHECK(one.seen.why() == outage::cause::unreachable);
+  }
+  SECTION("they are unreachable if it takes longer") {
+    one.look(1500ms, {.awaited = true, .is_connecting = true});
+    CHECK(one.seen.why() == outage::cause::unreachable);
+  }
+}
