@@ -124,18 +124,19 @@ TEST_CASE("50 records a second wait 0.6 s for a broker that needs 200 ms, whatev
   CHECK(waits[waits.size() / 2].count() <= 600);
 }
 
-TEST_CASE("no record expires when a broker suddenly needs seconds for each request") {
+TEST_CASE("a broker that suddenly needs seconds for each request works off its backlog, and no record expires") {
   steady_load load;
   load.service_times = {8s};
+  load.round_trip = GENERATE(0ms, 2ms, 30ms);
   load.partitions = 30;
   load.interval = 50ms;
   load.records = 4000;
   load.begins_fast = true;
   INFO(text_of(load));
-  random_source random(1);
+  random_source random(GENERATE(1U, 2U, 3U));
   const std::vector<milliseconds> waits = waits_under(load, random)[1];
   REQUIRE_FALSE(waits.empty());
-  CHECK(waits.back() < load.config.delivery_timeout);
+  CHECK(waits.back() <= 6 * load.request_time(1));
 }
 
 /// The percentage of records without a key that the slow one of three brokers gets, at 1 MB/s for 20 s.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Holds batches back while produce_flow allows no more for their broker, and lets their partitions take turns.
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "client/produce/produce_machine.hpp"
@@ -71,7 +72,12 @@ void produce_machine::wait_for(produce_state& state, std::int32_t node_id, bool 
     waiting.erase(std::ranges::find(waiting, &state));
   }
   state.waits_for = node_id;
-  if (node_id >= 0) load_of(node_id).waiting.push_back(&state);
+  if (node_id < 0) return;
+  // Behind a partition that is in the planned request already, it would miss that request although there is room.
+  std::deque<produce_state*>& waiting = load_of(node_id).waiting;
+  auto place = waiting.end();
+  while (place != waiting.begin() && (*std::prev(place))->next_request > state.next_request) --place;
+  waiting.insert(place, &state);
 }
 
 void produce_machine::serve_waiting(metadata& cluster, steady_time now, plans& out) {
