@@ -4,18 +4,16 @@
 
 #include <cstdint>
 
-// The first three precede a function. The others follow the parameters of a lambda.
+// The first three precede a function. The last follows the parameters of a lambda.
 #if defined(__GNUC__) || defined(__clang__)
 #define KAFKA_ALWAYS_INLINE [[gnu::always_inline]]
 #define KAFKA_NEVER_INLINE [[gnu::noinline]]
 #define KAFKA_FLATTEN [[gnu::flatten]]
-#define KAFKA_ALWAYS_INLINE_LAMBDA __attribute__((always_inline))
 #define KAFKA_NEVER_INLINE_LAMBDA __attribute__((noinline))
 #else
 #define KAFKA_ALWAYS_INLINE [[msvc::forceinline]]
 #define KAFKA_NEVER_INLINE [[msvc::noinline]]
 #define KAFKA_FLATTEN
-#define KAFKA_ALWAYS_INLINE_LAMBDA
 #define KAFKA_NEVER_INLINE_LAMBDA
 #endif
 

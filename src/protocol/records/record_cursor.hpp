@@ -48,6 +48,10 @@ class record_cursor {
   /// The same, faster, but only for records that another cursor has read without a failure, and only for simple ones:
   /// otherwise false, and next() has to read the record.
   [[nodiscard]] bool next_checked(record_ref& out) noexcept;
+  /// The same for a caller with another type of record. Simple records have no headers. The arguments may change even
+  /// if the result is false: storing each field at once leaves few enough values for the processor's registers.
+  [[nodiscard]] bool next_checked(std::int64_t& offset, timestamp_ms& timestamp, bytes_view& key,
+                                  bytes_view& value) noexcept;
 
   [[nodiscard]] bool failed() const noexcept { return failure_ != nullptr; }
   /// corrupt_batch with a message, or no error.
@@ -104,23 +108,18 @@ struct record_cursor::step {
 };
 
 KAFKA_ALWAYS_INLINE inline bool record_cursor::take(const std::byte*& at, std::uint32_t& bits) noexcept {
-  const auto byte = [at](std::size_t index) { return std::to_integer<std::uint32_t>(at[index]); };
-  bits = byte(0);
-  if (bits < 0x80U) {
-    at += 1;
-    return true;
+  // Nested, so that compilers put the cases of one and two bytes in line. Jumps limit the speed of these loops.
+  bits = std::to_integer<std::uint32_t>(*at++);
+  if (bits >= 0x80U) {
+    const auto second = std::to_integer<std::uint32_t>(*at++);
+    bits += (second << 7U) - 0x80U;
+    if (second >= 0x80U) [[unlikely]] {
+      const auto third = std::to_integer<std::uint32_t>(*at++);
+      bits += (third << 14U) - (0x80U << 7U);
+      return third < 0x80U;
+    }
   }
-  bits += (byte(1) << 7U) - 0x80U;
-  if (byte(1) < 0x80U) {
-    at += 2;
-    return true;
-  }
-  bits += (byte(2) << 14U) - (0x80U << 7U);
-  if (byte(2) < 0x80U) {
-    at += 3;
-    return true;
-  }
-  return false;
+  return true;
 }
 
 KAFKA_ALWAYS_INLINE inline bool record_cursor::take_bytes(const std::byte*& at, const std::byte* end,
@@ -166,27 +165,31 @@ KAFKA_ALWAYS_INLINE inline bytes_view record_cursor::take_checked(const std::byt
   return bytes;
 }
 
-KAFKA_ALWAYS_INLINE inline bool record_cursor::next_checked(record_ref& out) noexcept {
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next_checked(std::int64_t& offset, timestamp_ms& timestamp,
+                                                            bytes_view& key, bytes_view& value) noexcept {
   const std::byte* at = at_;
-  std::uint32_t length = 0;
-  std::uint32_t timestamp = 0;
-  std::uint32_t offset = 0;
-  std::uint32_t size = 0;
-  if (remaining_ <= 0 || !take(at, length)) return false;
-  const std::byte* const end = at + (length >> 1U);
+  std::uint32_t bits = 0;
+  if (remaining_ <= 0 || !take(at, bits)) return false;
+  const std::byte* const end = at + (bits >> 1U);
   ++at;  // attributes: none are defined
-  if (!take(at, timestamp) || !take(at, offset) || !take(at, size)) return false;
-  out.key = take_checked(at, size);
-  if (!take(at, size)) return false;
-  out.value = take_checked(at, size);
+  if (!take(at, bits)) return false;
+  timestamp = plus_timestamp(unzigzag(bits));
+  if (!take(at, bits)) return false;
+  offset = static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) +
+                                     static_cast<std::uint64_t>(std::int64_t{unzigzag(bits)}));
+  if (!take(at, bits)) return false;
+  key = take_checked(at, bits);
+  if (!take(at, bits)) return false;
+  value = take_checked(at, bits);
   if (*at != std::byte{0}) return false;  // headers
-  out.offset = static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) +
-                                         static_cast<std::uint64_t>(std::int64_t{unzigzag(offset)}));
-  out.timestamp = plus_timestamp(unzigzag(timestamp));
-  out.headers = header_range();
   at_ = end;
   --remaining_;
   return true;
+}
+
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next_checked(record_ref& out) noexcept {
+  out.headers = header_range();
+  return next_checked(out.offset, out.timestamp, out.key, out.value);
 }
 
 KAFKA_ALWAYS_INLINE inline bool record_cursor::next(record_ref& out) noexcept {

@@ -64,26 +64,30 @@ records::iterator records::begin() const {
 void records::iterator::advance() {
   static_assert(sizeof(protocol::record_cursor) <= sizeof(cursor_) && alignof(protocol::record_cursor) <= 8 &&
                 std::is_trivially_copyable_v<protocol::record_cursor>);
-  const auto show = [](iterator& self, const protocol::record_ref& next) KAFKA_ALWAYS_INLINE_LAMBDA {
-    --self.left_;
-    self.current_.offset_ = next.offset;
-    self.current_.timestamp_ = next.timestamp;
-    self.current_.key_ = next.key;
-    self.current_.value_ = next.value;
-    self.current_.headers_.data_ = next.headers.data_;
-    self.current_.headers_.bytes_ = next.headers.bytes_;
-    self.current_.headers_.count_ = next.headers.count_;
-  };
   auto* const simple = std::launder(reinterpret_cast<protocol::record_cursor*>(cursor_));
-  protocol::record_ref next;
-  if (left_ > 0 && simple->next_checked(next)) return show(*this, next);
+  if (left_ > 0 && simple->next_checked(current_.offset_, current_.timestamp_, current_.key_, current_.value_)) {
+    --left_;
+    current_.headers_.data_ = nullptr;
+    current_.headers_.bytes_ = 0;
+    current_.headers_.count_ = 0;
+    return;
+  }
   // Headers, large records and the next chunk. Not inlined, so that simple records cost less.
-  const auto go_on = [](iterator& self, auto& visit) KAFKA_NEVER_INLINE_LAMBDA {
+  const auto go_on = [](iterator& self) KAFKA_NEVER_INLINE_LAMBDA {
     auto* cursor = std::launder(reinterpret_cast<protocol::record_cursor*>(self.cursor_));
     while (true) {
       if (self.left_ > 0) {
-        protocol::record_ref other;
-        if (cursor->next(other)) return visit(self, other);
+        if (protocol::record_ref next; cursor->next(next)) {
+          --self.left_;
+          self.current_.offset_ = next.offset;
+          self.current_.timestamp_ = next.timestamp;
+          self.current_.key_ = next.key;
+          self.current_.value_ = next.value;
+          self.current_.headers_.data_ = next.headers.data_;
+          self.current_.headers_.bytes_ = next.headers.bytes_;
+          self.current_.headers_.count_ = next.headers.count_;
+          return;
+        }
         self.left_ = 0;  // impossible: the whole chunk was checked
       }
       if (self.chunk_ == self.owner_->chunks_.size()) {
@@ -100,7 +104,7 @@ void records::iterator::advance() {
       self.current_.headers_.chunk_ = &chunk;
     }
   };
-  go_on(*this, show);
+  go_on(*this);
 }
 
 }  // namespace kafka
