@@ -3,6 +3,7 @@
 kafka_sources(asio_kafka_fast GROUP crc crc32c_instructions.cpp)
 kafka_sources(asio_kafka_cold GROUP system
   addresses.cpp
+  coarse_clock.cpp
   file.cpp
   forks.cpp
   gssapi.cpp

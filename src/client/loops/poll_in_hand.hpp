@@ -15,6 +15,7 @@
 
 #include "base/time.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "system/coarse_clock.hpp"
 
 namespace kafka::client {
 
@@ -51,6 +52,8 @@ class poll_in_hand final : public record_loop {
   /// Whether the loop must report its progress and contact its group again: ten times a second, or ten times within
   /// max.poll.interval.ms if that is more often.
   [[nodiscard]] bool is_sign_due() {
+    // Reading the exact clock takes as long as a quick handler.
+    if (system::coarse_now() + system::coarse_clock_lag < due_at_) return false;
     const steady_time now = std::chrono::steady_clock::now();
     if (now < due_at_) return false;
     due_at_ = now + interval_;

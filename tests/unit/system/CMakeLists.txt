@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 kafka_add_test(unit_system SOURCES
+  coarse_clock_test.cpp
   compiler_test.cpp
   file_test.cpp
   number_test.cpp
