@@ -328,6 +328,25 @@ TEST_CASE("each broker may answer with its share of the room, so that all togeth
   for (std::size_t index = 3; index < self.sent.size(); ++index) REQUIRE(self.sent[index].max_bytes == 1 << 16);
 }
 
+TEST_CASE("brokers share 8 MiB for their responses, unless their distance or fetch.min.bytes needs more") {
+  constexpr std::int32_t mib = 1 << 20;
+  const auto limit_with = [](std::chrono::milliseconds round_trip, std::int32_t bytes_min) {
+    consumer_config config;
+    config.fetch_bytes_min = bytes_min;
+    watched_consumer self(config, 3);
+    self.create_topic("t", 6);
+    for (std::int32_t index = 0; index < 6; ++index) self.write("t", {std::string(900'000, 'v')}, index);
+    self.client.set_round_trip(round_trip);
+    self.assign_all("t", 6, position::at(0));
+    self.client.run_for(3s);
+    return self.sent.at(self.sent.size() - 1).max_bytes;
+  };
+  CHECK(limit_with(1ms, 1) == 8 * mib / 3);
+  CHECK(limit_with(1ms, 3 * mib / 2) == 3 * mib);
+  CHECK(limit_with(10ms, 1) / mib == 16 / 3);
+  CHECK(limit_with(100ms, 1) > 8 * mib);
+}
+
 TEST_CASE_METHOD(watched_consumer, "a partition that was added by a request that never left is read all the same") {
   create_topic("t", 2);
   assign_all("t", 1, position::at(0));

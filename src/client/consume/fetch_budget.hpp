@@ -71,6 +71,8 @@ class fetch_budget {
     const std::size_t now = used();
     return now >= limit_ ? 0 : limit_ - now;
   }
+  /// How many bytes in flight keep the window filled if responses come at once. They may arrive when it is full.
+  [[nodiscard]] std::size_t refill_bytes() const noexcept { return std::max(window_.load(), usual_window_max) / 2; }
 
  private:
   static constexpr std::size_t first_window = std::size_t{8} << 20U;

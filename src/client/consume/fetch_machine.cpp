@@ -187,11 +187,17 @@ outage_reporter::findings fetch_machine::missing(const cluster_view& view) const
   return out;
 }
 
-std::int32_t fetch_machine::share_of(std::size_t brokers) const {
+std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) const {
   const auto whole = static_cast<std::size_t>(config_.fetch_bytes_max);
   // Many small responses near the limit would cost more than exceeding it by one response per broker.
   const auto least = std::min(whole, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
-  return static_cast<std::int32_t>(std::clamp(budget_->room() / std::max<std::size_t>(brokers, 1), least, whole));
+  // Responses that are larger than the broker's distance requires would only take memory.
+  const double distance = std::max(1.0, std::chrono::duration<double>(from.size.round_trip()) / long_round_trip);
+  const double useful = std::max(distance * static_cast<double>(budget_->refill_bytes()) / static_cast<double>(brokers),
+                                 2.0 * config_.fetch_bytes_min);
+  const std::size_t room = budget_->room() / brokers;
+  const std::size_t share = useful < static_cast<double>(room) ? static_cast<std::size_t>(useful) : room;
+  return static_cast<std::int32_t>(std::clamp(share, least, whole));
 }
 
 bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks,
@@ -282,8 +288,9 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   planned_for_ = now_there(cluster);
   if (fetches.empty()) return;
   const auto busy = std::count_if(sources_.begin(), sources_.end(), [](const auto& one) { return one.second.busy; });
-  const std::int32_t share = share_of(fetches.size() + static_cast<std::size_t>(busy));
-  for (auto& [node_id, partitions] : fetches) send_fetch(node_id, partitions, cluster, share, next_id++, now, out);
+  const std::size_t brokers = fetches.size() + static_cast<std::size_t>(busy);
+  for (auto& [node_id, partitions] : fetches)
+    send_fetch(node_id, partitions, cluster, share_of(sources_[node_id], brokers), next_id++, now, out);
 }
 
 outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request&& request, steady_time now,

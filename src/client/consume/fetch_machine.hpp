@@ -337,8 +337,8 @@ class fetch_machine {
   /// The lane for a quick request that a fetch will follow.
   [[nodiscard]] lane lane_before_fetch(std::int32_t node_id) const;
   void send_last(std::int32_t node_id, source& from, request_id id, steady_time now, std::vector<outgoing>& out);
-  /// How many bytes a response may have when this many brokers are read from.
-  [[nodiscard]] std::int32_t share_of(std::size_t brokers) const;
+  /// How many bytes a response of this broker may have when this many brokers are read from.
+  [[nodiscard]] std::int32_t share_of(const source& from, std::size_t brokers) const;
 
   // --- what follows a response without a look at every partition (fetch_machine_renewal.cpp)
 

@@ -31,7 +31,7 @@ bool fetch_machine::renew(const metadata& cluster, request_id& next_id, steady_t
                                [&](const answered_fetch& last) { return can_renew(last, cluster, now); });
   if (!can) return false;
   const auto busy = std::count_if(sources_.begin(), sources_.end(), [](const auto& one) { return one.second.busy; });
-  const std::int32_t share = share_of(answered_fetches_.size() + static_cast<std::size_t>(busy));
+  const std::size_t brokers = answered_fetches_.size() + static_cast<std::size_t>(busy);
   for (const answered_fetch& last : answered_fetches_) {
     source& from = sources_[last.node_id];
     looks_ += from.named.size();
@@ -40,7 +40,7 @@ bool fetch_machine::renew(const metadata& cluster, request_id& next_id, steady_t
       changes_.push_back(wish_for(*partition, from));
       partition->second.asked_by = last.asker;
     }
-    protocol::fetch_request request = blank_fetch(from, share, now);
+    protocol::fetch_request request = blank_fetch(from, share_of(from, brokers), now);
     from.session.renew(changes_, request);
     ask_fetch(last.node_id, std::move(request), now, next_id, out);
     in_flight_[next_id++].asker = last.asker;
