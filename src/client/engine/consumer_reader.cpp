@@ -119,8 +119,10 @@ void consumer_reader::take(actions& step) {
   for (const broker_condition& now : step.brokers) metrics_.update(now);
   for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
   if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
-  if (!step.fetches.empty()) deliver(std::move(step.fetches));
+  const bool has_fetched = !step.fetches.empty();
+  if (has_fetched) deliver(std::move(step.fetches));
   take_group_changes(step);
+  if (has_fetched) after_fetch();
   for (auto& stored : step.commits) take_stored(stored);
   for (auto& [operation, what, failure] : step.look_ups) {
     if (const auto done = look_ups_.take(operation)) done(std::move(failure), std::move(what));

@@ -145,6 +145,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   /// Handles found partitions, outages and the group's decisions; on the strand.
   virtual void take_group_changes(actions& step) = 0;
+  /// Follows that in a step with fetch results. On the strand, without the lock.
+  virtual void after_fetch() {}
   /// Before the group hears of these topics, or of a pattern (none). An error prevents the subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;
   virtual void unsubscribe() = 0;

@@ -6,10 +6,11 @@
 namespace kafka::client {
 
 std::shared_ptr<offering_engine> offering_engine::make(consumer_config config, consumer_rules rules,
-                                                       std::shared_ptr<runtime> running,
-                                                       std::function<void()> on_offer) {
+                                                       std::shared_ptr<runtime> running, std::function<void()> on_offer,
+                                                       std::function<void()> after_fetch) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
-  auto made = std::make_shared<offering_engine>(std::move(config), std::move(running), std::move(on_offer));
+  auto made = std::make_shared<offering_engine>(std::move(config), std::move(running), std::move(on_offer),
+                                                std::move(after_fetch));
   rules.looks_up_assigned_offsets = false;  // the application says where each partition starts
   made->start(settings, rules);
   return made;

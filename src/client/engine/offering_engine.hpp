@@ -19,12 +19,16 @@ namespace kafka::client {
 /// what is read: the application reads what it likes, with or without a subscription. Polls are no sign of life.
 class offering_engine final : public consumer_reader {
  public:
-  /// `on_offer` is called on the strand when next_offer() may have one. consumer_config::unpack_on is not supported.
-  /// Throws kafka::error (invalid_config).
+  /// `on_offer` is called on the strand when next_offer() may have one, and `after_fetch` after that, in each step
+  /// with fetch results. consumer_config::unpack_on is not supported. Throws kafka::error (invalid_config).
   static std::shared_ptr<offering_engine> make(consumer_config config, consumer_rules rules,
-                                               std::shared_ptr<runtime> running, std::function<void()> on_offer);
-  offering_engine(consumer_config config, std::shared_ptr<runtime> running, std::function<void()> on_offer)
-      : consumer_reader(std::move(config), std::move(running), true), on_offer_(std::move(on_offer)) {}
+                                               std::shared_ptr<runtime> running, std::function<void()> on_offer,
+                                               std::function<void()> after_fetch);
+  offering_engine(consumer_config config, std::shared_ptr<runtime> running, std::function<void()> on_offer,
+                  std::function<void()> after_fetch)
+      : consumer_reader(std::move(config), std::move(running), true),
+        on_offer_(std::move(on_offer)),
+        after_fetch_(std::move(after_fetch)) {}
 
   // --- the group
 
@@ -80,11 +84,13 @@ class offering_engine final : public consumer_reader {
 
  private:
   void take_group_changes(actions& step) override;
+  void after_fetch() override { after_fetch_(); }
   [[nodiscard]] error prepare_subscription(const std::set<std::string>&) override { return {}; }
   void unsubscribe() override { runtime_->post(event::topics_subscribed{}); }
   [[nodiscard]] ownership_ids ownership_ids_of(group::offsets::positions& what) const override;
 
   const std::function<void()> on_offer_;
+  const std::function<void()> after_fetch_;
   // With the lock.
   group_offers offers_;
   std::int32_t generation_ = -1;

@@ -89,6 +89,13 @@ class broker_table::observer final : public client::runtime_observer {
     bool is_given_up = false;
     bool has_lost_requests = false;
     std::vector<sent_request> requests = {};
+    /// For interceptors, which are called without the lock: the broker's name and id at the last update_name().
+    std::string name = {};
+    std::int32_t node_id = -1;
+
+    void update_name() {
+      if (std::exchange(node_id, to.address.id) != to.address.id || name.empty()) name = to.name();
+    }
   };
 
   template <class Function>
@@ -139,19 +146,20 @@ class broker_table::observer final : public client::runtime_observer {
       if (found == on.requests.end()) continue;
       const steady_time queued_at = std::exchange(found->at, std::chrono::steady_clock::now());
       found->is_written = true;
-      return locked([&] { count_written(on, *found, found->at - queued_at); });
+      return count_written(on, *found, found->at - queued_at);
     }
   }
 
   void count_written(link& on, const sent_request& request, steady_time::duration waited) {
-    --on.to.unwritten;
-    on.to.unwritten_us.add(std::chrono::ceil<std::chrono::microseconds>(waited).count());
-    if (client_.interceptors.on_request_sent.empty()) return;
-    notices_.emplace_back([this, request, socket = on.socket, name = on.to.name(), id = on.to.address.id] {
-      client_.interceptors.on_request_sent.call(&client_, socket, name.c_str(), id,
-                                                static_cast<std::int16_t>(request.key), request.version,
-                                                static_cast<std::int32_t>(request.id), request.size);
+    locked([&] {
+      --on.to.unwritten;
+      on.to.unwritten_us.add(std::chrono::ceil<std::chrono::microseconds>(waited).count());
+      on.update_name();
     });
+    if (client_.interceptors.on_request_sent.empty()) return;
+    client_.interceptors.on_request_sent.call(&client_, on.socket, on.name.c_str(), on.node_id,
+                                              static_cast<std::int16_t>(request.key), request.version,
+                                              static_cast<std::int32_t>(request.id), request.size);
   }
 
   void on_batch(const client::producer_batch& batch) {
@@ -183,12 +191,12 @@ class broker_table::observer final : public client::runtime_observer {
     if (found == on.requests.end()) return 0;
     const std::int64_t time = microseconds_since(found->at);
     if (!client_.interceptors.on_response_received.empty()) {
-      notices_.emplace_back(
-          [=, this, request = *found, socket = on.socket, name = on.to.name(), node_id = on.to.address.id] {
-            client_.interceptors.on_response_received.call(&client_, socket, name.c_str(), node_id,
-                                                           static_cast<std::int16_t>(request.key), request.version,
-                                                           static_cast<std::int32_t>(id), size, time, code);
-          });
+      on.update_name();
+      notices_.emplace_back([=, this, &on, request = *found] {
+        client_.interceptors.on_response_received.call(&client_, on.socket, on.name.c_str(), on.node_id,
+                                                       static_cast<std::int16_t>(request.key), request.version,
+                                                       static_cast<std::int32_t>(id), size, time, code);
+      });
     }
     if (!found->is_written) --on.to.unwritten;
     on.requests.erase(found);

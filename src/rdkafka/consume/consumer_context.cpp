@@ -58,8 +58,12 @@ void consumer_context::start(consumer_config config, const kafka::client::consum
     if (link->is_over || link->is_woken.exchange(true)) return;
     if (const auto alive = link->running.lock()) alive->call(on_wake);
   });
+  const auto after_fetch = [link = link_, on_wake] {
+    if (std::exchange(link->is_due_in_step, false)) on_wake();
+  };
   const std::lock_guard lock(mutex_);  // the first step of the engine needs engine_
-  engine_ = kafka::client::offering_engine::make(std::move(config), rules, running, in_turn(std::move(on_offer)));
+  engine_ = kafka::client::offering_engine::make(std::move(config), rules, running, in_turn(std::move(on_offer)),
+                                                 after_fetch);
 }
 
 void consumer_context::end() {

@@ -50,6 +50,9 @@ class consumer_context {
   void post(std::function<void()> what);
   /// Has messages moved into the queues soon. Any thread, also after the end.
   void wake() const { (*wake_)(); }
+  /// Has them moved at the end of the current step, which must have fetch results. That saves a round of the IO loop,
+  /// but delays the step's requests.
+  void wake_in_step() const { link_->is_due_in_step = !link_->is_woken.exchange(true); }
   [[nodiscard]] const queue::room_callback& waker() const noexcept { return wake_; }
 
   /// Puts an error that is about no partition among the messages. Needs no turn.
@@ -68,6 +71,7 @@ class consumer_context {
     std::weak_ptr<kafka::client::runtime> running;
     std::atomic<bool> is_over{false};  // set on the engine's thread
     std::atomic<bool> is_woken{false};
+    bool is_due_in_step = false;  // only for the engine's thread
   };
 
   const std::shared_ptr<link> link_ = std::make_shared<link>();

@@ -15,6 +15,8 @@ namespace kafka::rdkafka {
 namespace {
 
 constexpr std::chrono::seconds feeder_period{1};
+/// Larger responses are fed after the next fetch has been sent, so that the broker works meanwhile.
+constexpr std::size_t small_response_bytes = 16U << 10U;
 
 /// The bytes of keys and values.
 std::uint64_t payload_bytes_of(const client::record_chunk& batch) noexcept {
@@ -91,12 +93,15 @@ void feeder::on_step(const client::actions& step, const client::cluster_view& vi
   if (step.fetches.empty() && step.requests.empty()) return;
   const steady_time now = std::chrono::steady_clock::now();
   for (const client::fetched& result : step.fetches) on_result(result, view, now);
+  std::size_t bytes = 0;
   for (const client::observed_request& fetch : step.requests) {
     if (fetch.failed) continue;
+    bytes += fetch.bytes;
     broker_fetches& from = brokers_[fetch.node_id];
     from.answered_at = now;
     if (fetch.bytes > 0) from.had_records_at = now;
   }
+  if (!step.fetches.empty() && bytes > 0 && bytes <= small_response_bytes) context_.wake_in_step();
   if (!step.requests.empty()) report_ends();
 }
 
