@@ -5,6 +5,7 @@
 #include <iterator>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "client/cluster/telemetry_machine.hpp"
 #include "client/consume/group_log.hpp"
 
@@ -60,6 +61,7 @@ void core::add_consumer(const consumer_config& config, std::shared_ptr<fetch_bud
                        .group_instance_id = config.group_instance_id};
   fetcher_.emplace(config, std::move(budget), config_.wall_clock, config_.seed + 4, rules);
   if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), config_.seed + 6, rules);
+  note_group_deadlines();
 }
 
 void core::on_user_call(steady_time now) {
@@ -282,7 +284,7 @@ void core::step_transaction(std::vector<outgoing>& out, steady_time now) {
 }
 
 void core::step_group(std::vector<outgoing>& out, steady_time now) {
-  group_has_news_ = group_has_news_ || now >= group_->deadline();
+  group_has_news_ = group_has_news_ || now >= group_due_;
   if (!group_has_news_) return;
   if (const auto without_position = fetcher_->take_without_position(); !without_position.empty())
     group_->look_up_positions(without_position, !whole_topics_.is_empty());
@@ -364,7 +366,7 @@ steady_time core::stall_check_due() const {
   const steady_time regular = stalls_checked_at_ + stall_check;
   if (reported_stalls_ && !closed_) return regular;
   if (!has_work()) return never;
-  if ((producer_ && producer_->has_records()) || (group_ && group_->may_stall())) return regular;
+  if ((producer_ && producer_->has_records()) || group_may_stall_) return regular;
   return fetcher_ ? std::max(regular, fetcher_->may_stall_from()) : never;
 }
 
@@ -420,6 +422,12 @@ void core::collect_group(steady_time now) {
   }
 }
 
+void core::note_group_deadlines() {
+  if (!group_) return;
+  group_due_ = group_->deadline();
+  group_may_stall_ = group_->may_stall();
+}
+
 void core::collect(steady_time now) {
   const bool had_group_news = std::exchange(group_has_news_, false);
   if (producer_ && metadata_.view().version != published_version_) {
@@ -458,7 +466,9 @@ void core::collect(steady_time now) {
     out_.log.push_back(line_of(one));
     out_.outages.push_back(std::move(one));
   }
-  if (had_group_news || leaving_group_) collect_group(now);
+  const bool concerns_group = had_group_news || leaving_group_;
+  if (concerns_group) collect_group(now);
+  if (concerns_group || group_has_news_) note_group_deadlines();
   if (telemetry_) measure(had_group_news || leaving_group_);
   append(out_.calls, admin_.take_completed());
   std::erase_if(flushes_, [&](const flush& one) {
@@ -507,7 +517,9 @@ steady_time core::deadline() const {
   if (fetcher_) first = std::min(first, fetcher_->deadline(metadata_));
   if (attached_) first = std::min(first, attached_->deadline());
   first = std::min(first, outages_.deadline());
-  if (group_ && !closed_) first = std::min(first, group_->deadline());
+  KAFKA_ASSERT(!group_ || (group_due_ == group_->deadline() && group_may_stall_ == group_->may_stall()),
+               "the group changes only in steps with news for it");
+  if (!closed_) first = std::min(first, group_due_);
   first = std::min(first, stall_check_due());
   for (const flush& one : flushes_) first = std::min(first, one.deadline);
   return first;

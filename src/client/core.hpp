@@ -29,6 +29,7 @@
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_machine.hpp"
 #include "client/produce/transaction.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::client {
 
@@ -267,7 +268,9 @@ struct actions : network_actions {
     function(of.instance_ids...);
   }
   void clear() {
-    for_each_list([](auto& list) { list.clear(); }, *this);
+    // Nearly all lists are empty. Inlined, their destructors would spread these checks over many cache lines.
+    const auto clear_list = [](auto& list) KAFKA_NEVER_INLINE_LAMBDA { list.clear(); };
+    for_each_list([&](auto& list) { list.empty() ? void() : clear_list(list); }, *this);
     rebalance_time.reset();
     if (left_group) uncommitted = {};
     left_group = false;
@@ -402,6 +405,7 @@ class core {
   [[nodiscard]] steady_time stall_check_due() const;
   void collect(steady_time now);
   void collect_group(steady_time now);
+  void note_group_deadlines();
   void learn(const std::vector<node>& brokers, bool whole_cluster);
 
   core_config config_;
@@ -422,6 +426,9 @@ class core {
   /// Whether the group needs a step before its deadline. A response to the fetcher, the most frequent event, does not
   /// concern it.
   bool group_has_news_ = true;
+  /// The group's deadline() and may_stall(), which change only with news.
+  steady_time group_due_ = never;
+  bool group_may_stall_ = false;
   early_connections early_connections_;
   attached_machine* attached_ = nullptr;
   telemetry_source telemetry_source_;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 
 #include "protocol/messages/all.hpp"
 
@@ -30,6 +31,16 @@ constexpr bool before(const protocol::api_spec& left, const protocol::api_spec& 
 }
 static_assert(std::is_sorted(specs.begin(), specs.end(), before));
 
+/// By API key: the index in `specs`, or its size. Each request and response needs several lookups.
+constexpr auto spec_indexes = [] {
+  static_assert(specs.size() <= UINT8_MAX);
+  std::array<std::uint8_t, static_cast<std::size_t>(specs.back().key) + 1> out{};
+  out.fill(static_cast<std::uint8_t>(specs.size()));
+  for (std::size_t index = 0; index < specs.size(); ++index)
+    out[static_cast<std::size_t>(specs[index].key)] = static_cast<std::uint8_t>(index);
+  return out;
+}();
+
 }  // namespace
 
 std::string_view to_string(api_key key) noexcept {
@@ -44,8 +55,9 @@ std::span<const api_spec> all_apis() noexcept {
 }
 
 const api_spec* find_api(api_key key) noexcept {
-  const auto found = std::lower_bound(specs.begin(), specs.end(), api_spec{.key = key}, before);
-  return found != specs.end() && found->key == key ? &*found : nullptr;
+  const auto number = static_cast<std::size_t>(key);  // a negative key becomes too large
+  const std::size_t index = number < spec_indexes.size() ? spec_indexes[number] : specs.size();
+  return index < specs.size() ? &specs[index] : nullptr;
 }
 
 std::optional<std::int16_t> negotiate(const api_spec& ours, version_range theirs) noexcept {

@@ -246,7 +246,9 @@ class encoder {
   void write_tagged_fields(const M& value) {
     tag_counter counter{version_};
     M::fields(value, counter);
-    sink_.unsigned_varint(counter.count + static_cast<std::uint32_t>(value.unknown_tagged_fields.size()));
+    const std::uint32_t count = counter.count + static_cast<std::uint32_t>(value.unknown_tagged_fields.size());
+    sink_.unsigned_varint(count);
+    if (count == 0) return;
     tag_writer writer{*this, value.unknown_tagged_fields};
     M::fields(value, writer);
     writer.unknown_below(UINT64_MAX);

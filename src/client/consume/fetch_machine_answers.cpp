@@ -342,7 +342,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   const auto code = static_cast<broker_errc>(response.error_code);
   fetch_state& state = partition.second;
   if (code == broker_errc::none) {
-    cluster.on_leader_served(partition.first);
+    if (cluster.has_disputes()) cluster.on_leader_served(partition.first);
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
     if (response.diverging_epoch.epoch >= 0) {
       if (state.failures++ > 0) state.retry_at = now + pause_.wait(state.failures - 2, random_);

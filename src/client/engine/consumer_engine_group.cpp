@@ -63,7 +63,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   // Later changes must wait for the one whose listener is running.
   const bool is_busy = is_rebalancing();
   std::vector<action::change_group> changes;
-  if (!is_busy) changes = inbox_.take_changes();
+  if (!is_busy && !inbox_.is_empty()) changes = inbox_.take_changes();
   if (must_notify_poll(now)) notify_poll(now, !is_busy && changes.empty() && inbox_.generation() >= 0);
   if (is_busy) return false;
   const bool stores = must_store(now);

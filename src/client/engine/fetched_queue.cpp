@@ -191,7 +191,7 @@ std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bo
     KAFKA_ASSERT(next->what().version >= state->seek_version, "no record from before a seek is returned");
     KAFKA_ASSERT(skips || !state->ranges_commit, "metadata that marks records as processed is removed first");
     std::optional<fetched_set> out(std::move(*next));
-    sets_.erase(next);
+    next == sets_.begin() ? sets_.pop_front() : void(sets_.erase(next));
     opening_ = state->version;
     return out;
   }
