@@ -12,7 +12,7 @@ reader_kind reader_of(std::uint64_t seed) {
 }
 
 TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads nothing twice") {
-  for (const std::uint64_t seed : seeds(12)) {
+  for (const std::uint64_t seed : seeds(12, {83000705, 83000810})) {
     random_source random(seed);
     const auto bandwidth = any_of<std::size_t>(random, {12'500, 40'000, 125'000});
     const auto node_count = static_cast<std::int32_t>(1 + random.below(3));

@@ -70,6 +70,10 @@ void fetch_size::on_response(const response_timing& timing, std::size_t largest_
   batches_ = static_cast<std::size_t>(count);
 }
 
+void fetch_size::divide_first(std::size_t parts) noexcept {
+  if (bytes_ == first_bytes) bytes_ = std::max(first_bytes / parts, fetch_bytes_least);
+}
+
 void fetch_size::on_failure() noexcept {
   bytes_ = std::min(bytes_, first_bytes);
   round_trip_ = steady_time::duration::max();

@@ -45,6 +45,8 @@ class fetch_size {
   /// `largest_batch`: its size in bytes; may be 0 if the transfer took less than `slow_batch`.
   void on_response(const response_timing& timing, std::size_t largest_batch,
                    steady_time::duration time_max = transfer_max) noexcept;
+  /// Until a response has changed the limit, it is only one of this many parts of the usual first one.
+  void divide_first(std::size_t parts) noexcept;
   /// The next connection may take another path.
   void on_failure() noexcept;
 

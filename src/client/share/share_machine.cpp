@@ -101,7 +101,10 @@ void share_machine::fetch(const turn& core, share_demand demand) {
   const bool is_link_narrow =
       std::ranges::any_of(sessions_, [&](auto& one) { return one.second.needs_link_alone(std::ssize(sessions_)); });
   if (!(demand.is_exact || is_link_narrow) || sessions_.size() < 2) {
-    for (auto& [id, session] : sessions_) (void)session.fetch(core, demand, wait_max);
+    for (auto& [id, session] : sessions_) {
+      session.share_link(sessions_.size());
+      (void)session.fetch(core, demand, wait_max);
+    }
     return;
   }
   // Fetch from one broker at a time, or each of them would satisfy the whole demand, or delay the others' batches.

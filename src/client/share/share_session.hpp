@@ -46,6 +46,9 @@ class share_session {
   [[nodiscard]] bool is_receiving(const turn& core) const {
     return request_ != 0 && !core.brokers.slow_transfer(node_, lane::fetch, core.now).empty();
   }
+  /// This many sessions fetch at once. If they are behind one slow link, all first responses together must arrive
+  /// before their locks expire.
+  void share_link(std::size_t sessions) noexcept { size_.divide_first(sessions); }
   /// Whether single batches take so long that their locks could expire if this many brokers sent one at the same time.
   [[nodiscard]] bool needs_link_alone(std::int64_t brokers) const noexcept {
     return batch_transfer_ * brokers > lock_duration_ / 2;
