@@ -8,6 +8,7 @@
 #include <string>
 #include <type_traits>
 
+#include "base/process.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/handle/handle.hpp"
 
@@ -17,10 +18,13 @@ namespace {
 
 /// Once for each function.
 void complain(const char* name) {
-  static std::mutex mutex;
-  static std::set<std::string> logged;
-  std::unique_lock lock(mutex);
-  const bool is_new = logged.insert(name).second;
+  struct complaints {
+    std::mutex mutex;
+    std::set<std::string> names;
+  };
+  complaints& logged = per_process<complaints>();
+  std::unique_lock lock(logged.mutex);
+  const bool is_new = logged.names.insert(name).second;
   lock.unlock();
   if (is_new) rd_kafka_log_print(nullptr, 4, "NOTIMPL", name);
 }

@@ -6,6 +6,7 @@
 #include <tuple>
 
 #include "base/error_parts.hpp"
+#include "base/everlasting.hpp"
 
 namespace kafka::client {
 
@@ -314,8 +315,7 @@ const error& broker_directory::why_refused(std::int32_t node_id, steady_time now
   const error& everywhere = gate_.closed(now);
   if (everywhere || gate_.is_in_doubt()) return everywhere;
   const auto found = brokers_.find(node_id);
-  static const error none;
-  return found != brokers_.end() && found->second.retry_at > now ? found->second.refused_for : none;
+  return found != brokers_.end() && found->second.retry_at > now ? found->second.refused_for : everlasting<error>();
 }
 
 void broker_directory::user_called(steady_time now) {
@@ -538,9 +538,8 @@ std::vector<std::int32_t> broker_directory::known() const {
 }
 
 const error& broker_directory::why_unreachable(std::int32_t node_id) const {
-  static const error none;
   const auto found = brokers_.find(node_id);
-  return found != brokers_.end() ? found->second.last_failure : none;
+  return found != brokers_.end() ? found->second.last_failure : everlasting<error>();
 }
 
 steady_time broker_directory::retry_at(std::int32_t node_id, lane on) const {

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "base/everlasting.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -30,8 +32,7 @@ void login_gate::user_called(steady_time now) {
 }
 
 const error& login_gate::closed(steady_time now) const noexcept {
-  static const error none;
-  return is_in_doubt() && now < opens_at_ ? why_ : none;
+  return is_in_doubt() && now < opens_at_ ? why_ : everlasting<error>();
 }
 
 }  // namespace kafka::client

@@ -25,8 +25,8 @@ std::vector<std::string> keys_meant_by(std::string_view name) {
   std::replace(dotted.begin(), dotted.end(), '-', '.');
   std::vector<std::string> keys{row_key_of(std::string(nearest_name(dotted, all_config_keys())))};
   // Not after any prefix: plug-ins have clients of their own, as in `my.interceptor.security.protocol`.
-  static const std::vector<std::string_view> prefix_words{"admin",    "consumer",   "override",
-                                                          "producer", "properties", "property"};
+  const std::vector<std::string_view> prefix_words{"admin",    "consumer",   "override",
+                                                   "producer", "properties", "property"};
   constexpr int words_max = 3;
   for (int word = 0; word < words_max; ++word) {
     const std::size_t dot = name.find('.');

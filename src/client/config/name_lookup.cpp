@@ -121,7 +121,7 @@ std::string letters_of(std::string_view name) {
 }
 
 std::string known_name(std::string_view written) {
-  static const known_names names;
+  static const known_names& names = *new known_names;  // never destroyed: a client may be created at exit
   if (names.has(written)) return std::string(written);
   if (const auto same = names.by_letters.find(letters_of(written)); same != names.by_letters.end())
     return std::string(same->second);

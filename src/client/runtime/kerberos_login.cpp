@@ -28,22 +28,30 @@ namespace {
 /// used after that, so the exit waits briefly for such threads. One that takes longer is waiting for the network.
 class gss_user {
  public:
-  gss_user() { count(1); }
+  gss_user() {
+    count(1);
+    await_at_exit();
+  }
   gss_user(const gss_user&) = delete;
   gss_user& operator=(const gss_user&) = delete;
   ~gss_user() { count(-1); }
+
+  /// Makes the exit wait for the current threads. A client that a global object owns is used after an earlier wait, and
+  /// an exit handler that is registered then runs after that object's destructor.
+  static void await_at_exit() {
+    const std::lock_guard lock(all().mutex);
+    if (all().count != 0 && !all().is_awaited) all().is_awaited = std::atexit(wait_for_all) == 0;
+  }
 
  private:
   struct users {
     std::mutex mutex;
     std::condition_variable changed;
     int count = 0;
+    bool is_awaited = false;
   };
 
-  static users& all() {
-    [[maybe_unused]] static const int registered = std::atexit(wait_for_all);
-    return per_process<users>();
-  }
+  static users& all() { return per_process<users>(); }
   static void count(int change) {
     const std::lock_guard lock(all().mutex);
     all().count += change;
@@ -52,6 +60,7 @@ class gss_user {
   static void wait_for_all() {
     std::unique_lock lock(all().mutex);
     all().changed.wait_for(lock, std::chrono::milliseconds(200), [] { return all().count == 0; });
+    all().is_awaited = false;
   }
 };
 
@@ -75,6 +84,7 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
   kerberos_service(const kerberos_service&) = delete;
   kerberos_service& operator=(const kerberos_service&) = delete;
   ~kerberos_service() override {
+    gss_user::await_at_exit();
     const std::lock_guard lock(shared_->mutex);
     shared_->strand = {};
   }

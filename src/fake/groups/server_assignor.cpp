@@ -105,7 +105,7 @@ assignment_answer assign_range(const assignment_question& question) {
 }  // namespace
 
 const std::vector<std::string>& server_assignor_names() {
-  static const std::vector<std::string> names{"uniform", "range"};
+  static const auto& names = *new std::vector<std::string>{"uniform", "range"};  // also used at exit
   return names;
 }
 

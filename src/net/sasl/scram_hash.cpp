@@ -8,6 +8,7 @@
 #include <array>
 
 #include "base/secret_text.hpp"
+#include "net/tls/openssl_objects.hpp"
 
 namespace kafka::net {
 
@@ -37,7 +38,9 @@ const unsigned char* unsigned_bytes(std::string_view text) noexcept {
 }  // namespace
 
 scram_hash::scram_hash(std::string_view mechanism) noexcept
-    : hash_(mechanism == "SCRAM-SHA-512" ? EVP_sha512() : EVP_sha256()) {}
+    : hash_(mechanism == "SCRAM-SHA-512" ? EVP_sha512() : EVP_sha256()) {
+  keep_openssl_at_exit();
+}
 
 std::size_t scram_hash::size() const noexcept {
   return static_cast<std::size_t>(EVP_MD_size(hash_));

@@ -68,6 +68,7 @@ error read_pem_certificates(const key_text& text, std::vector<owned_certificate>
 }
 
 error read_pem_key(const key_text& text, owned_key& out) {
+  keep_openssl_at_exit();
   const secret lines = with_line_feeds(text.bytes.reveal());
   pem_password password{text.password.reveal()};
   ERR_clear_error();
@@ -86,6 +87,7 @@ error read_pem_key(const key_text& text, owned_key& out) {
 
 /// Reads a PKCS#12, JKS or JCEKS file.
 error read_store(const key_text& text, bool wants_key, store_content& out) {
+  keep_openssl_at_exit();
   const std::string why = looks_like_jks(text.bytes.reveal()) || looks_like_jceks(text.bytes.reveal())
                               ? read_java_store(text, wants_key, out)
                               : read_pkcs12(text, wants_key, out);
@@ -173,6 +175,7 @@ std::string why_key_is_locked(const key_text& text) {
 }
 
 error read_certificates(const key_text& text, std::vector<owned_certificate>& out) {
+  keep_openssl_at_exit();
   const std::string_view bytes = text.bytes.reveal();
   const format kind = format_of(bytes);
   if (kind == format::pem) return read_pem_certificates(text, out);

@@ -107,6 +107,7 @@ secret private_key_pem(EVP_PKEY& key) {
 }  // namespace
 
 made_certificate make_certificate(const certificate_request& request, const made_certificate* issuer, error& failure) {
+  keep_openssl_at_exit();
   failure = {};
   const owned_key key = make_key();
   const owned_certificate certificate(X509_new());

@@ -2,6 +2,7 @@
 #include "net/tls/openssl_objects.hpp"
 
 #include <openssl/bio.h>
+#include <openssl/crypto.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/pem.h>
@@ -12,6 +13,12 @@
 #include <new>
 
 namespace kafka::net {
+
+void keep_openssl_at_exit() noexcept {
+#ifdef OPENSSL_INIT_NO_ATEXIT
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, nullptr);
+#endif
+}
 
 void openssl_delete::operator()(bio_st* object) const noexcept {
   BIO_free(object);
@@ -30,6 +37,7 @@ void openssl_delete::operator()(x509_st* object) const noexcept {
 }
 
 owned_bio reading(std::string_view text) {
+  keep_openssl_at_exit();
   // OpenSSL rejects the null pointer that an empty view may have.
   // OpenSSL takes a negative length for a text that ends with a NUL.
   owned_bio bio(text.size() > INT_MAX
@@ -40,6 +48,7 @@ owned_bio reading(std::string_view text) {
 }
 
 owned_bio writing() {
+  keep_openssl_at_exit();
   owned_bio bio(BIO_new(BIO_s_mem()));
   if (!bio) throw std::bad_alloc();
   return bio;

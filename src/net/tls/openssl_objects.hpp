@@ -15,6 +15,11 @@ struct x509_st;
 
 namespace kafka::net {
 
+/// Must precede the library's first use of OpenSSL, which would otherwise register an exit handler that frees its state
+/// before the destructors of global objects run. Has no effect if the application has used OpenSSL already. It is not
+/// called when the library is loaded, because an application can set OpenSSL's allocator only before any other call.
+void keep_openssl_at_exit() noexcept;
+
 struct openssl_delete {
   void operator()(bio_st* object) const noexcept;
   void operator()(evp_pkey_st* object) const noexcept;

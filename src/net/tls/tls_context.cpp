@@ -22,6 +22,7 @@ namespace kafka::net {
 namespace {
 
 owned_context make_context(const SSL_METHOD* method) {
+  keep_openssl_at_exit();
   owned_context context(SSL_CTX_new(method));
   if (!context) throw std::bad_alloc();
   SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);

@@ -14,9 +14,9 @@ namespace kafka::net {
 namespace {
 
 const error& no_tls() {
-  static const error without{
-      client_errc::unsupported_feature,
-      "this build has no TLS support, which requires OpenSSL and the CMake option KAFKA_WITH_TLS"};
+  static const error& without =
+      *new error{client_errc::unsupported_feature,
+                 "this build has no TLS support, which requires OpenSSL and the CMake option KAFKA_WITH_TLS"};
   return without;
 }
 

@@ -264,7 +264,7 @@ struct error_table {
 };
 
 const error_table& table() {
-  static const error_table made;
+  static const error_table& made = *new error_table;  // never destroyed: exit handlers use its texts
   return made;
 }
 

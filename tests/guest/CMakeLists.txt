@@ -1,0 +1,35 @@
+# SPDX-License-Identifier: Apache-2.0
+# The libraries in another application's process and build. Each test is a process of its own, because its end matters.
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+
+function(guest_test name)
+  add_test(NAME guest/${name} COMMAND ${ARGN})
+  set_tests_properties(guest/${name} PROPERTIES LABELS guest TIMEOUT 300)
+endfunction()
+
+# guest_program(NAME LIBRARY...): from NAME.cpp. It is linked as an application is, so its copies of inline functions win.
+function(guest_program name)
+  add_executable(guest_${name} ${name}.cpp)
+  set_target_properties(guest_${name} PROPERTIES CXX_EXTENSIONS OFF)
+  target_link_libraries(guest_${name} PRIVATE asio_kafka_internal ${ARGN})
+endfunction()
+
+if(KAFKA_HAVE_TLS)
+  guest_program(clients_at_exit asio_kafka_fake asio_kafka_registry)
+  foreach(first IN ITEMS tls scram registry)
+    guest_test(clients_work_in_a_global_destructor_after_${first}_has_used_openssl guest_clients_at_exit ${first})
+  endforeach()
+endif()
+guest_program(kerberos_at_exit asio_kafka_client)
+guest_test(the_exit_waits_for_a_kerberos_login_that_a_global_destructor_starts guest_kerberos_at_exit)
+
+if(NOT KAFKA_STATIC)  # its objects have no machine code yet
+  set(objects "")
+  foreach(library IN ITEMS fast cold small fake registry rdkafka)
+    if(TARGET asio_kafka_${library})
+      list(APPEND objects $<TARGET_OBJECTS:asio_kafka_${library}>)
+    endif()
+  endforeach()
+  guest_test(no_function_has_a_static_variable_that_is_destroyed_at_exit
+    Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/destroyed_statics.py" ${objects} COMMAND_EXPAND_LISTS)
+endif()
