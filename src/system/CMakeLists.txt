@@ -8,6 +8,7 @@ kafka_sources(asio_kafka_cold GROUP system
   forks.cpp
   gssapi.cpp
   memory.cpp
+  module.cpp
   number.cpp
   thread.cpp
   thread_exit.cpp

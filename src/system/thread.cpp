@@ -14,11 +14,14 @@
 #include <system_error>
 #include <tuple>
 
+#include "system/module.hpp"
+
 namespace kafka::system {
 
 #ifdef _WIN32
 
 void thread::start(std::unique_ptr<task> work) {
+  keep_module_loaded();
   struct entry {
     static unsigned __stdcall run(void* argument) {
       std::unique_ptr<task>(static_cast<task*>(argument))->run();
@@ -52,6 +55,7 @@ void thread::detach() noexcept {
 #else
 
 void thread::start(std::unique_ptr<task> work) {
+  keep_module_loaded();
   // Not noexcept: a callback may call pthread_exit, which unwinds the stack.
   const auto run = [](void* argument) -> void* {
     std::unique_ptr<task>(static_cast<task*>(argument))->run();

@@ -33,3 +33,18 @@ if(NOT KAFKA_STATIC)  # its objects have no machine code yet
   guest_test(no_function_has_a_static_variable_that_is_destroyed_at_exit
     Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/destroyed_statics.py" ${objects} COMMAND_EXPAND_LISTS)
 endif()
+
+guest_program(plugin_host Threads::Threads ${CMAKE_DL_LIBS})
+set_target_properties(guest_plugin_host PROPERTIES ENABLE_EXPORTS ON)
+foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
+  if(TARGET ${library} AND NOT KAFKA_STATIC)
+    get_target_property(kind ${library} TYPE)
+    string(TOLOWER ${kind} kind)
+    add_library(guest_plugin_${kind} MODULE plugin.cpp)
+    target_link_libraries(guest_plugin_${kind} PRIVATE ${library})
+    # glibc never unloads a file that exports certain C++ symbols.
+    target_link_options(guest_plugin_${kind} PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/plugin.map")
+    guest_test(a_plugin_with_the_${kind}_can_be_unloaded_during_a_name_lookup guest_plugin_host
+      $<TARGET_FILE:guest_plugin_${kind}> ${kind})
+  endif()
+endforeach()

@@ -56,6 +56,17 @@ int system_family(address_family family) noexcept {
                                         : system::ipv6_family;
 }
 
+/// Calls a copy of `owned` as long as that exists. Several threads may do so at once.
+thread_start_handler borrow(const std::shared_ptr<const thread_start_handler>& owned) {
+  if (!*owned) return {};
+  return [weak = std::weak_ptr(owned)](std::string_view purpose) {
+    const auto alive = weak.lock();
+    if (!alive) return;
+    thread_start_handler own = *alive;
+    own(purpose);
+  };
+}
+
 /// librdkafka's 0 means the same as Java's -1.
 std::int32_t buffer_size(std::int32_t configured) noexcept {
   return configured > 0 ? configured : -1;
@@ -86,8 +97,9 @@ connection_supply make_connection_supply(const runtime_options& options, const b
   if (const error failure = read_route_settings(options.connection, routes)) throw failure;
   out.addresses = std::move(routes.addresses);
   out.proxy = {std::move(routes.proxy), options.connection.socks5_username, options.connection.socks5_password};
+  auto on_thread_start = std::make_shared<const thread_start_handler>(options.connection.on_thread_start);
   connection_config named;  // without passwords, because such a thread may outlive the client
-  named.on_thread_start = options.connection.on_thread_start;
+  named.on_thread_start = borrow(on_thread_start);
   out.resolve = [named, family = out.family](const std::string& host) {
     const auto begin = [named] { begin_thread(named, "lookup"); };
     begin();
@@ -100,13 +112,12 @@ connection_supply make_connection_supply(const runtime_options& options, const b
     };
   }
   out.tls = make_tls(options.connection.security);
-  login_supply logins =
-      make_login_supply(options.connection.security, strand, options.log, options.connection.on_thread_start);
+  login_supply logins = make_login_supply(options.connection.security, strand, options.log, named.on_thread_start);
   out.login = std::move(logins.source);
   if (options.log) {
     out.warn = [log = options.log](const error& why) { log(log_level::warning, why.message()); };
   }
-  return {std::move(out), std::move(logins.tokens)};
+  return {std::move(out), std::move(logins.tokens), std::move(on_thread_start)};
 }
 
 }  // namespace kafka::client

@@ -15,6 +15,9 @@ struct connection_supply {
   net::connection_options options = {};
   /// See login_supply.
   std::shared_ptr<token_supply> tokens = {};
+  /// The application's handler. Threads that may outlive the client only borrow it, because its code may be unloaded
+  /// after the client is gone.
+  std::shared_ptr<const thread_start_handler> on_thread_start = {};
 };
 
 /// For the connections of a client, which are used on `strand`. Throws kafka::error for certificates or logins that

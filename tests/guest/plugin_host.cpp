@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// plugin_host PLUGIN static_library|shared_library: unloads a plugin while its client's name lookup is in progress, and
+// then lets the lookup end.
+#include <dlfcn.h>
+#include <netdb.h>
+
+#include <chrono>
+#include <condition_variable>
+#include <filesystem>
+#include <iostream>
+#include <iterator>
+#include <mutex>
+#include <string_view>
+#include <thread>
+
+namespace {
+
+constexpr std::chrono::minutes patience{1};
+
+std::mutex mutex;
+std::condition_variable changed;
+bool has_lookup = false;
+bool may_respond = false;
+
+void set(bool& flag) {
+  const std::lock_guard lock(mutex);
+  flag = true;
+  changed.notify_all();
+}
+
+bool wait_for(const bool& flag) {
+  std::unique_lock lock(mutex);
+  return changed.wait_for(lock, patience, [&] { return flag; });
+}
+
+/// On a thread that ends, because the thread-local objects of a plugin keep it loaded.
+void call(void* plugin, const char* function) {
+  std::thread(reinterpret_cast<void (*)()>(dlsym(plugin, function))).join();
+}
+
+bool other_threads_end() {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  while (std::distance(std::filesystem::directory_iterator("/proc/self/task"), {}) > 1) {
+    if (std::chrono::steady_clock::now() > deadline) return false;
+    std::this_thread::yield();
+  }
+  return true;
+}
+
+int fail(std::string_view why) {
+  std::cerr << why << '\n';
+  return 1;
+}
+
+}  // namespace
+
+/// Replaces the system's function, so no query is sent.
+extern "C" int getaddrinfo(const char*, const char*, const addrinfo*, addrinfo**) {
+  set(has_lookup);
+  wait_for(may_respond);
+  return EAI_AGAIN;
+}
+
+int main(int argc, char** argv) {
+  if (argc != 3) return 2;
+  void* const plugin = dlopen(argv[1], RTLD_NOW);
+  if (!plugin) return fail(dlerror());
+  call(plugin, "start_plugin");
+  if (!wait_for(has_lookup)) return fail("no lookup started");
+  call(plugin, "stop_plugin");
+  if (dlclose(plugin) != 0) return fail(dlerror());
+
+  const bool is_loaded = dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) != nullptr;
+  set(may_respond);
+  if (!other_threads_end()) return fail("the threads of the lookup did not end");
+  if (is_loaded && std::string_view(argv[2]) == "shared_library") return fail("the plugin was not unloaded");
+}
