@@ -13,11 +13,14 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
 endif()
 
-# True where our libraries are compiled as for a release. A project that includes them with neither a build type nor flags gets
-# them so, too: without optimization they are many times slower.
+# True where our libraries are compiled as for a release. A project that includes them and has chosen neither a build type nor
+# an optimization level gets them so, too: without optimization they are many times slower.
 # The build type Quick (cmake/targets.json) optimizes only the libraries.
 set(KAFKA_OPTIMIZED $<CONFIG:Release,Quick>)
-if(NOT multi_config AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
+get_directory_property(inherited_options COMPILE_OPTIONS)
+list(FILTER inherited_options EXCLUDE REGEX "<CONFIG:")
+if(NOT multi_config AND NOT CMAKE_BUILD_TYPE AND
+   NOT " ${CMAKE_CXX_COMPILER_ARG1} ${CMAKE_CXX_FLAGS} ${inherited_options} " MATCHES "[ \t;:][-/]O([0-9sgzdx]|fast)?[ \t;>]")
   set(KAFKA_OPTIMIZED 1)
   message(STATUS "asio-kafka: optimized, since CMAKE_BUILD_TYPE is empty")
 endif()

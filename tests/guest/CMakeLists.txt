@@ -48,3 +48,7 @@ foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
       $<TARGET_FILE:guest_plugin_${kind}> ${kind})
   endif()
 endforeach()
+
+foreach(class IN ITEMS Optimization)
+  guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})
+endforeach()
