@@ -26,7 +26,7 @@ function(kafka_library name output)
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_include_directories(${name} PUBLIC
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-  target_link_libraries(${name} PUBLIC Boost::headers Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
+  target_link_libraries(${name} PUBLIC ${KAFKA_BOOST_TARGETS} Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
   target_compile_definitions(${name} PUBLIC ${KAFKA_PUBLIC_DEFINITIONS})
   if(KAFKA_PUBLIC_OPTIONS)
     target_compile_options(${name} PUBLIC "$<$<COMPILE_LANGUAGE:CXX>:${KAFKA_PUBLIC_OPTIONS}>")

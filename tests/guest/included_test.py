@@ -64,5 +64,55 @@ class Optimization(IncludingProject):
         self.assertEqual(self.levels("-Wall", build_type="Debug"), {"none"})
 
 
+class BoostSubproject(IncludingProject):
+    def boost(self, *libraries: str, version: str = "1.86.0") -> str:
+        """Writes a project with the layout of Boost's own, and returns the line that adds it."""
+        top = self.folder / "boost"
+        for name in libraries:
+            (top / "libs" / name / "include").mkdir(parents=True, exist_ok=True)
+            (top / "libs" / name / "CMakeLists.txt").write_text(f"""add_library(boost_{name} INTERFACE)
+                add_library(Boost::{name} ALIAS boost_{name})
+                target_include_directories(boost_{name} INTERFACE include)
+                """)
+        (top / "CMakeLists.txt").write_text(f"""project(Boost VERSION {version} LANGUAGES CXX)
+            add_library(boost_headers INTERFACE)
+            add_library(Boost::headers ALIAS boost_headers)
+            """ + "".join(f"add_subdirectory(libs/{name})\n" for name in libraries))
+        return "add_subdirectory(boost)\n"
+
+    def assert_library_includes(self, *libraries: str) -> None:
+        for command in self.library_compilations():
+            self.assertEqual(set(re.findall(r"/boost/libs/\S*?(\w+)/include", command)), set(libraries))
+
+    def test_the_library_and_the_application_use_it(self) -> None:
+        output = self.configure(self.boost("asio", "endian") + INCLUDE, "-DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON", "-DKAFKA_INSTALL=ON")
+        self.assertIn("Boost 1.86.0, from the including project", output)
+        self.assert_library_includes("asio", "endian")
+        self.assertIn("/boost/libs/asio/include", next(command for command in self.commands() if command.endswith("program.cpp")))
+
+    def test_it_is_used_if_it_overrides_find_package(self) -> None:
+        self.boost("asio", "asio_core", "endian")
+        self.configure(f'include(FetchContent)\nFetchContent_Declare(Boost SOURCE_DIR "{self.folder}/boost" OVERRIDE_FIND_PACKAGE)\n{INCLUDE}')
+        self.assert_library_includes("asio_core", "endian")
+
+    def test_endian_need_not_be_a_target_but_must_exist(self) -> None:
+        lines = self.boost("asio") + INCLUDE
+        code, output = self.try_configure(lines)
+        self.assertNotEqual(code, 0)
+        self.assertIn("add endian to BOOST_INCLUDE_LIBRARIES", output)
+        (self.folder / "boost/libs/endian/include").mkdir(parents=True)
+        self.configure(lines)
+        self.assert_library_includes("asio", "endian")
+
+    def test_an_old_version_is_rejected(self) -> None:
+        code, output = self.try_configure(self.boost("asio", "endian", version="1.80.0") + INCLUDE)
+        self.assertNotEqual(code, 0)
+        self.assertIn("the project builds Boost 1.80.0", output)
+
+    def test_adding_it_too_late_causes_a_warning(self) -> None:
+        self.assertNotIn("add Boost before asio-kafka", self.configure(INCLUDE))
+        self.assertIn("add Boost before asio-kafka", self.configure(f"{INCLUDE}\n{self.boost('asio', 'endian')}"))
+
+
 if __name__ == "__main__":
     unittest.main()
