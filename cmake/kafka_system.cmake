@@ -93,6 +93,19 @@ else()
   endif()
 endif()
 
+# What links a static library of ours drops the code that it does not use, unless it has the property ASIO_KAFKA_KEEP_UNUSED.
+set(drops "$<NOT:$<BOOL:$<TARGET_PROPERTY:ASIO_KAFKA_KEEP_UNUSED>>>")
+if(MSVC OR CMAKE_CXX_SIMULATE_ID STREQUAL "MSVC")
+  # The other build types link incrementally, which this option would prevent.
+  set(KAFKA_USERS_DROP_UNUSED "$<$<AND:${drops},$<CONFIG:Release,MinSizeRel>>:LINKER:/OPT:REF>")
+else()
+  if(APPLE)  # its linker would also drop what an executable exports to its plugins
+    set(drops "$<AND:${drops},$<NOT:$<BOOL:$<TARGET_PROPERTY:ENABLE_EXPORTS>>>>")
+  endif()
+  set(KAFKA_USERS_DROP_UNUSED "$<${drops}:${KAFKA_DROP_UNUSED}>")
+  string(REPLACE "LINKER:" "-Wl," KAFKA_PC_DROP_UNUSED "${KAFKA_DROP_UNUSED}")
+endif()
+
 set(KAFKA_LINUX OFF)
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
   set(KAFKA_LINUX ON)

@@ -32,11 +32,13 @@ function(kafka_library name output)
     target_compile_options(${name} PUBLIC "$<$<COMPILE_LANGUAGE:CXX>:${KAFKA_PUBLIC_OPTIONS}>")
   endif()
   target_link_libraries(${name} PRIVATE $<BUILD_INTERFACE:asio_kafka_internal>)
-  # The linker leaves out functions that nothing calls: here, and in users' programs with -Wl,--gc-sections.
+  # The linker leaves out functions that nothing calls: here, and in users' programs.
   target_compile_options(${name} PRIVATE ${KAFKA_SEPARATE_SECTIONS})
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "SHARED_LIBRARY")
     target_link_options(${name} PRIVATE ${KAFKA_DROP_UNUSED} ${KAFKA_HIDE_ARCHIVES})
+  elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections
+    target_link_options(${name} INTERFACE "${KAFKA_USERS_DROP_UNUSED}")
   endif()
 endfunction()
 

@@ -114,5 +114,19 @@ class BoostSubproject(IncludingProject):
         self.assertIn("add Boost before asio-kafka", self.configure(f"{INCLUDE}\n{self.boost('asio', 'endian')}"))
 
 
+class UnusedCode(IncludingProject):
+    def test_it_is_dropped_from_the_static_library_unless_the_target_keeps_it(self) -> None:
+        self.configure(INCLUDE)
+        self.assertIn("--gc-sections", self.commands()[-1])
+        self.configure(f"{INCLUDE}\nset_target_properties(program PROPERTIES ASIO_KAFKA_KEEP_UNUSED ON)")
+        self.assertNotIn("--gc-sections", self.commands()[-1])
+        self.configure(INCLUDE, "-DBUILD_SHARED_LIBS=ON")
+        self.assertNotIn("--gc-sections", self.commands()[-1])
+
+    def test_pkg_config_passes_the_option_if_only_the_static_library_is_installed(self) -> None:
+        self.configure(INCLUDE, "-DKAFKA_INSTALL=ON")
+        self.assertRegex((self.folder / "build/asio-kafka/package/asio_kafka.pc").read_text(), r"\nLibs: .* -Wl,--gc-sections\n")
+
+
 if __name__ == "__main__":
     unittest.main()
