@@ -8,3 +8,6 @@ endif()
 target_compile_features(kafka_boost_json PUBLIC cxx_std_20)
 set_target_properties(kafka_boost_json PROPERTIES CXX_EXTENSIONS OFF)
 target_compile_options(kafka_boost_json PRIVATE $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}>)
+if(WIN32)  # with MSVC, the header would ask the linker for Boost's compiled libraries
+  target_compile_definitions(kafka_boost_json PUBLIC BOOST_ALL_NO_LIB)
+endif()

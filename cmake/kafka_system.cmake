@@ -24,23 +24,29 @@ if(MINGW)
   endif()
 endif()
 
-# Before version 20, libc++ declares std::stop_token only on request.
-function(kafka_check_stop_token)
+# kafka_check_stop_token(RESULT [OPTION...]). libc++ 18 and 19 declare std::stop_token only on request, and older versions lack it.
+function(kafka_check_stop_token result)
   include(CheckCXXSourceCompiles)
   set(CMAKE_CXX_STANDARD 20)
   set(CMAKE_TRY_COMPILE_TARGET_TYPE STATIC_LIBRARY)
   set(CMAKE_REQUIRED_QUIET ON)
   get_directory_property(options COMPILE_OPTIONS)  # an including project may have chosen libc++ there
   list(FILTER options INCLUDE REGEX "^-stdlib=")
+  list(APPEND options ${ARGN})
   list(JOIN options " " CMAKE_REQUIRED_FLAGS)
   check_cxx_source_compiles("#include <version>
     #if defined(_LIBCPP_VERSION) && !defined(__cpp_lib_jthread)
     #error
-    #endif" KAFKA_HAS_STOP_TOKEN)
+    #endif" ${result})
 endfunction()
 if(CMAKE_CXX_COMPILER_ID MATCHES "Clang" AND NOT MSVC)
-  kafka_check_stop_token()
+  kafka_check_stop_token(KAFKA_HAS_STOP_TOKEN)
   if(NOT KAFKA_HAS_STOP_TOKEN)
+    kafka_check_stop_token(KAFKA_HAS_EXPERIMENTAL_STOP_TOKEN -fexperimental-library)
+    if(NOT KAFKA_HAS_EXPERIMENTAL_STOP_TOKEN)
+      unset(KAFKA_HAS_EXPERIMENTAL_STOP_TOKEN CACHE)  # so that an upgrade is noticed
+      message(FATAL_ERROR "asio-kafka: this libc++ has no std::stop_token: use libc++ 18 or newer; on macOS, Xcode 16 or newer")
+    endif()
     list(APPEND KAFKA_PUBLIC_OPTIONS -fexperimental-library)
   endif()
 endif()

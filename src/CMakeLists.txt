@@ -7,6 +7,15 @@ if(BUILD_SHARED_LIBS AND KAFKA_BUILD_TESTS)
   set(kafka_visibility default)
 endif()
 
+# kafka_ensure_source(TARGET): for a library that is made of other targets' objects. Xcode builds none without a source of its own.
+function(kafka_ensure_source target)
+  if(XCODE)
+    set(source "${CMAKE_CURRENT_BINARY_DIR}/${target}_anchor.cpp")
+    file(CONFIGURE OUTPUT "${source}" CONTENT "namespace kafka {\nchar ${target}_anchor;\n}\n")  # libtool warns of an empty object
+    target_sources(${target} PRIVATE "${source}")
+  endif()
+endfunction()
+
 # kafka_library(NAME OUTPUT): usage requirements and properties that the static and the shared library share.
 function(kafka_library name output)
   set_target_properties(${name} PROPERTIES
@@ -64,6 +73,7 @@ function(kafka_link_inside target)
     set(inside asio_kafka_inside)
     if(NOT TARGET asio_kafka_inside)
       add_library(asio_kafka_inside STATIC EXCLUDE_FROM_ALL ${kafka_client_objects})
+      kafka_ensure_source(asio_kafka_inside)
       set_target_properties(asio_kafka_inside PROPERTIES LINKER_LANGUAGE CXX)
       target_link_libraries(asio_kafka_inside PRIVATE ${KAFKA_LINK_TARGETS})
     endif()
@@ -88,6 +98,7 @@ target_compile_options(asio_kafka_small PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_SMA
 set(kafka_client_objects $<TARGET_OBJECTS:asio_kafka_fast> $<TARGET_OBJECTS:asio_kafka_cold> $<TARGET_OBJECTS:asio_kafka_small>)
 
 add_library(asio_kafka_client ${kafka_client_objects})
+kafka_ensure_source(asio_kafka_client)
 add_library(asio_kafka::client ALIAS asio_kafka_client)
 kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
@@ -127,11 +138,13 @@ endif()
 # The shared twins are linked from the objects of the static libraries: two libraries to install, one compilation.
 if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
   add_library(asio_kafka_client_shared SHARED ${kafka_client_objects})
+  kafka_ensure_source(asio_kafka_client_shared)
   kafka_library(asio_kafka_client_shared asio_kafka)
   target_link_libraries(asio_kafka_client_shared PRIVATE ${KAFKA_LINK_TARGETS})
   foreach(name IN LISTS kafka_additions)
     set(library asio_kafka_${name})
     add_library(${library}_shared SHARED $<TARGET_OBJECTS:${library}>)
+    kafka_ensure_source(${library}_shared)
     kafka_library(${library}_shared ${library})
     target_link_libraries(${library}_shared PUBLIC asio_kafka_client_shared)
     kafka_link_inside(${library}_shared)

@@ -56,7 +56,7 @@ std::string_view name_of(security_protocol protocol) {
 }
 
 security_protocol protocol_named(std::string_view name) {
-  const auto* found = std::find(protocol_names.begin(), protocol_names.end(), name);
+  const auto found = std::find(protocol_names.begin(), protocol_names.end(), name);
   return static_cast<security_protocol>(found == protocol_names.end() ? 0 : found - protocol_names.begin());
 }
 

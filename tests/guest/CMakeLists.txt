@@ -49,6 +49,6 @@ foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
   endif()
 endforeach()
 
-foreach(class IN ITEMS Optimization BoostSubproject UnusedCode)
+foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems)
   guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})
 endforeach()

@@ -128,5 +128,56 @@ class UnusedCode(IncludingProject):
         self.assertRegex((self.folder / "build/asio-kafka/package/asio_kafka.pc").read_text(), r"\nLibs: .* -Wl,--gc-sections\n")
 
 
+class OtherSystems(IncludingProject):
+    """Their tools do not run here, so the including project sets the variables that describe them."""
+
+    def test_with_xcode_each_library_has_a_source(self) -> None:
+        lines = f"""set(XCODE ON)
+            {INCLUDE}
+            get_directory_property(targets DIRECTORY "{ROOT}/src" BUILDSYSTEM_TARGETS)
+            foreach(target IN LISTS targets)
+              get_target_property(sources ${{target}} SOURCES)
+              if(NOT sources MATCHES "[.]cpp")
+                message(SEND_ERROR "${{target}} has no source")
+              endif()
+            endforeach()"""
+        self.configure(lines, "-DKAFKA_BOTH_LIBRARIES=ON")
+        self.configure(lines, "-DBUILD_SHARED_LIBS=ON")
+
+    def test_on_windows_boost_json_requests_no_library(self) -> None:
+        self.configure(f"set(WIN32 ON)\n{INCLUDE}\ntarget_link_libraries(program PRIVATE kafka_boost_json)")
+        self.assertIn("-DBOOST_ALL_NO_LIB", next(command for command in self.commands() if command.endswith("program.cpp")))
+
+    def test_with_msvc_only_release_builds_drop_unused_code(self) -> None:
+        for build_type, drops in (("Release", True), ("RelWithDebInfo", False)):
+            self.configure(f"set(MSVC ON)\n{INCLUDE}", f"-DCMAKE_BUILD_TYPE={build_type}")
+            self.assertEqual("/OPT:REF" in self.commands()[-1], drops)
+
+    def test_on_macos_an_executable_with_exports_keeps_unused_code(self) -> None:
+        for exports in (False, True):
+            self.configure(f"set(APPLE ON)\n{INCLUDE}\nset_target_properties(program PROPERTIES ENABLE_EXPORTS {exports})")
+            self.assertEqual("-dead_strip" in self.commands()[-1], not exports)
+
+    def test_on_macos_only_libraries_in_usr_local_are_named_by_their_paths(self) -> None:
+        self.configure(f"set(APPLE ON)\nset(CMAKE_SYSTEM_NAME Darwin)\nset(CMAKE_INSTALL_NAME_TOOL echo)\n{INCLUDE}",
+                       "-DKAFKA_INSTALL=ON", "-DBUILD_SHARED_LIBS=ON", "-DCMAKE_INSTALL_LIBDIR=lib")
+        script = (self.folder / "build/asio-kafka/cmake_install.cmake").read_text()
+        for library in re.findall(r'"(/[^"]*/src/libasio_kafka[^"]*)"', script):
+            Path(library).touch()
+
+        def install(prefix: str) -> str:
+            return subprocess.check_output(["cmake", "--install", "build", "--component", "asio_kafka_shared", "--prefix", prefix],
+                                           cwd=self.folder, env={**os.environ, "DESTDIR": str(self.folder / "staged")}, text=True)
+
+        self.assertEqual(len(re.findall(r"-id (/usr/local/lib/libasio_kafka\S+) \S+/staged\1\n", install("/usr/local"))), 3)
+        self.assertNotIn("-id /", install("/opt/kafka"))
+
+    def test_a_libcxx_without_stop_token_is_rejected(self) -> None:
+        (self.folder / "version").write_text("#define _LIBCPP_VERSION 170000\n")
+        code, output = self.try_configure(f'set(CMAKE_CXX_COMPILER_ID AppleClang)\nset(CMAKE_REQUIRED_INCLUDES "{self.folder}")\n{INCLUDE}')
+        self.assertNotEqual(code, 0)
+        self.assertIn("Xcode 16 or newer", output)
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -185,6 +185,7 @@ _CODE_WORDS = (
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
     (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),
     (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
+    (r"", None, r"\bauto\*[\w ]+= std::(find\w*|\w+_(bound|element))\([\w.]+\.c?begin\(\)", "with MSVC, no iterator is a pointer"),
     (r"src/|include/", _ASSERTION, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.
     (r"src/|include/", _ASSERTION + r"|src/base/log_to_stderr\.|src/rdkafka/(handle/logging|config/conf)\.", r"\bstd::(cout|cerr|clog)\b|\bstderr\b|\bf?printf\s*\(", "the library prints nothing: it logs"),

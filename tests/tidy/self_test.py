@@ -74,6 +74,7 @@ REFUSED = {
         ("src/fake/cluster.cpp", "std::jthread worker;\n"),
         ("src/net/a.cpp", "auto n = htonl(1);\n"),
         ("cli/a.cpp", "auto n = boost::endian::native_to_big(1);\n"),
+        ("cli/a.cpp", "const auto* found = std::find(names.begin(), names.end(), name);\n"),
         ("src/net/a.cpp", "assert(x);\n"),
         ("src/net/a.cpp", "std::abort();\n"),
         ("src/base/assertion.cpp", "std::abort();\n"),
