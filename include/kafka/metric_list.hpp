@@ -53,7 +53,9 @@ struct metric {
 using metric_visitor = std::function<void(const metric& one)>;
 
 /// Calls `visit` for each value of the snapshot. Values with the same name are consecutive. A value that is reported
-/// per topic or per broker has no total, so adding up all values of a name counts nothing twice.
+/// per topic or per broker has no total, so adding up all values of a name counts nothing twice. In topic names, bytes
+/// that are not UTF-8 become U+FFFD. Topics whose labels are then equal have one value: the sum of their counters, or
+/// the first of their gauges.
 KAFKA_SAME_CONTAINERS void for_each_metric(const producer_metrics& snapshot, const metric_visitor& visit);
 KAFKA_SAME_CONTAINERS void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit);
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit);

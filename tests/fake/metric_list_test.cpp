@@ -85,6 +85,23 @@ TEST_CASE("label values with quotes and newlines and invalid UTF-8 are escaped")
              Contains("kafka_consumer_lag{topic=\"a\\\"b\\nc\\\\d\xef\xbf\xbd\",partition=\"7\",zone=\"\\\"\"} 5\n"));
 }
 
+TEST_CASE("topics whose names differ only in invalid UTF-8 share one series") {
+  producer_metrics written;
+  consumer_metrics read;
+  for (const char* const topic : {"a\xef\xbf\xbd", "a\xf6", "a\xfc"}) {
+    written.topics[topic].records_failed = 2;
+    read.topics[topic].records = 3;
+    read.lag[{topic, 0}] = read.positions[{topic, 0}] = 4;
+  }
+  read.positions[{"a\xfc", 1}] = 5;
+  CHECK_THAT(prometheus_text(written), Contains("kafka_producer_records_failed_total{topic=\"a\xef\xbf\xbd\"} 6\n"));
+  CHECK_THAT(prometheus_text(read),
+             Contains("kafka_consumer_records_consumed_total{topic=\"a\xef\xbf\xbd\"} 9\n") &&
+                 Contains("kafka_consumer_position{topic=\"a\xef\xbf\xbd\",partition=\"0\"} 4\n"
+                          "kafka_consumer_position{topic=\"a\xef\xbf\xbd\",partition=\"1\"} 5\n"));
+  CHECK(cumulative_values(written).at("kafka_producer_records_failed_total  a\xef\xbf\xbd") == 6);
+}
+
 TEST_CASE("two clients share one description of each metric and differ by a label") {
   prometheus_writer writer;
   writer.add(admin_metrics{.client_id = "a"});

@@ -1,8 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 // The names of all metrics. Dashboards depend on them, so a name never changes.
 #include <array>
+#include <map>
+#include <set>
+#include <string>
 
 #include <kafka/metric_list.hpp>
+
+#include "protocol/printer.hpp"
 
 namespace kafka {
 
@@ -39,19 +44,23 @@ class metric_lister {
     pass_on(info, metric_kind::summary, value, first, {});
   }
 
+  /// Labels must be UTF-8. Invalid topic names may then have the same label, and a series must not be repeated.
   template <class Topics, class Member>
   void per_topic(const metric_info& info, const Topics& topics, Member member) const {
-    for (const auto& [name, counts] : topics) add(info, counts.*member, {"topic", name});
+    std::map<std::string, std::uint64_t> sums;
+    for (const auto& [name, counts] : topics) sums[protocol::replace_malformed_utf8(name)] += counts.*member;
+    for (const auto& [label, sum] : sums) add(info, sum, {"topic", label});
   }
   template <class Brokers, class Member>
   void per_broker(const metric_info& info, const Brokers& brokers, Member member) const {
     for (const auto& [id, broker] : brokers) add(info, broker.*member, {"node_id", std::to_string(id)});
   }
   void per_partition(const metric_info& info, const std::map<topic_partition, std::int64_t>& values) const {
+    std::set<topic_partition> listed;
     for (const auto& [where, value] : values) {
-      if (value < 0) continue;
-      add(info, static_cast<std::uint64_t>(value), {"topic", where.topic},
-          {"partition", std::to_string(where.partition)});
+      const std::string label = protocol::replace_malformed_utf8(where.topic);
+      if (value < 0 || !listed.insert({label, where.partition}).second) continue;
+      add(info, static_cast<std::uint64_t>(value), {"topic", label}, {"partition", std::to_string(where.partition)});
     }
   }
 
