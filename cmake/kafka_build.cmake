@@ -87,6 +87,13 @@ target_compile_options(asio_kafka_internal INTERFACE
   # that -fPIC would forbid.
   $<$<CXX_COMPILER_ID:GNU>:-fno-semantic-interposition>)
 
+# The libraries need exceptions, even in a project that has turned them off. Asio's objects have another layout there, so ours follow.
+string(REGEX MATCHALL "-f(no-)?exceptions" exception_options "${CMAKE_CXX_FLAGS} ${inherited_options}")
+if(exception_options MATCHES "-fno-exceptions$")
+  target_compile_options(asio_kafka_internal INTERFACE -fexceptions)
+  target_compile_definitions(asio_kafka_internal INTERFACE BOOST_ASIO_NO_EXCEPTIONS)
+endif()
+
 # kafka_sources(TARGET GROUP NAME SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are compiled as one,
 # so that the templates that they share are compiled once. Several folders may add to a group. Names in anonymous namespaces must
 # differ within a group.

@@ -129,6 +129,8 @@ class admin {
  public:
   /// Starts the IO thread; connects in the background. Throws kafka::error (invalid_config) for a value out of range.
   KAFKA_SAME_CONTAINERS explicit admin(admin_config config);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<admin> create(admin_config config, error& failure);
   admin(admin&&) noexcept;
   admin& operator=(admin&&) noexcept;
   ~admin();

@@ -66,6 +66,9 @@ class admin {
     requires std::convertible_to<Context&, boost::asio::execution_context&>
   admin(Context& context, admin_config config)
       : admin(boost::asio::any_io_executor(context.get_executor()), std::move(config)) {}
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<admin> create(const boost::asio::any_io_executor& executor,
+                                                                   admin_config config, error& failure);
   admin(admin&&) noexcept;
   admin& operator=(admin&&) noexcept;
   ~admin();

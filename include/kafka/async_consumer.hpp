@@ -65,6 +65,9 @@ class consumer {
   /// consumer, unless no more polls follow.
   KAFKA_SAME_ASIO consumer(const boost::asio::any_io_executor& executor, consumer_config config,
                            const boost::asio::any_io_executor& unpack_on);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<consumer> create(const boost::asio::any_io_executor& executor,
+                                                                      consumer_config config, error& failure);
   consumer(consumer&&) noexcept;
   consumer& operator=(consumer&&) noexcept;
   ~consumer();

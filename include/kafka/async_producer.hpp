@@ -12,6 +12,7 @@
 #include <concepts>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
@@ -142,6 +143,9 @@ class producer {
     requires std::convertible_to<Context&, boost::asio::execution_context&>
   producer(Context& context, producer_config config)
       : producer(boost::asio::any_io_executor(context.get_executor()), std::move(config)) {}
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<producer> create(const boost::asio::any_io_executor& executor,
+                                                                      producer_config config, error& failure);
   producer(producer&&) noexcept;
   producer& operator=(producer&&) noexcept;
   ~producer();

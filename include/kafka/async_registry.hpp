@@ -6,6 +6,7 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,6 +35,9 @@ class async_client {
 
   /// Throws kafka::error as client's constructor does.
   KAFKA_SAME_ASIO async_client(const boost::asio::any_io_executor& executor, const config& settings);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<async_client> create(const boost::asio::any_io_executor& executor,
+                                                                          const config& settings, error& failure);
   async_client(async_client&&) noexcept;
   async_client& operator=(async_client&&) noexcept;
   ~async_client();

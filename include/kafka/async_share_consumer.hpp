@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -44,6 +45,12 @@ class share_consumer {
   share_consumer(Context& context, consumer_config config, decision_handler on_decided = {})
       : share_consumer(boost::asio::any_io_executor(context.get_executor()), std::move(config), std::move(on_decided)) {
   }
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<share_consumer> create(
+      const boost::asio::any_io_executor& executor, consumer_config config, error& failure);
+  KAFKA_SAME_ASIO [[nodiscard]] static std::optional<share_consumer> create(
+      const boost::asio::any_io_executor& executor, consumer_config config, decision_handler on_decided,
+      error& failure);
   share_consumer(share_consumer&&) noexcept = default;
   share_consumer& operator=(share_consumer&& other) noexcept;
   /// Starts closing. The executor has work for up to five more seconds, even if async_close was given a longer timeout.

@@ -97,6 +97,8 @@ class consumer {
                                  offset_reset reset);
   /// Starts the IO thread; connects in the background. Throws kafka::error (invalid_config) for a value out of range.
   KAFKA_SAME_CONTAINERS explicit consumer(consumer_config config);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<consumer> create(consumer_config config, error& failure);
   consumer(consumer&&) noexcept;
   consumer& operator=(consumer&&) noexcept;
   ~consumer();

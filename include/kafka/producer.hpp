@@ -103,6 +103,8 @@ class producer {
  public:
   /// Starts the IO thread; connects in the background. Throws kafka::error (invalid_config) for a value out of range.
   explicit producer(producer_config config);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  [[nodiscard]] static std::optional<producer> create(producer_config config, error& failure);
   producer(producer&&) noexcept;
   producer& operator=(producer&&) noexcept;
   ~producer();

@@ -152,6 +152,8 @@ class client {
  public:
   /// Does not connect. Throws kafka::error (invalid_config, or unsupported_feature for https without TLS).
   KAFKA_SAME_CONTAINERS explicit client(const config& settings);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<client> create(const config& settings, error& failure);
   client(client&&) noexcept;
   client& operator=(client&&) noexcept;
   ~client();

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -40,6 +41,12 @@ class share_consumer {
   /// Throws kafka::error (invalid_config) without a group_id, and for settings that must be set on the group instead:
   /// offset_reset, read_committed. Settings about commits and rebalances have no effect.
   KAFKA_SAME_CONTAINERS explicit share_consumer(consumer_config config, decision_handler on_decided = {});
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<share_consumer> create(consumer_config config,
+                                                                                  error& failure);
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<share_consumer> create(consumer_config config,
+                                                                                  decision_handler on_decided,
+                                                                                  error& failure);
   share_consumer(share_consumer&&) noexcept = default;
   share_consumer& operator=(share_consumer&& other) noexcept;
   /// Closes the consumer, which takes at most five seconds.

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -76,6 +77,9 @@ class transactional_processor {
 
   /// Connects in the background. Throws kafka::error (invalid_config).
   KAFKA_SAME_CONTAINERS explicit transactional_processor(transactional_processor_config config);
+  /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
+  KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<transactional_processor> create(
+      transactional_processor_config config, error& failure);
   transactional_processor(transactional_processor&&) noexcept;
   transactional_processor& operator=(transactional_processor&&) noexcept;
   ~transactional_processor();

@@ -3,6 +3,7 @@
 #include <kafka/async_registry.hpp>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "registry/engine.hpp"
 
@@ -29,6 +30,10 @@ boost::asio::any_io_executor executor_of(const engine& of) noexcept {
 
 async_client::async_client(const boost::asio::any_io_executor& executor, const config& settings)
     : engine_(std::make_shared<engine>(executor, settings)) {}
+std::optional<async_client> async_client::create(const boost::asio::any_io_executor& executor, const config& settings,
+                                                 error& failure) {
+  return construct_or_report<async_client>(failure, executor, settings);
+}
 async_client::async_client(async_client&&) noexcept = default;
 async_client& async_client::operator=(async_client&& other) noexcept {
   async_client ending(std::move(other));

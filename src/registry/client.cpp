@@ -5,6 +5,7 @@
 #include <mutex>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/runtime/system_resources.hpp"
 #include "registry/engine.hpp"
 #include "system/thread.hpp"
@@ -76,6 +77,9 @@ auto or_throw(const Call& make) {
 
 client::client(const config& settings)
     : engine_(kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); })) {}
+std::optional<client> client::create(const config& settings, error& failure) {
+  return construct_or_report<client>(failure, settings);
+}
 client::client(client&&) noexcept = default;
 client& client::operator=(client&&) noexcept = default;
 client::~client() = default;

@@ -179,5 +179,15 @@ class OtherSystems(IncludingProject):
         self.assertIn("Xcode 16 or newer", output)
 
 
+class Exceptions(IncludingProject):
+    def test_a_project_without_them_gets_a_library_with_them_and_with_the_same_asio(self) -> None:
+        for lines, flags in (("", "-Wall -fno-exceptions"), ("add_compile_options(-fno-exceptions)", "")):
+            self.configure(f"{lines}\n{INCLUDE}", f"-DCMAKE_CXX_FLAGS={flags}")
+            for command in self.library_compilations():
+                self.assertRegex(command, "-DBOOST_ASIO_NO_EXCEPTIONS .*-fno-exceptions .*-fexceptions ")
+        self.configure(INCLUDE, "-DCMAKE_CXX_FLAGS=-fno-exceptions -fexceptions")
+        self.assertNotIn("BOOST_ASIO_NO_EXCEPTIONS", self.library_compilations()[0])
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -5,6 +5,7 @@
 
 #include <kafka/admin.hpp>
 
+#include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/admin_engine.hpp"
 
@@ -26,6 +27,9 @@ std::shared_ptr<client::admin_engine> make_engine(admin_config config) {
 }  // namespace
 
 admin::admin(admin_config config) : engine_(bound_to_process(make_engine(std::move(config)))) {}
+std::optional<admin> admin::create(admin_config config, error& failure) {
+  return construct_or_report<admin>(failure, std::move(config));
+}
 admin::admin(admin&&) noexcept = default;
 admin& admin::operator=(admin&&) noexcept = default;
 admin::~admin() = default;

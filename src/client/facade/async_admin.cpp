@@ -3,6 +3,7 @@
 #include <kafka/async.hpp>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "client/engine/admin_engine.hpp"
 
@@ -20,6 +21,9 @@ void end_admin(admin_engine& engine) {
 
 admin::admin(const boost::asio::any_io_executor& executor, admin_config config)
     : engine_(client::make_engine_on<admin_engine>(executor, std::move(config))) {}
+std::optional<admin> admin::create(const boost::asio::any_io_executor& executor, admin_config config, error& failure) {
+  return construct_or_report<admin>(failure, executor, std::move(config));
+}
 admin::admin(admin&&) noexcept = default;
 admin& admin::operator=(admin&& other) noexcept {
   admin ending(std::move(other));

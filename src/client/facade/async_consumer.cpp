@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
@@ -114,6 +115,10 @@ consumer::consumer(const asio::any_io_executor& executor, consumer_config config
 consumer::consumer(const asio::any_io_executor& executor, consumer_config config,
                    const asio::any_io_executor& unpack_on)
     : consumer(executor, unpacking_on(std::move(config), unpack_on)) {}
+std::optional<consumer> consumer::create(const boost::asio::any_io_executor& executor, consumer_config config,
+                                         error& failure) {
+  return construct_or_report<consumer>(failure, executor, std::move(config));
+}
 consumer::consumer(consumer&&) noexcept = default;
 consumer& consumer::operator=(consumer&& other) noexcept {
   consumer ending(std::move(other));

@@ -4,6 +4,7 @@
 #include <kafka/async.hpp>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "client/engine/producer_engine.hpp"
 
@@ -46,6 +47,10 @@ record_argument::record_argument(const record_argument& other) : owned_(other.ow
 
 producer::producer(const boost::asio::any_io_executor& executor, producer_config config)
     : engine_(make_producer_engine(executor, std::move(config))) {}
+std::optional<producer> producer::create(const boost::asio::any_io_executor& executor, producer_config config,
+                                         error& failure) {
+  return construct_or_report<producer>(failure, executor, std::move(config));
+}
 producer::producer(producer&&) noexcept = default;
 producer& producer::operator=(producer&& other) noexcept {
   producer ending(std::move(other));

@@ -5,6 +5,7 @@
 #include <kafka/async.hpp>
 #include <mutex>
 
+#include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/runtime/runtime_on_executor.hpp"
@@ -164,6 +165,15 @@ share_consumer::share_consumer(const boost::asio::any_io_executor& executor, con
   client::runtime_options options = client::runtime_options_of(config);
   engine_ = share_engine::make(std::move(config), std::move(on_decided),
                                client::make_runtime_on(executor, std::move(options)));
+}
+std::optional<share_consumer> share_consumer::create(const boost::asio::any_io_executor& executor,
+                                                     consumer_config config, error& failure) {
+  return construct_or_report<share_consumer>(failure, executor, std::move(config));
+}
+std::optional<share_consumer> share_consumer::create(const boost::asio::any_io_executor& executor,
+                                                     consumer_config config, decision_handler on_decided,
+                                                     error& failure) {
+  return construct_or_report<share_consumer>(failure, executor, std::move(config), std::move(on_decided));
 }
 share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
   share_consumer ending(std::move(other));

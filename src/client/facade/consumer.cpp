@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/consumer.hpp>
 
+#include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/facade/consumer_facade.hpp"
@@ -26,6 +27,9 @@ consumer_config group_config(std::string bootstrap_servers, std::string group, o
 
 consumer::consumer(consumer_config config)
     : facade_(bound_to_process(client::consumer_facade::make(std::move(config)))) {}
+std::optional<consumer> consumer::create(consumer_config config, error& failure) {
+  return construct_or_report<consumer>(failure, std::move(config));
+}
 consumer::consumer(consumer&&) noexcept = default;
 consumer& consumer::operator=(consumer&&) noexcept = default;
 consumer::~consumer() = default;

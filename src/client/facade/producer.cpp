@@ -2,6 +2,7 @@
 // The blocking interface of producer_engine. It only waits.
 #include <kafka/producer.hpp>
 
+#include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
 #include "client/produce/batch_division.hpp"
@@ -155,6 +156,9 @@ records delivery_batch::content() const {
 
 producer::producer(producer_config config)
     : facade_(bound_to_process(std::make_shared<producer_facade>(std::move(config)))) {}
+std::optional<producer> producer::create(producer_config config, error& failure) {
+  return construct_or_report<producer>(failure, std::move(config));
+}
 producer::producer(producer&&) noexcept = default;
 producer& producer::operator=(producer&&) noexcept = default;
 producer::~producer() = default;

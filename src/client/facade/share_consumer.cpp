@@ -2,6 +2,7 @@
 // The blocking interface of share_engine. It only waits.
 #include <kafka/share_consumer.hpp>
 
+#include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/loops/share_workers.hpp"
@@ -65,6 +66,13 @@ share_consumer::share_consumer(consumer_config config, decision_handler on_decid
 share_consumer::share_consumer(std::string bootstrap_servers, std::string topic, std::string group)
     : share_consumer(consumer_config{.bootstrap_servers = std::move(bootstrap_servers), .group_id = std::move(group)}) {
   subscribe({std::move(topic)});
+}
+std::optional<share_consumer> share_consumer::create(consumer_config config, error& failure) {
+  return construct_or_report<share_consumer>(failure, std::move(config));
+}
+std::optional<share_consumer> share_consumer::create(consumer_config config, decision_handler on_decided,
+                                                     error& failure) {
+  return construct_or_report<share_consumer>(failure, std::move(config), std::move(on_decided));
 }
 share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
   share_consumer ending(std::move(other));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/transactional_processor.hpp>
 
+#include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/facade/transactional_loop.hpp"
 
@@ -12,6 +13,10 @@ void transactional_output::send(const message& record) {
 
 transactional_processor::transactional_processor(transactional_processor_config config)
     : loop_(bound_to_process(client::transactional_loop::make(std::move(config)))) {}
+std::optional<transactional_processor> transactional_processor::create(transactional_processor_config config,
+                                                                       error& failure) {
+  return construct_or_report<transactional_processor>(failure, std::move(config));
+}
 transactional_processor::transactional_processor(transactional_processor&&) noexcept = default;
 transactional_processor& transactional_processor::operator=(transactional_processor&&) noexcept = default;
 transactional_processor::~transactional_processor() = default;
