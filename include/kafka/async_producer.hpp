@@ -182,6 +182,7 @@ class producer {
   /// have to wait fail with buffer_full, are logged, and count in records_failed. An outage means that no broker is
   /// reachable, or that for eight seconds the buffer was full without an acknowledgement or the topic was missing.
   ///
+  /// If the operation is cancelled, the cause in `failure` says what the record was waiting for, and why.
   /// async_flush and async_close do not report this operation's failure, even if its token is asio::detached.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, Token&& token = {}) {

@@ -25,6 +25,10 @@ kafka_add_test(fake_positions SOURCES
 # Alone, so that the address sanitizer or valgrind has little to do.
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp)
+kafka_add_test(fake_service SOURCES
+    async_send_cancellation_test.cpp
+  )
+kafka_trust_strings(fake_service)
 kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)
 kafka_add_test(fake_share SOURCES common_callbacks_test.cpp share_callbacks_test.cpp share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)

@@ -93,9 +93,11 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Never blocks and never throws for the record: `done` gets its outcome on the strand, or the next flush does if
   /// `done` is null. A record that has to wait is copied, and its turn is returned; otherwise 0.
   std::uint64_t enqueue(const message& record, delivery_callback done, waiting_limit limit);
-  /// Removes the record with this turn, if it still waits. True: it is certainly not written, and its callback is not
-  /// called. Its transaction fails.
-  bool withdraw(std::uint64_t turn);
+  /// Removes the record with this turn, and its transaction fails. Returns `cancelled` with what the record was waiting
+  /// for, or no error if it does not wait. With the outcome not_written, its callback is not called.
+  [[nodiscard]] error withdraw(std::uint64_t turn);
+  /// The error for a cancelled record of this topic that is in a batch, with what is known to delay it.
+  [[nodiscard]] error cancelled_in_batch(std::string_view topic) const;
 
   // With producer_config::on_send (producer_engine_hooks.cpp). try_send and enqueue call the hook themselves;
   // try_append and append do not.
@@ -246,6 +248,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   // The following functions need the lock.
   /// Why one more record of this topic may not wait; no error if it may.
   [[nodiscard]] error check_limit(std::string_view topic, waiting_limit limit) const;
+  [[nodiscard]] error cancelled_while_waiting(const message& record) const;
   /// The line about dropped records that is due; may be empty. On the strand.
   [[nodiscard]] std::string take_drop_line(steady_time now);
   /// Gives it its turn.

@@ -14,6 +14,16 @@ error still_waiting() {
   return {client_errc::timed_out, "records are still waiting for topic metadata or buffer space"};
 }
 
+/// `reasons` may have entries without an error.
+error cancelled_waiting_for(const std::string& what, std::initializer_list<error> reasons) {
+  std::string cause = cancelled_by_user().cause() + " while the record was waiting for " + what;
+  const char* separator = ": ";
+  for (const error& reason : reasons) {
+    if (reason) cause.append(std::exchange(separator, "; ")).append(reason.message());
+  }
+  return {client_errc::cancelled, std::move(cause)};
+}
+
 }  // namespace
 
 void producer_engine::finish_call(operation_id id, error result) {
@@ -95,6 +105,28 @@ bool producer_engine::cancel(operation_id id) {
   if (done) done(cancelled_by_user());
   runtime_->post(event::operation_cancelled{id});
   return done != nullptr;
+}
+
+error producer_engine::cancelled_while_waiting(const message& record) const {
+  const std::string topic = "topic " + std::string(record.topic);
+  const topic_route* const route = routes_.current(record.topic);
+  if (!route || route->queues.empty()) {
+    return cancelled_waiting_for("the metadata of " + topic, {route ? route->failure : error(), unreachable_});
+  }
+  if (std::cmp_greater_equal(record.partition.value_or(0), route->queues.size())) {
+    return cancelled_waiting_for("its partition", {no_partition(*route, record, *record.partition), unreachable_});
+  }
+  if (!lacks_room_) return cancelled_waiting_for("its turn among the records of " + topic, {unreachable_});
+  return cancelled_waiting_for("space in buffer.memory", {unreachable_ ? unreachable_ : metrics_.why_stalled({})});
+}
+
+error producer_engine::cancelled_in_batch(std::string_view topic) const {
+  const std::lock_guard lock(mutex_);
+  const topic_route* const route = routes_.current(topic);
+  error reason = route && route->failure ? route->failure : metrics_.why_stalled(topic);
+  if (reason == unreachable_) reason = {};
+  return cancelled_waiting_for("its acknowledgement in topic " + std::string(topic), {reason, unreachable_})
+      .with_outcome(write_outcome::unknown);
 }
 
 void producer_engine::purge(kafka::purge what) {

@@ -209,17 +209,18 @@ void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
   if (is_first_of_topic) runtime_->wake();
 }
 
-bool producer_engine::withdraw(std::uint64_t turn) {
+error producer_engine::withdraw(std::uint64_t turn) {
   waiting_records::record_ptr record;  // its callback is destroyed without the lock
   const std::lock_guard lock(mutex_);
   record = waiting_.remove(turn);
-  if (!record) return false;
+  if (!record) return {};
   runtime_->wake();  // for the records and calls after it
   // Not `cancelled`: the transaction's other operations would end with operation_aborted, as if they were meant.
   fail_transaction({broker_errc::transaction_abortable, "a record in the transaction was cancelled"});
-  if (record != in_hand_) return true;
-  record->removed_for = cancelled_by_user();
-  return false;
+  error why = cancelled_while_waiting(record->kept.record);
+  if (record != in_hand_) return why;
+  record->removed_for = why;
+  return why.with_outcome(write_outcome::unknown);
 }
 
 void producer_engine::fail_transaction(const error& why) {

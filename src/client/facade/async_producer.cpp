@@ -97,12 +97,13 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
   };
   if (!operation->may_be_cancelled()) return void(enqueue());
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);
-  operation->on_cancel([weak = std::weak_ptr(engine), sending = std::weak_ptr(operation), turn] {
+  operation->on_cancel([weak = std::weak_ptr(engine), sending = std::weak_ptr(operation), turn,
+                        topic = std::string(record.get().topic)] {
     const auto alive = weak.lock();
     const auto waiting = sending.lock();
     if (!alive || !waiting) return;
-    const write_outcome outcome = alive->withdraw(*turn) ? write_outcome::not_written : write_outcome::unknown;
-    waiting->fail(client::cancelled_by_user().with_outcome(outcome));
+    const error withdrawn = alive->withdraw(*turn);
+    waiting->fail(withdrawn ? withdrawn : alive->cancelled_in_batch(topic));
   });
   *turn = enqueue();
 }

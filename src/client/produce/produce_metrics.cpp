@@ -62,6 +62,14 @@ void produce_metrics::update(std::vector<stall> now) {
   counted_.stalls = std::move(now);
 }
 
+error produce_metrics::why_stalled(std::string_view topic) const {
+  const std::lock_guard lock(mutex_);
+  for (const stall& one : counted_.stalls) {
+    if (topic.empty() || one.partition.topic == topic) return one.last_error;
+  }
+  return {};
+}
+
 producer_metrics produce_metrics::snapshot(steady_time now) const {
   const std::lock_guard lock(mutex_);
   producer_metrics out = counted_;

@@ -25,6 +25,8 @@ class produce_metrics {
   void update(const broker_condition& broker);
   void update(std::vector<stall> now);
   [[nodiscard]] producer_metrics snapshot(steady_time now = never) const;
+  /// The last error of a stalled partition of this topic, or of any topic if it is empty. No error if there is none.
+  [[nodiscard]] error why_stalled(std::string_view topic) const;
 
   /// Records that failed after their call had returned, but before they were in a batch. snapshot() omits them.
   void count_unbatched_failures(std::string_view topic, std::uint64_t records);

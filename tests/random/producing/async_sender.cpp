@@ -193,6 +193,8 @@ class async_sender final : public sender {
       open.is_complete = true;
       if (code.failed() != static_cast<bool>(open.failure))
         broken("false-outcome", {open.record->name(), " ends with ", code.message(), " and ", open.failure});
+      if (open.failure == client_errc::cancelled && open.failure.cause().ends_with("signalled"))
+        broken("unexplained-cancellation", {open.record->name(), " ends with ", open.failure});
       try {
         judge_.settle_in(producer_callback::completion, *open.record, code ? delivery_result(open.failure) : written);
       } catch (const callback_exception&) {
