@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -217,6 +218,24 @@ class producer {
   auto async_flush(std::nullptr_t) {
     return async_flush(std::chrono::minutes(3), Token{});
   }
+
+  /// As kafka::producer::wait_ready.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout = std::chrono::seconds(30),
+                        failure_target failure = {}, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_wait_ready, std::move(topics), timeout, failure);
+  }
+  template <other_than<failure_target> Token>
+  auto async_wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout, Token&& token) {
+    return async_wait_ready(std::move(topics), timeout, nullptr, std::forward<Token>(token));
+  }
+  template <other_than<std::chrono::milliseconds> Next, class... Rest>
+    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
+  auto async_wait_ready(std::vector<std::string> topics, Next&& next, Rest&&... rest) {
+    return async_wait_ready(std::move(topics), std::chrono::seconds(30), std::forward<Next>(next),
+                            std::forward<Rest>(rest)...);
+  }
+
   void purge(kafka::purge what);
   [[nodiscard]] producer_metrics metrics() const;
   /// As kafka::producer::instance_id.
@@ -333,6 +352,8 @@ class producer {
   static void start_end(const engine_ptr& engine, plain_handler handler, bool commit, std::chrono::milliseconds timeout,
                         error* failure);
   static void start_room(const engine_ptr& engine, plain_handler handler, error* failure);
+  static void start_wait_ready(const engine_ptr& engine, plain_handler handler, std::vector<std::string> topics,
+                               std::chrono::milliseconds timeout, error* failure);
   static void start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
                                 std::chrono::milliseconds timeout, error* failure);
   static void start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,

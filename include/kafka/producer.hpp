@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
@@ -154,6 +155,13 @@ class producer {
   /// timed_out if `timeout` passes first. Otherwise returns the first failure since the last flush or the end of the
   /// last transaction, counting only records sent without a callback while on_delivery is not set. Never throws.
   error flush(std::chrono::milliseconds timeout = std::chrono::minutes(3));
+
+  /// Waits until a broker responds, these topics exist, and the leader of each of their partitions responds. Asks the
+  /// brokers on every call, and neither creates a topic nor writes to one. Returns no error if all of that holds, and
+  /// otherwise timed_out, whose cause says what was wrong. Errors that waiting cannot resolve are returned at once,
+  /// such as authentication_failed, topic_authorization_failed and closed. Never throws.
+  [[nodiscard]] error wait_ready(std::vector<std::string> topics,
+                                 std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
   /// Discards records now. Their callbacks are called soon, but not inside this call, with client_errc::cancelled.
   /// Records that wait for topic metadata or buffer space count as queued; a send that is blocked for one fails.

@@ -114,6 +114,7 @@ kafka_sources(asio_kafka_cold GROUP admin
   admin/operation.cpp
   admin/producer_operations.cpp
   admin/quota_operations.cpp
+  admin/readiness.cpp
   admin/record_deletion.cpp
   admin/replica_operations.cpp
   admin/scram_operations.cpp

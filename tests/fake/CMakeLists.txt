@@ -27,6 +27,7 @@ kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cp
 kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp)
 kafka_add_test(fake_service SOURCES
     async_send_cancellation_test.cpp
+    producer_readiness_test.cpp
   )
 kafka_trust_strings(fake_service)
 kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)

@@ -168,6 +168,8 @@ std::vector<operation> producer_operations() {
       {.name = "producer async_send",
        .start = [](clients& all, milliseconds, const any_handler& done) { all.producer.async_send(record, done); },
        .sends = {api_key::produce}},
+      {"producer async_wait_ready", [](clients& all, milliseconds limit,
+                                       const any_handler& done) { all.producer.async_wait_ready({"t"}, limit, done); }},
       {"producer async_room",
        [](clients& all, milliseconds, const any_handler& done) {
          REQUIRE_FALSE(all.producer.try_send(record));

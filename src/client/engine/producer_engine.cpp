@@ -73,6 +73,7 @@ void producer_engine::take(actions& step) {
     leaves_open_ = call.leaves_open;
     finish_call(call.operation, std::move(call.failure));
   }
+  for (const completed_call& call : step.calls) finish_readiness(call);
   for (auto& [operation, failure] : step.flushes) {
     if (const auto done = calls_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
   }

@@ -148,7 +148,10 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] error take_kept_failure();
   /// Inside the callback of a blocking send: sets `to` once the whole batch counts as reported.
   void wake_sender(std::shared_ptr<promised<delivery_result>> to, const delivery_result& result);
-  /// Ends await_room or flush with `cancelled`. False if the call has another result.
+  /// See producer::wait_ready. The call sends nothing if `stop` is requested before the core sees it.
+  operation_id await_ready(std::vector<std::string> topics, steady_time deadline, result_callback done,
+                           const std::stop_token& stop = {});
+  /// Ends await_room, await_ready or flush with `cancelled`. False if the call has another result.
   bool cancel(operation_id id);
   /// The call sends nothing if `stop` is requested before the core sees it.
   operation_id transact(transaction_call::any call, steady_time deadline, result_callback done,
@@ -284,6 +287,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// The same for a call that is due when no record waits any more that waits now.
   void after_waiting(lock_type lock, operation_id id, steady_time deadline, std::function<void(bool is_due)> then);
   void finish_call(operation_id id, error result);
+  void finish_readiness(const completed_call& call);
   /// After the end, no event reaches the core, so a late call is completed here.
   void post_call(operation_id id, any_event call);
   /// With the lock; see producer_config::transactions_optional. False if records were sent without a transaction.

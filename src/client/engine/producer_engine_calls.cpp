@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/admin/readiness.hpp"
 #include "client/engine/producer_engine.hpp"
 
 namespace kafka::client {
@@ -76,6 +77,23 @@ operation_id producer_engine::await_room(result_callback done) {
   };
   defer(std::move(lock), id, {after(config_.max_block), is_due, then});
   return id;
+}
+
+operation_id producer_engine::await_ready(std::vector<std::string> topics, steady_time deadline, result_callback done,
+                                          const std::stop_token& stop) {
+  const operation_id id = calls_.add(std::move(done));
+  if (admission_.is_closing()) {
+    finish_call(id, producer_closed());
+  } else {
+    runtime_->post(event::admin_call_started{id, check_readiness(std::move(topics)).operation, deadline}, stop);
+  }
+  return id;
+}
+
+void producer_engine::finish_readiness(const completed_call& call) {
+  // Even if the brokers respond, a producer that is closing accepts no records.
+  error result = admin_call<error>::take(call.result);
+  finish_call(call.id, !result && admission_.is_closing() ? producer_closed() : std::move(result));
 }
 
 operation_id producer_engine::flush(steady_time deadline, result_callback done) {

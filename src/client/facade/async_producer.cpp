@@ -120,6 +120,14 @@ void producer::start_flush(const engine_ptr& engine, plain_handler handler, std:
       [&](const auto& done, const std::stop_token&) { return engine->flush(client::after(timeout), done); });
 }
 
+void producer::start_wait_ready(const engine_ptr& engine, plain_handler handler, std::vector<std::string> topics,
+                                std::chrono::milliseconds timeout, error* failure) {
+  client::start_call<>(engine, std::move(handler), failure, &producer_engine::cancel,
+                       [&](const auto& done, const std::stop_token& stop) {
+                         return engine->await_ready(std::move(topics), client::after(timeout), done, stop);
+                       });
+}
+
 void producer::start_instance_id(const engine_ptr& engine, result_handler<uuid> handler,
                                  std::chrono::milliseconds timeout, error* failure) {
   client::start_instance_id(engine, std::move(handler), timeout, failure);

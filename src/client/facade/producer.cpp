@@ -77,6 +77,14 @@ class producer_facade {
     return is_idle ? engine_->take_kept_failure() : error(client_errc::timed_out, "records are still unacknowledged");
   }
 
+  error wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout) {
+    if (engine_->running().inside())
+      return {client_errc::would_deadlock, "wait_ready was called from inside a callback"};
+    const auto over = std::make_shared<promised<error>>();
+    engine_->await_ready(std::move(topics), after(timeout), [over](error result) { over->set(std::move(result)); });
+    return over->get();
+  }
+
   void purge(kafka::purge what) { engine_->purge(what); }
 
   error close(std::chrono::milliseconds timeout) {
@@ -206,6 +214,9 @@ std::size_t producer::try_send(std::span<const message> records) {
 }
 error producer::flush(std::chrono::milliseconds timeout) {
   return facade_->flush(timeout);
+}
+error producer::wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout) {
+  return facade_->wait_ready(std::move(topics), timeout);
 }
 void producer::purge(kafka::purge what) {
   facade_->purge(what);

@@ -21,6 +21,7 @@ class producer_client final : public async_client {
     const std::string value(one_of<std::size_t>({10, 3000}), 'v');
     const message record{.topic = one_of({"t", "t", "missing"}), .value = value};
     if (chance(15)) return flush_within(any_timeout());
+    if (chance(10)) return wait_ready(std::string(record.topic), any_timeout());
     const int call = between(0, 3);
     has_sent_ |= call > 0;
     switch (call) {
@@ -65,6 +66,11 @@ class producer_client final : public async_client {
     operation& flush =
         start("async_flush", role::any, timeout, [&](handler done) { client_.async_flush(timeout, std::move(done)); });
     flush.is_trivial = !has_sent_;
+  }
+
+  void wait_ready(const std::string& topic, millis timeout) {
+    start("async_wait_ready", role::any, timeout,
+          [&](handler done) { client_.async_wait_ready({topic}, timeout, std::move(done)); });
   }
 
   /// Mostly in the right order.

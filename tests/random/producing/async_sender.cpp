@@ -72,6 +72,11 @@ class async_sender final : public sender {
     finish(*call);
   }
 
+  void wait_ready(const std::vector<std::string>& topics, millis timeout) override {
+    await(
+        [&](error& failure, const call_handler& done) { producer_->async_wait_ready(topics, timeout, failure, done); });
+  }
+
   void purge(kafka::purge what) override { producer_->purge(what); }
   [[nodiscard]] producer_metrics metrics() const override { return producer_->metrics(); }
 

@@ -30,6 +30,9 @@ class blocking_sender final : public sender {
 
   void idle(millis duration) override { pass(duration); }
   void flush(millis timeout) override { raise(producer_.flush(timeout)); }
+  void wait_ready(const std::vector<std::string>& topics, millis timeout) override {
+    raise(producer_.wait_ready(topics, timeout));
+  }
   void purge(kafka::purge what) override { producer_.purge(what); }
   void close(millis timeout) override { raise(producer_.close(timeout)); }
   void start_close(millis timeout) override { close(timeout); }

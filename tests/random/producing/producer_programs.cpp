@@ -206,19 +206,32 @@ class producer_program {
   }
 
   void make_forbidden_call() {
-    const int choice = between(0, 2);
+    const int choice = between(0, 3);
     judge_forbidden_call(timed({"forbidden call ", choice}, 0ms, [&] {
       if (choice == 0) return sender_->flush(1min);
       if (choice == 1) return void(sender_->instance_id(1min));
+      if (choice == 2) return sender_->wait_ready({}, 1min);
       using enum transaction_call;
       sender_->transact(one_of({init, begin, send_offsets, commit, abort}), 1min, {});
     }));
+  }
+
+  void wait_ready() {
+    const std::string topic = one_of<std::string>({"a", "b", late_topic});
+    const millis timeout = up_to(4s);
+    const error failure =
+        timed({"wait_ready for ", topic, " in ", timeout}, timeout, [&] { sender_->wait_ready({topic}, timeout); });
+    const bool exists = cluster_.topic_id(topic).has_value();
+    if (!failure && !exists) broken("false-verdict", {"the missing topic ", topic, " is ready"});
+    if (failure && failure != client_errc::closed && exists && timeout > 2s && !cluster_.expects_faults())
+      broken("false-verdict", {"topic ", topic, " of a healthy cluster is not ready: ", failure});
   }
 
   void step() {
     const int choice = between(0, 99);
     if (choice < 55) return void(send_burst(0, any_in(ways_)));
     if (choice < 57) return watch_->ask_for_id(*sender_);
+    if (choice < 60) return wait_ready();
     if (choice < 82) {
       sender_->idle(up_to(2s));
       watch_->judge_metrics(sender_->metrics());

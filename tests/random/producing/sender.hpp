@@ -26,6 +26,7 @@ class sender {
   /// Lets time pass, in which the producer works.
   virtual void idle(millis duration) = 0;
   virtual void flush(millis timeout) = 0;
+  virtual void wait_ready(const std::vector<std::string>& topics, millis timeout) = 0;
   virtual void purge(kafka::purge what) = 0;
   virtual void close(millis timeout) = 0;
   /// For callbacks: does not wait for the producer's thread or strand while it runs there.
