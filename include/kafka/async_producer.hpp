@@ -65,6 +65,10 @@ template <class Argument, class Other>
 concept other_than =
     !std::convertible_to<Argument, Other> && !(std::integral<Argument> && std::convertible_to<std::nullptr_t, Other>);
 
+/// Consecutive records to send, such as a vector, an array or a span.
+template <class Records>
+concept message_range = std::convertible_to<const Records&, std::span<const message>>;
+
 /// Where an operation stores its full error: a kafka::error, which must live until completion, or nowhere.
 class failure_target {
  public:
@@ -89,6 +93,20 @@ class record_argument {
  private:
   std::shared_ptr<const message> owned_;
   const message* record_;
+};
+
+/// The same for several records.
+class records_argument {
+ public:
+  explicit records_argument(std::span<const message> records) noexcept : records_(records) {}
+  records_argument(const records_argument& other);
+  records_argument& operator=(const records_argument&) = delete;
+  ~records_argument() = default;
+  [[nodiscard]] std::span<const message> get() const noexcept { return records_; }
+
+ private:
+  std::shared_ptr<const void> owned_;
+  std::span<const message> records_;
 };
 
 // Used by the clients.
@@ -192,6 +210,21 @@ class producer {
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_send(const message& record, error& failure, Token&& token = {}) {
     return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), &failure);
+  }
+
+  /// Sends several records, each as async_send does, and completes when just these have their outcomes. The result has
+  /// one entry for each record, in the same order; a record that fails does not stop the others. The operation's error
+  /// is that of the first record that failed, with the outcome not_written only if none of the records can have been
+  /// written. After a cancellation, the records that were already acknowledged have their deliveries.
+  template <message_range Records, class Token = boost::asio::use_awaitable_t<>>
+  auto async_send(const Records& records, Token&& token = {}) {
+    return initiate<std::vector<delivery_result>>(std::forward<Token>(token), engine_, start_send_all,
+                                                  records_argument(records), nullptr);
+  }
+  template <message_range Records, class Token = boost::asio::use_awaitable_t<>>
+  auto async_send(const Records& records, error& failure, Token&& token = {}) {
+    return initiate<std::vector<delivery_result>>(std::forward<Token>(token), engine_, start_send_all,
+                                                  records_argument(records), &failure);
   }
 
   /// Sends all open batches and completes when every record sent before has been acknowledged or has failed. Reports
@@ -360,6 +393,8 @@ class producer {
                           error* failure);
   static void start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                          error* failure);
+  static void start_send_all(const engine_ptr& engine, result_handler<std::vector<delivery_result>> handler,
+                             const records_argument& records, error* failure);
   static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
 

@@ -26,9 +26,10 @@ kafka_add_test(fake_positions SOURCES
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp)
 kafka_add_test(fake_service SOURCES
+    async_send_all_test.cpp
     async_send_cancellation_test.cpp
     producer_readiness_test.cpp
-  )
+  APART ../support/heap_watch.cpp)
 kafka_trust_strings(fake_service)
 kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)
 kafka_add_test(fake_share SOURCES common_callbacks_test.cpp share_callbacks_test.cpp share_consumer_test.cpp share_loop_test.cpp)

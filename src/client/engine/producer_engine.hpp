@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <condition_variable>
 #include <cstdint>
@@ -49,6 +50,13 @@ struct waiting_limit {
   bool only_in_outage = false;
 };
 
+/// The limit for the records of async_send.
+[[nodiscard]] inline waiting_limit limit_of_operations(const producer_config& config) noexcept {
+  // A few thousand operations at a time are normal, however small the buffer is.
+  constexpr std::size_t bytes_least = std::size_t{2} << 20U;
+  return {.bytes = std::max(config.buffer_memory, bytes_least), .only_in_outage = true};
+}
+
 /// For an interface whose records have notes and go to declared topics. It admits them with a record_budget.
 struct note_options {
   produce_rules rules;
@@ -93,6 +101,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Never blocks and never throws for the record: `done` gets its outcome on the strand, or the next flush does if
   /// `done` is null. A record that has to wait is copied, and its turn is returned; otherwise 0.
   std::uint64_t enqueue(const message& record, delivery_callback done, waiting_limit limit);
+  /// The same for one of several records of a call, which all belong to the transaction of one permit.
+  std::uint64_t enqueue(send_permit& permit, const message& record, delivery_callback&& done, waiting_limit limit);
   /// Removes the record with this turn, and its transaction fails. Returns `cancelled` with what the record was waiting
   /// for, or no error if it does not wait. With the outcome not_written, its callback is not called.
   [[nodiscard]] error withdraw(std::uint64_t turn);

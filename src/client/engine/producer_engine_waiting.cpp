@@ -147,6 +147,11 @@ producer_engine::taken producer_engine::append_enqueued(const send_permit& permi
 
 std::uint64_t producer_engine::enqueue(const message& record, delivery_callback done, waiting_limit limit) {
   send_permit permit = admit();
+  return enqueue(permit, record, std::move(done), limit);
+}
+
+std::uint64_t producer_engine::enqueue(send_permit& permit, const message& record, delivery_callback&& done,
+                                       waiting_limit limit) {
   if (!config_.on_send) return enqueue_as_is(permit, record, std::move(done), limit);
   hooked_record hooked = apply_hook(record, &done);
   follow_hook(permit);

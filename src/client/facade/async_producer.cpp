@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // The asynchronous interface of producer_engine. It only turns callbacks into completions.
-#include <algorithm>
 #include <kafka/async.hpp>
 #include <utility>
 
@@ -13,9 +12,6 @@ namespace kafka::async {
 namespace {
 
 using client::producer_engine;
-
-/// A few thousand operations at a time are normal, however small the buffer is.
-constexpr std::size_t waiting_bytes_least = std::size_t{2} << 20U;
 
 std::shared_ptr<producer_engine> make_producer_engine(const boost::asio::any_io_executor& executor,
                                                       producer_config config) {
@@ -93,7 +89,7 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
     return engine->enqueue(
         record.get(),
         [operation](const delivery_result& result) { operation->complete(result.error(), result.delivery()); },
-        {.bytes = std::max(engine->config().buffer_memory, waiting_bytes_least), .only_in_outage = true});
+        client::limit_of_operations(engine->config()));
   };
   if (!operation->may_be_cancelled()) return void(enqueue());
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);

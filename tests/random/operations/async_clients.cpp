@@ -34,8 +34,10 @@ class producer_client final : public async_client {
         start("async_room", role::any, config_.max_block, [&](handler done) { client_.async_room(std::move(done)); });
         break;
       default:
-        start("async_send", role::any, config_.max_block + config_.delivery_timeout,
-              [&](handler done) { client_.async_send(record, std::move(done)); });
+        start("async_send", role::any, config_.max_block + config_.delivery_timeout, [&](handler done) {
+          const message several[] = {record, {.topic = "t", .value = value}, record};
+          chance(30) ? client_.async_send(several, std::move(done)) : client_.async_send(record, std::move(done));
+        });
     }
   }
 

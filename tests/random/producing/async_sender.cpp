@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/bind_executor.hpp>
 #include <boost/asio/executor_work_guard.hpp>
@@ -52,7 +53,11 @@ class async_sender final : public sender {
   [[nodiscard]] bool is_shared() const override { return thread_count_ > 0; }
 
   void send(const std::vector<sent_record*>& records) override {
-    for (sent_record* record : records) record->how == way::async_send ? start_send(*record) : try_send(*record);
+    if (records.front()->how == way::async_send) {
+      start_send(records);
+    } else {
+      for (sent_record* record : records) try_send(*record);
+    }
     maybe_cancel();
   }
 
@@ -98,7 +103,7 @@ class async_sender final : public sender {
         for (const open_send* open : earlier) {
           // After another close, sends are rejected, and this close may time out while the producer still works.
           if (!open->is_complete && !has_other_close_)
-            broken("close-overtakes", {"the handler of ", open->record->name(), " has not run"});
+            broken("close-overtakes", {"the handler of ", open->records.front()->name(), " has not run"});
         }
         done(code);
       };
@@ -130,7 +135,7 @@ class async_sender final : public sender {
 
  private:
   struct open_send {
-    sent_record* record = nullptr;
+    std::vector<sent_record*> records;
     asio::cancellation_signal signal;
     error failure;
     std::atomic<bool> is_complete = false;
@@ -190,26 +195,46 @@ class async_sender final : public sender {
     finish(*call);
   }
 
-  void start_send(sent_record& record) {
+  void complete_send(open_send& open, error_code code, const std::vector<delivery_result>& results) {
+    open.is_complete = true;
+    const std::string name = open.records.front()->name();
+    if (results.size() != open.records.size()) return broken("no-outcome", {"the operation of ", name});
+    const auto failed = std::ranges::find(results, false, [](const auto& one) { return static_cast<bool>(one); });
+    const error first = failed == results.end() ? error() : failed->error();
+    if (code.failed() != static_cast<bool>(first) || first.code() != open.failure.code())
+      broken("false-outcome", {name, " ends with ", code.message(), " and ", open.failure});
+    if (open.failure == client_errc::cancelled && open.failure.cause().ends_with("signalled"))
+      broken("unexplained-cancellation", {name, " ends with ", open.failure});
+    for (std::size_t at = 0; at + 1 < results.size(); ++at) judge_.settle(*open.records[at], results[at]);
+    try {
+      judge_.settle_in(producer_callback::completion, *open.records.back(), results.back());
+    } catch (const callback_exception&) {
+      throw completion_exception();
+    }
+  }
+
+  void start_send(const std::vector<sent_record*>& records) {
     std::list<open_send> started(1);
     open_send& open = started.front();
-    open.record = &record;
-    const auto done = [this, &open](error_code code, const delivery& written) {
-      open.is_complete = true;
-      if (code.failed() != static_cast<bool>(open.failure))
-        broken("false-outcome", {open.record->name(), " ends with ", code.message(), " and ", open.failure});
-      if (open.failure == client_errc::cancelled && open.failure.cause().ends_with("signalled"))
-        broken("unexplained-cancellation", {open.record->name(), " ends with ", open.failure});
-      try {
-        judge_.settle_in(producer_callback::completion, *open.record, code ? delivery_result(open.failure) : written);
-      } catch (const callback_exception&) {
-        throw completion_exception();
-      }
-    };
+    open.records = records;
     const asio::cancellation_slot slot = cancel_percent_ > 0 ? open.signal.slot() : asio::cancellation_slot();
-    producer_->async_send(record.as_message(), open.failure,
-                          asio::bind_cancellation_slot(slot, asio::bind_executor(handlers_, done)));
-    judge_.returned(record);
+    const auto bound = [&](auto done) {
+      return asio::bind_cancellation_slot(slot, asio::bind_executor(handlers_, done));
+    };
+    std::vector<message> contents;
+    contents.reserve(records.size());
+    for (const sent_record* record : records) contents.push_back(record->as_message());
+    if (records.size() == 1) {
+      producer_->async_send(contents[0], open.failure, bound([this, &open](error_code code, const delivery& written) {
+                              complete_send(open, code, {code ? delivery_result(open.failure) : written});
+                            }));
+    } else {
+      producer_->async_send(contents, open.failure,
+                            bound([this, &open](error_code code, const std::vector<delivery_result>& results) {
+                              complete_send(open, code, results);
+                            }));
+    }
+    for (sent_record* record : records) judge_.returned(*record);
     const std::lock_guard lock(mutex_);
     sends_.splice(sends_.end(), started);
   }
@@ -246,7 +271,7 @@ class async_sender final : public sender {
       const std::vector<open_send*> waiting = pending_sends();
       if (waiting.empty()) return;
       open_send& chosen = *(chance(50) ? waiting.back() : any_in(waiting));
-      judge_.cancel(*chosen.record);
+      for (sent_record* record : chosen.records) judge_.cancel(*record);
       chosen.signal.emit(asio::cancellation_type::terminal);
     });
   }

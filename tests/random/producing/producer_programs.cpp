@@ -157,6 +157,7 @@ class producer_program {
     model.topic = chance(missing_percent_) ? late_topic : one_of({"a", "a", "b"});
     const bool may_block = !model.is_queued() && model.how != way::try_send && model.how != way::try_send_detached;
     const int size_max = one_of({20, 300, 2000});
+    const bool is_one_call = how == way::send_span || (how == way::async_send && chance(40));
     std::vector<sent_record*> burst;
     const int count = thread == from_callback ? 1 : between(1, may_block ? 4 : one_of({1, 4, 25}));
     for (int left = count; left > 0; --left) {
@@ -165,7 +166,7 @@ class producer_program {
       if (chance(50)) made.key = std::to_string(between(0, 5));
       if (chance(30)) made.partition = 0;
       burst.push_back(&judge_.add(std::move(made)));
-      if (model.how != way::send_span) sender_->send(std::exchange(burst, {}));
+      if (!is_one_call) sender_->send(std::exchange(burst, {}));
     }
     if (!burst.empty()) sender_->send(burst);
     return count;

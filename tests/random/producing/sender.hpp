@@ -21,7 +21,7 @@ class sender {
   [[nodiscard]] virtual std::vector<way> ways() const = 0;
   /// Whether several threads may use it.
   [[nodiscard]] virtual bool is_shared() const = 0;
-  /// All records are sent in the same way.
+  /// All records are sent in the same way. With async_send, they are sent by one operation.
   virtual void send(const std::vector<sent_record*>& records) = 0;
   /// Lets time pass, in which the producer works.
   virtual void idle(millis duration) = 0;
