@@ -108,7 +108,7 @@ class acquired_records {
     friend class acquired_records;
     iterator(const records& all, const part* first) : at_(all.begin()), part_(first) {}
 
-    records::iterator at_;
+    mutable records::iterator at_;  // a const one would store the views of its batch
     const part* part_;
     std::size_t passed_ = 0;
   };

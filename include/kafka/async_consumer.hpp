@@ -39,7 +39,7 @@ namespace kafka::async {
 template <class Argument>
 concept committable =
     std::convertible_to<Argument, const records&> || std::convertible_to<Argument, const record_view&> ||
-    std::convertible_to<Argument, std::vector<group_offset>>;
+    std::convertible_to<Argument, std::vector<group_offset>> || std::same_as<std::remove_cvref_t<Argument>, record>;
 
 /// The asynchronous version of kafka::consumer, with the same behaviour except that no call blocks. Use one operation
 /// or call at a time; only while an async_poll waits may you make other calls.
@@ -195,6 +195,10 @@ class consumer {
     requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
   auto async_commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
     return commit(std::move(offsets), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  }
+  template <std::same_as<kafka::record> Record, class... Rest>
+  auto async_commit(const Record& kept, Rest&&... rest) {
+    return commit({group_offset{{kept.topic, kept.partition}, kept.offset + 1}}, std::forward<Rest>(rest)...);
   }
 
   /// The committed offsets of the group. Partitions without one are left out. Ends with timed_out after a minute, or

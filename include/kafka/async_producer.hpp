@@ -227,6 +227,16 @@ class producer {
                                                   records_argument(records), &failure);
   }
 
+  /// The calls for a single message also take a retained record; see kafka::producer.
+  template <std::same_as<kafka::record> Record, class... Rest>
+  auto async_send(const Record& kept, Rest&&... rest) {
+    return async_send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
+  template <std::same_as<kafka::record> Record, class... Rest>
+  bool try_send(const Record& kept, Rest&&... rest) {
+    return try_send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
+
   /// Sends all open batches and completes when every record sent before has been acknowledged or has failed. Reports
   /// the first failure since the last flush among records that try_send accepted without a callback.
   /// Ends with timed_out after `timeout`.

@@ -11,6 +11,7 @@
 #include <span>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -147,6 +148,13 @@ class consumer {
               std::stop_token stop = {});
   void commit(std::span<const group_offset> offsets, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {});
+  /// The same for a retained record. It has no leader epoch, so its commit has none.
+  template <std::same_as<kafka::record> Record>
+  void commit(const Record& kept, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+              std::stop_token stop = {}) {
+    const group_offset next[] = {{{kept.topic, kept.partition}, kept.offset + 1}};
+    commit(next, timeout, std::move(stop));
+  }
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the
   /// calls. After a minute, `done` gets timed_out, though the offsets may still be committed. Without `done`, a failure
   /// is reported like that of an automatic commit.

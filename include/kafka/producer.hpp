@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -9,6 +10,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -150,6 +152,21 @@ class producer {
   bool try_send(const message& record, delivery_callback done, error& failure);
   /// Returns how many records were accepted, in order.
   std::size_t try_send(std::span<const message> records);
+
+  /// The calls for a single message also take a retained record. It goes to its `topic`, with its key, value, headers
+  /// and timestamp. The partitioner chooses the partition.
+  template <std::same_as<kafka::record> Record, class... Rest>
+  auto send(const Record& kept, Rest&&... rest) {
+    return send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
+  template <std::same_as<kafka::record> Record, class... Rest>
+  void enqueue(const Record& kept, Rest&&... rest) {
+    enqueue(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
+  template <std::same_as<kafka::record> Record, class... Rest>
+  bool try_send(const Record& kept, Rest&&... rest) {
+    return try_send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
 
   /// Sends all open batches now and waits until every record sent before has been acknowledged or has failed. Returns
   /// timed_out if `timeout` passes first. Otherwise returns the first failure since the last flush or the end of the

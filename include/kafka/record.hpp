@@ -107,7 +107,8 @@ class header_range {
   const client::record_chunk* chunk_ = nullptr;
 };
 
-/// A record that owns its data; record_view::retain returns it. Independent of the records it came from.
+/// A record that owns its data; record_view::retain returns it. Independent of the records it came from. Producers
+/// can send it, and consumers can commit it.
 struct record {
   std::string topic;
   std::int32_t partition = 0;
@@ -120,6 +121,23 @@ struct record {
 
   friend bool operator==(const record&, const record&) = default;
 };
+
+namespace client {
+
+/// A retained record as a message, for the duration of a call. Borrows. Used by the producers.
+class retained_message {
+ public:
+  explicit retained_message(const record& kept KAFKA_BORROWED);
+  retained_message(const retained_message&) = delete;
+  retained_message& operator=(const retained_message&) = delete;
+  [[nodiscard]] const message& get() const noexcept { return message_; }
+
+ private:
+  std::vector<header> headers_;
+  message message_;
+};
+
+}  // namespace client
 
 /// A fetched record. Borrows from the `records` it came from and must not outlive it. Cheap to copy.
 class record_view {
@@ -160,26 +178,45 @@ class record_view {
 /// time.
 class records {
  public:
+  /// A forward iterator.
   class iterator {
    public:
     using value_type = record_view;
     using difference_type = std::ptrdiff_t;
+    /// Kept for programs that name it. The standard library reads std::iterator_traits, which says forward.
     using iterator_concept = std::input_iterator_tag;
 
     iterator() noexcept = default;
-    const record_view& operator*() const noexcept { return current_; }
-    const record_view* operator->() const noexcept { return &current_; }
+    /// A variable that can advance, as in a loop or an algorithm, holds its record itself. The reference is valid until
+    /// the iterator changes or is destroyed. To keep the record, copy the view.
+    const record_view& operator*() & noexcept { return current_; }
+    const record_view* operator->() & noexcept { return &current_; }
+    /// A temporary or const iterator refers to a view that is valid as long as the records are. The views of a batch
+    /// are decoded and stored on first use.
+    const record_view& operator*() const& { return stored(); }
+    const record_view* operator->() const& { return &stored(); }
     iterator& operator++() {
       advance();
       return *this;
     }
-    void operator++(int) { advance(); }
+    iterator operator++(int) {
+      iterator before = *this;
+      advance();
+      return before;
+    }
+    friend bool operator==(const iterator& left, const iterator& right) noexcept {
+      return left.owner_ == right.owner_ &&
+             (right.owner_ == nullptr || (left.chunk_ == right.chunk_ && left.left_ == right.left_));
+    }
     friend bool operator==(const iterator& at, std::default_sentinel_t) noexcept { return at.owner_ == nullptr; }
+    /// For programs that store end() as a sentinel.
+    operator std::default_sentinel_t() const noexcept { return {}; }
 
    private:
     friend class records;
     explicit iterator(const records& owner) : owner_(&owner) { advance(); }
     void advance();
+    [[nodiscard]] const record_view& stored() const;
 
     const records* owner_ = nullptr;
     std::size_t chunk_ = 0;
@@ -195,9 +232,9 @@ class records {
   records& operator=(records&& other) noexcept;
   ~records();
 
-  /// Iterating decodes the records. A single pass allocates no memory.
+  /// Iterating decodes the records. A loop or a standard algorithm allocates no memory.
   [[nodiscard]] iterator begin() const;
-  [[nodiscard]] std::default_sentinel_t end() const noexcept { return {}; }
+  [[nodiscard]] iterator end() const noexcept { return {}; }
   /// The number of records.
   [[nodiscard]] std::size_t size() const noexcept { return count_; }
   [[nodiscard]] bool empty() const noexcept { return count_ == 0; }
@@ -209,3 +246,13 @@ class records {
 
 }  // namespace kafka
 KAFKA_END_EXPORTS
+
+template <>
+struct std::iterator_traits<kafka::records::iterator> {
+  using value_type = kafka::record_view;
+  using difference_type = std::ptrdiff_t;
+  using reference = const kafka::record_view&;
+  using pointer = const kafka::record_view*;
+  using iterator_category = std::forward_iterator_tag;
+  using iterator_concept = std::forward_iterator_tag;
+};

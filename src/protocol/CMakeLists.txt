@@ -11,7 +11,6 @@ kafka_sources(asio_kafka_fast GROUP bytes
   frame.cpp
   messages/instantiate_busy.cpp
   murmur2.cpp
-  records/header_table.cpp
   records/legacy_message.cpp
   records/record_batch_format.cpp
   records/record_batch_reader.cpp

@@ -29,6 +29,7 @@ kafka_add_test(fake_service SOURCES
     async_send_all_test.cpp
     async_send_cancellation_test.cpp
     producer_readiness_test.cpp
+    records_use_test.cpp
   APART ../support/heap_watch.cpp)
 kafka_trust_strings(fake_service)
 kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)

@@ -5,9 +5,10 @@
 #include <memory>
 #include <string>
 
+#include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
-#include "protocol/records/header_table.hpp"
+#include "protocol/records/lazy_table.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 
 namespace kafka::client {
@@ -25,8 +26,12 @@ struct record_chunk {
   std::size_t count = 0;
   /// The fetched size of the whole batch; 0 for the rest of a batch that an earlier poll returned in part.
   std::size_t fetched_bytes = 0;
-  /// Filled only when the chunk belongs to a `records`, where it neither moves nor changes.
-  protocol::header_table headers;
+
+  // Filled only when the chunk belongs to a `records`, where it neither moves nor changes.
+  protocol::lazy_table<header> headers;
+  /// Apart from the others, so that `*records.begin()` does not decode a whole batch.
+  protocol::lazy_table<record_view> first_view;
+  protocol::lazy_table<record_view> views;
 };
 
 }  // namespace kafka::client

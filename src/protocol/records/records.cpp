@@ -10,6 +10,26 @@
 
 namespace kafka {
 
+namespace {
+
+std::vector<header> headers_in(const client::record_chunk& chunk) {
+  const auto for_each_range = [&](const auto& use) {
+    protocol::record_cursor walk = chunk.cursor;
+    protocol::record_ref one;
+    for (std::size_t left = chunk.count; left > 0 && walk.next(one); --left) use(one.headers);
+  };
+  std::size_t total = 0;
+  for_each_range([&](const header_range& some) { total += some.size(); });
+  std::vector<header> out;
+  out.reserve(total);
+  for_each_range([&](const header_range& some) {
+    for (const header& one : some) out.push_back(one);
+  });
+  return out;
+}
+
+}  // namespace
+
 std::optional<bytes_view> header_range::find(std::string_view key) const {
   std::optional<bytes_view> last;
   for (const header& one : *this) {
@@ -20,7 +40,7 @@ std::optional<bytes_view> header_range::find(std::string_view key) const {
 
 std::span<const header> header_range::decoded() const {
   if (!chunk_) throw error(client_errc::invalid_state, "these headers do not belong to a received record");
-  const std::span<const header> all = chunk_->headers.of(chunk_->cursor, chunk_->count);
+  const std::span<const header> all = chunk_->headers.get([this] { return headers_in(*chunk_); });
   // The keys point into one buffer, at ascending addresses.
   const auto first =
       std::partition_point(all.begin(), all.end(), [&](const header& one) { return one.key.data() < data_; });
@@ -44,6 +64,13 @@ record record_view::retain() const {
   return out;
 }
 
+client::retained_message::retained_message(const record& kept) {
+  headers_.reserve(kept.headers.size());
+  for (const auto& [key, value] : kept.headers) headers_.push_back({key, value});
+  message_ = {
+      .topic = kept.topic, .key = kept.key, .value = kept.value, .headers = headers_, .timestamp = kept.timestamp};
+}
+
 records::records() noexcept = default;
 records::records(std::vector<client::record_chunk> chunks) : chunks_(std::move(chunks)) {
   for (const client::record_chunk& chunk : chunks_) count_ += chunk.count;
@@ -59,6 +86,22 @@ records::~records() = default;
 
 records::iterator records::begin() const {
   return count_ == 0 ? iterator() : iterator(*this);
+}
+
+const record_view& records::iterator::stored() const {
+  if (!owner_) return current_;
+  const client::record_chunk& chunk = owner_->chunks_[chunk_ - 1];
+  const std::size_t index = chunk.count - left_ - 1;
+  if (index == 0) return chunk.first_view.get([this] { return std::vector{current_}; }).front();
+  return chunk.views.get([&] {
+    std::vector<record_view> all;
+    all.reserve(chunk.count);
+    iterator walk;
+    walk.owner_ = owner_;
+    walk.chunk_ = chunk_ - 1;
+    while (all.size() < chunk.count) all.push_back(*++walk);
+    return all;
+  })[index];
 }
 
 void records::iterator::advance() {

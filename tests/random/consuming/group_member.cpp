@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "random/consuming/callback_calls.hpp"
 #include "random/frame/faults.hpp"
@@ -80,7 +81,8 @@ bool group_member::for_each_owned(const records& batch, const std::function<bool
   const auto is_owned = [&](const auto& one) {
     return plan_.judge.ownership_of(role_.number, one.first) == one.second;
   };
-  for (const record_view& record : batch) {
+  for (auto at = batch.begin(); at != batch.end(); ++at) {
+    const record_view& record = chance(50) ? *at : *std::as_const(at);
     auto& ownership = *ownerships.find(record.partition());
     if (is_owned(ownership) && !handle(record)) ownership.second = -1;
   }

@@ -30,7 +30,10 @@ class producer_client final : public async_client {
               [&](handler done) { client_.async_flush(std::move(done)); });
         break;
       case 1:
-        timed({"try_send"}, 0ms, [&] { client_.try_send(record); });
+        timed({"try_send"}, 0ms, [&] {
+          const kafka::record kept{std::string(record.topic), 0, 0, -1, {}, {}, value, {}};
+          chance(30) ? client_.try_send(kept) : client_.try_send(record);
+        });
         start("async_room", role::any, config_.max_block, [&](handler done) { client_.async_room(std::move(done)); });
         break;
       default:

@@ -4,6 +4,7 @@
 #include <array>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/backoff.hpp"
@@ -65,6 +66,10 @@ TEST_CASE("iterating returns all records of all chunks, on both the fast and the
                              at->timestamp() == wanted.timestamp && at->key() == wanted.key &&
                              at->value() == wanted.value && at->headers().size() == wanted.headers.size();
         REQUIRE(is_same);
+        const record_view& stored = *std::as_const(at);
+        const bool is_stored = stored.topic() == *chunk.topic && stored.offset() == wanted.offset &&
+                               stored.value().data() == wanted.value.data();
+        REQUIRE(is_stored);
       }
     }
     REQUIRE(at == all.end());

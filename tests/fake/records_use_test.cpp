@@ -1,0 +1,140 @@
+// SPDX-License-Identifier: Apache-2.0
+// Polled records in standard algorithms and containers, and retained records in sends and commits.
+#include <algorithm>
+#include <boost/asio/deferred.hpp>
+#include <numeric>
+#include <ranges>
+#include <thread>
+
+#include "fake/async_scene.hpp"
+#include "support/heap_watch.hpp"
+
+namespace kafka {
+namespace {
+
+static_assert(std::ranges::forward_range<const records> && std::ranges::common_range<const records>);
+static_assert(std::is_same_v<std::ranges::range_reference_t<const records>, const record_view&>);
+
+/// One poll with offsets 0 to 5, in two batches.
+struct six_records : async_scene {
+  six_records() : reader(settings()) {
+    cluster.append("t", 1, {{.value = "a"}, {.value = "bb"}, {.value = "c"}});
+    cluster.append("t", 1, {{.value = "d"}, {-1, 1234, "key", "longest", {{"h", "1"}, {"null", {}}}}, {.value = "f"}});
+    CHECK(until([this] {
+      reader.assign({{"t", 1, position::oldest()}});
+      polled = reader.poll(std::chrono::seconds(30));
+      return polled.size() == 6;
+    }));
+  }
+  [[nodiscard]] record fifth() const { return std::next(polled.begin(), 4)->retain(); }
+  static std::size_t size_of(const record_view& one) { return one.value().size(); }
+
+  consumer reader;
+  records polled;
+};
+
+TEST_CASE_METHOD(six_records, "records work with standard algorithms and container constructors") {
+  const std::vector<record_view> views(polled.begin(), polled.end());
+  REQUIRE(views.size() == 6);
+  CHECK(views[1].value() == "bb");
+  CHECK(std::ranges::equal(views, polled, {}, &record_view::offset, &record_view::offset));
+  std::string joined;
+  std::for_each(polled.begin(), polled.end(), [&](const record_view& one) { joined += one.value().view(); });
+  CHECK(joined == "abbcdlongestf");
+  CHECK(std::ranges::max_element(polled, {}, size_of)->offset() == 4);
+  CHECK(std::ranges::adjacent_find(polled, {}, size_of)->offset() == 2);
+  CHECK(std::ranges::lower_bound(polled, 3, {}, &record_view::offset) == std::next(polled.begin(), 3));
+  CHECK(std::next(polled.begin(), 3) != polled.begin());
+  CHECK(std::next(polled.begin(), 6) == polled.end());
+  const records none;
+  CHECK(std::vector<record_view>(none.begin(), none.end()).empty());
+}
+
+TEST_CASE_METHOD(six_records, "a reference from a temporary or const iterator is valid as long as the records") {
+  const record_view& first = *polled.begin();
+  const header_range& headers = std::next(polled.begin(), 4)->headers();
+  std::vector<const record_view*> places;
+  for (auto at = polled.begin(); at != polled.end();) places.push_back(&*at++);
+  const records moved = std::move(polled);
+  CHECK(&first == places[0]);
+  CHECK(&headers == &places[4]->headers());
+  CHECK(std::span<const header>(headers).size() == 2);
+  for (std::size_t index = 0; index < places.size(); ++index) CHECK(std::cmp_equal(places[index]->offset(), index));
+  auto long_ones = moved | std::views::filter([](const record_view& one) { return size_of(one) > 1; });
+  CHECK(&long_ones.front() == places[1]);
+}
+
+TEST_CASE_METHOD(six_records, "threads that refer to the same record at the same time get the same view") {
+  const record_view* seen[2] = {};
+  {
+    const std::jthread other([&] { seen[0] = &*std::next(polled.begin(), 2); });
+    seen[1] = &*std::next(polled.begin(), 2);
+  }
+  CHECK(seen[0] == seen[1]);
+}
+
+TEST_CASE_METHOD(six_records, "loops over records compile in all released forms, and allocate nothing") {
+  const support::heap_watch heap;
+  std::int64_t sum = 0;
+  for (auto& one : polled) sum += one.offset();
+  for (auto&& one : polled) sum += (&one)->offset();
+  for (auto one : polled) sum += one.offset();
+  const std::default_sentinel_t end = polled.end();
+  for (auto at = polled.begin(); at != end; at++) sum += at->offset();
+  sum = std::accumulate(polled.begin(), polled.end(), sum,
+                        [](std::int64_t total, const record_view& one) { return total + one.offset(); });
+  const std::size_t allocations = heap.allocations();
+  CHECK(allocations == 0);
+  CHECK(sum == 5 * 15);
+}
+
+TEST_CASE_METHOD(six_records, "each call that sends a message sends a retained record, to any partition") {
+  cluster.create_topic("copy");
+  record kept = fifth();
+  kept.topic = "copy";
+  producer writer(producing());
+  error failure;
+  CHECK(writer.send(kept).offset == 0);
+  CHECK(writer.send(kept, failure).offset == 1);
+  writer.send(kept, [](const delivery_result&) {});
+  writer.send(kept, detached);
+  writer.enqueue(kept);
+  CHECK(writer.try_send(kept));
+  CHECK_FALSE(writer.close());
+
+  async::producer other(context, producing());
+  record changing = kept;
+  auto later = other.async_send(changing, failure, boost::asio::deferred);
+  changing = {};
+  call& sending = new_call();
+  std::move(later)(sending.handler());
+  CHECK_FALSE(await(sending).code);
+  CHECK(other.try_send(kept));
+  REQUIRE(run_until([&] { return cluster.end_offset("copy", 0) == 8; }));
+  for (const fake_record& one : cluster.records("copy", 0))
+    CHECK(one == fake_record{one.offset, 1234, "key", "longest", {{"h", "1"}, {"null", {}}}});
+}
+
+TEST_CASE_METHOD(six_records, "committing a retained record commits the offset after it") {
+  record kept = fifth();
+  polled = {};
+  reader.commit(kept);
+  CHECK(stored(1) == 5);
+
+  async::consumer other(context, settings());
+  other.assign({{"t", 1}});
+  kept.offset = 1;
+  call& committing = new_call();
+  if (GENERATE(true, false)) {
+    other.async_commit(kept, committing.handler());
+  } else {
+    other.async_commit(kept, std::chrono::minutes(1), committing.failure, committing.handler());
+  }
+  CHECK_FALSE(await(committing).code);
+  CHECK(stored(1) == 2);
+  static_assert(std::is_same_v<decltype(other.async_commit(kept)), boost::asio::awaitable<void>>);
+  static_assert(std::is_same_v<decltype(other.async_commit(kept, committing.failure)), boost::asio::awaitable<void>>);
+}
+
+}  // namespace
+}  // namespace kafka
