@@ -4,6 +4,7 @@
 
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/async_result.hpp>
+#include <boost/asio/awaitable.hpp>
 #include <boost/asio/execution_context.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/system/error_code.hpp>
@@ -42,7 +43,7 @@ concept committable =
     std::convertible_to<Argument, std::vector<group_offset>> || std::same_as<std::remove_cvref_t<Argument>, record>;
 
 /// The asynchronous version of kafka::consumer, with the same behaviour except that no call blocks. Use one operation
-/// or call at a time; only while an async_poll waits may you make other calls.
+/// or call at a time; only while an async_poll waits or async_run is in progress may you make other calls.
 ///
 /// As a group member, the consumer joins the group with the first async_poll. It stays a member as long as polls follow
 /// each other within max_poll_interval (a waiting poll counts as polling) and the executor has a free thread for
@@ -52,6 +53,13 @@ concept committable =
 class consumer {
  public:
   using executor_type = boost::asio::any_io_executor;
+  /// The record is valid until the coroutine ends.
+  using record_handler = std::function<boost::asio::awaitable<void>(const record_view& record)>;
+
+  struct run_options {
+    /// As in kafka::consumer::run. If it throws, the loop ends with that error, or with handler_failed.
+    std::function<void(const error& failure)> on_error = {};
+  };
 
   /// Throws kafka::error (invalid_config).
   KAFKA_SAME_ASIO consumer(const boost::asio::any_io_executor& executor, consumer_config config);
@@ -139,6 +147,32 @@ class consumer {
   /// Makes the waiting poll, or the next one, complete at once without records, so that a poll loop can exit cleanly.
   /// Thread-safe, but not async-signal-safe; wait for signals with boost::asio::signal_set.
   void wakeup();
+
+  /// The loop of kafka::consumer::run for a coroutine, with the same rules for commits, rebalances, seeks and errors.
+  /// It awaits `handler` for one record at a time. The handler, `on_error` and the rebalance listener run on one strand
+  /// of the client's executor. It fails with invalid_state while a poll or another loop is pending, and so do they.
+  /// Outside that strand, keep_alive and an async_commit without offsets have no effect meanwhile.
+  ///
+  /// Completes after the handler has ended and the last commit has started; async_close waits for that commit. It ends
+  /// without an error after stop(), with operation_aborted if it was cancelled, and with closed if the consumer was
+  /// closed or destroyed. If the handler throws, it ends with that kafka::error or with handler_failed, and the record
+  /// is read again. Like stop(), partial and total cancellation let the handler finish its record. Terminal
+  /// cancellation, destroying the consumer, and closing it from outside the loop cancel the handler.
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_run(run_options options, record_handler handler, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
+  }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_run(run_options options, record_handler handler, error& failure, Token&& token = {}) {
+    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), &failure);
+  }
+  template <std::convertible_to<record_handler> Handler, class... Rest>
+  auto async_run(Handler&& handler, Rest&&... rest) {
+    return async_run(run_options(), std::forward<Handler>(handler), std::forward<Rest>(rest)...);
+  }
+  /// Stops async_run once the record in progress is finished. Later calls of async_run stop as well. Thread-safe, but
+  /// not async-signal-safe.
+  void stop();
 
   /// Commits for the group: the positions after all records returned so far, or after the given records or record, or
   /// the given offsets. The call itself determines the positions; later polls do not change them. Commits are executed
@@ -346,6 +380,8 @@ class consumer {
   [[nodiscard]] static std::vector<group_offset> end_of(const record_view& processed);
   static void start_poll(const engine_ptr& engine, result_handler<records> handler, std::chrono::milliseconds timeout,
                          error* failure);
+  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+                        error* failure);
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
                            std::chrono::milliseconds timeout, error* failure);
   static void start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,

@@ -87,6 +87,7 @@ kafka_sources(asio_kafka_fast GROUP facades
   facade/async_consumer.cpp
   facade/async_poll.cpp
   facade/async_producer.cpp
+  facade/async_run.cpp
   facade/async_send_all.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp

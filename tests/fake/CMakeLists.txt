@@ -26,6 +26,7 @@ kafka_add_test(fake_positions SOURCES
 kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
 kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp)
 kafka_add_test(fake_service SOURCES
+    async_run_test.cpp
     async_send_all_test.cpp
     async_send_cancellation_test.cpp
     producer_readiness_test.cpp

@@ -251,6 +251,12 @@ std::vector<operation> consumer_operations() {
       {"consumer async_close",
        [](clients& all, milliseconds limit, const any_handler& done) { all.consumer.async_close(limit, done); },
        needs::membership},
+      {"consumer async_run",
+       [](clients& all, milliseconds, const any_handler& done) {
+         all.consumer.subscribe({"t"});
+         all.consumer.async_run([](const record_view&) -> asio::awaitable<void> { co_return; }, done);
+       },
+       needs::nothing, at_timeout::has_none},
       {"share_consumer async_poll",
        [](clients& all, milliseconds limit, const any_handler& done) {
          all.share.subscribe({"t"});

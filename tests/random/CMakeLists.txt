@@ -3,6 +3,7 @@
 set(world world/codecs.cpp world/heap.cpp world/scheduler.cpp world/sockets.cpp world/stalls.cpp world/waits.cpp)
 add_executable(random_programs
   ${world}
+  consuming/async_loop_member.cpp
   consuming/async_member.cpp
   consuming/blocking_member.cpp
   consuming/callback_calls.cpp

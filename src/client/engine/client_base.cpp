@@ -19,6 +19,18 @@ log_handler safe_log(log_handler log) {
   };
 }
 
+error error_of_handler(const std::exception_ptr& thrown) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const error& known) {
+    return known;
+  } catch (const std::exception& other) {
+    return {client_errc::handler_failed, other.what()};
+  } catch (...) {
+    return client_errc::handler_failed;
+  }
+}
+
 operation_id next_operation_id() noexcept {
   static std::atomic<operation_id> last{0};
   return last.fetch_add(1, std::memory_order_relaxed) + 1;

@@ -5,6 +5,7 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -51,6 +52,9 @@ template <class Config>
 [[nodiscard]] inline error cancelled_by_user() {
   return {client_errc::cancelled, "the operation's cancellation slot was signalled"};
 }
+
+/// A kafka::error as it is, anything else as handler_failed.
+[[nodiscard]] error error_of_handler(const std::exception_ptr& thrown);
 
 /// The callbacks of unfinished calls, by id. Thread-safe. Each callback is called at most once.
 template <class... Result>

@@ -20,10 +20,35 @@ namespace kafka::client {
 
 class poll_operation;
 
-/// The async_poll whose handler has not been called yet; see facade/async_poll.cpp.
+/// An async_run, as the other calls of its consumer see it; see facade/async_run.cpp. Thread-safe.
+class async_loop {
+ public:
+  async_loop(const async_loop&) = delete;
+  async_loop& operator=(const async_loop&) = delete;
+
+  /// Whether the caller is the loop's handler or another callback on its strand.
+  [[nodiscard]] virtual bool is_inside() const = 0;
+  /// The consumer was stopped or destroyed.
+  virtual void wake() = 0;
+  /// Ends the loop. Calls `then` once it has committed its progress and no longer uses the engine.
+  virtual void close(std::function<void()> then) = 0;
+
+ protected:
+  async_loop() = default;
+  ~async_loop() = default;
+};
+
+/// The async_poll whose handler has not been called yet (see facade/async_poll.cpp), or the async_run in its place.
 struct pending_poll {
+  /// Null if there is none. Takes the lock.
+  [[nodiscard]] std::shared_ptr<async_loop> running_loop() {
+    const std::lock_guard lock(mutex);
+    return loop.lock();
+  }
+
   std::mutex mutex;
   std::weak_ptr<poll_operation> operation;
+  std::weak_ptr<async_loop> loop;
   /// async_close has been called, so handlers get no more records.
   bool is_closing = false;
 };

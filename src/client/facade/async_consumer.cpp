@@ -36,6 +36,13 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
       const std::lock_guard lock(engine_->async_poll().mutex);
       engine_->async_poll().is_closing = true;
     }
+    const auto loop = engine_->async_poll().running_loop();
+    if (!loop) return leave(timeout);
+    loop->close([self = shared_from_this(), timeout] { self->leave(timeout); });
+  }
+
+ private:
+  void leave(std::chrono::milliseconds timeout) {
     engine_->catch_up([self = shared_from_this(), timeout] {
       if (self->engine_->is_closed()) return self->end({});
       const steady_time until = client::after(timeout);
@@ -56,7 +63,6 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
     });
   }
 
- private:
   void end(error result) {
     if (std::exchange(ended_, true)) return;
     timer_.cancel();
@@ -73,8 +79,13 @@ class close_operation : public std::enable_shared_from_this<close_operation> {
   bool ended_ = false;
 };
 
+void wake_loop(consumer_engine& engine) {
+  if (const auto loop = engine.async_poll().running_loop()) loop->wake();
+}
+
 void end_consumer(consumer_engine& engine) {
   engine.abandon();
+  wake_loop(engine);
   engine.shut_down(nullptr);
 }
 
@@ -129,6 +140,7 @@ consumer::~consumer() {
   if (!engine_) return;
   engine_->running().meter().silence();
   engine_->abandon();
+  wake_loop(*engine_);
   if (!engine_->is_leaving()) engine_->shut_down(nullptr);  // otherwise async_close ends it
 }
 
@@ -154,8 +166,14 @@ void consumer::subscribe_matching(const std::string& pattern) {
 void consumer::wakeup() {
   engine_->wakeup_ready();
 }
+void consumer::stop() {
+  engine_->stop_loops();
+  wake_loop(*engine_);
+}
 void consumer::keep_alive() {
-  engine_->keep_alive();
+  // A loop applies rebalances only on its own strand.
+  const auto loop = engine_->async_poll().running_loop();
+  if (!loop || loop->is_inside()) engine_->keep_alive();
 }
 std::vector<topic_partition> consumer::assigned() const {
   return engine_->assignment_now();
@@ -192,6 +210,9 @@ void consumer::resume(const std::vector<topic_partition>& partitions) {
 }
 
 std::vector<group_offset> consumer::positions() const {
+  // Offsets that are read outside a loop's strand could be sent after newer ones of the loop.
+  const auto loop = engine_->async_poll().running_loop();
+  if (loop && !loop->is_inside() && !engine_->is_leaving()) return {};
   // keep_alive may call a listener in the middle of a poll's records.
   const auto stage = engine_->is_rebalancing() ? client::progress_stage::processed : client::progress_stage::received;
   return offsets_of(engine_->offsets_of(engine_->assignment_now(), stage));

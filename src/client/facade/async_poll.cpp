@@ -36,9 +36,10 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     std::unique_lock lock(pending.mutex);
     const auto earlier = pending.operation.lock();
     // After a cancellation or a wakeup, the next poll may start before the handler is called.
-    if (earlier && !earlier->is_cancelled_ && earlier->wakeups_ == wakeups_) {
-      const error why =
-          pending.is_closing ? closed() : error(client_errc::invalid_state, "another async_poll is already pending");
+    const bool is_waiting = earlier && !earlier->is_cancelled_ && earlier->wakeups_ == wakeups_;
+    if (is_waiting || !pending.loop.expired()) {
+      const char* const other = is_waiting ? "another async_poll is already pending" : "async_run is in progress";
+      const error why = pending.is_closing ? closed() : error(client_errc::invalid_state, other);
       lock.unlock();
       async_operation<records>::open(*engine_, std::move(user), failure_)->fail(why);
       return;

@@ -6,10 +6,11 @@
 
 namespace kafka::client {
 
-poll_in_hand::poll_in_hand(consumer_engine& engine, style how)
+poll_in_hand::poll_in_hand(consumer_engine& engine, style how, std::function<bool()> is_on_strand)
     : engine_(engine),
+      is_on_strand_(std::move(is_on_strand)),
       interval_(std::min(std::chrono::milliseconds(100), engine.config().max_poll_interval / 10)),
-      scope_(engine, *this, how) {}
+      scope_(std::in_place, engine, *this, how) {}
 
 void poll_in_hand::begin(std::vector<record_chunk> polled) {
   const record_chunk* last = nullptr;
@@ -61,7 +62,7 @@ void poll_in_hand::end() {
 }
 
 void poll_in_hand::report_progress() {
-  if (std::this_thread::get_id() != thread_) return;
+  if (is_on_strand_ ? !is_on_strand_() : std::this_thread::get_id() != thread_) return;
   report();
   if (engine_.choices() == choices_) return;
   // The handler may be about to unassign a partition that it has moved. Afterwards, its seek could not be detected.

@@ -5,7 +5,9 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <optional>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -20,11 +22,12 @@
 namespace kafka::client {
 
 /// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
-/// wanted, and reports to the engine how far the handler has got. Only for the thread that created it, except for
+/// wanted, and reports to the engine how far the handler has got. Only for the loop's thread or strand, except for
 /// add_stalls().
 class poll_in_hand final : public record_loop {
  public:
-  poll_in_hand(consumer_engine& engine, style how);
+  /// `is_on_strand`: whether the caller runs on the loop's strand. Null: the loop stays on this thread.
+  poll_in_hand(consumer_engine& engine, style how, std::function<bool()> is_on_strand = nullptr);
   poll_in_hand(const poll_in_hand&) = delete;
   poll_in_hand& operator=(const poll_in_hand&) = delete;
   ~poll_in_hand() = default;
@@ -33,6 +36,8 @@ class poll_in_hand final : public record_loop {
   void begin(std::vector<record_chunk> polled);
   /// Unprocessed records will be read again.
   void end();
+  /// Ends the loop as the destructor does, but keeps the records for a handler that still uses them.
+  void detach() noexcept { scope_.reset(); }
   [[nodiscard]] const records& all() const noexcept { return records_; }
 
   /// Call it for each record of all(), in order. False: skip the record. True: it counts as received.
@@ -95,6 +100,7 @@ class poll_in_hand final : public record_loop {
 
   consumer_engine& engine_;
   const std::thread::id thread_ = std::this_thread::get_id();
+  const std::function<bool()> is_on_strand_;
   const std::chrono::milliseconds interval_;
   steady_time due_at_{};
   /// A copy of that for other threads; `never` without records. No record has been finished since this time.
@@ -107,7 +113,7 @@ class poll_in_hand final : public record_loop {
   std::size_t next_run_ = 0;
   std::size_t left_in_run_ = 0;
   part* current_ = nullptr;
-  const consumer_engine::loop_scope scope_;  // last, because its destructor asks for the progress
+  std::optional<consumer_engine::loop_scope> scope_;  // last, because its destructor asks for the progress
 };
 
 }  // namespace kafka::client

@@ -45,18 +45,6 @@ share_demand share_appetite::demand(const share_engine& engine, std::size_t free
   return out;
 }
 
-error error_of_handler(const std::exception_ptr& thrown) {
-  try {
-    std::rethrow_exception(thrown);
-  } catch (const error& known) {
-    return known;
-  } catch (const std::exception& other) {
-    return {client_errc::handler_failed, other.what()};
-  } catch (...) {
-    return client_errc::handler_failed;
-  }
-}
-
 error retry_after(const acquired_record& record, const std::exception_ptr& thrown) {
   record.retry();
   return error_of_handler(thrown).with_context(

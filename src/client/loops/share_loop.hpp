@@ -45,7 +45,5 @@ class share_appetite {
 
 /// Retries a record whose handler has thrown, unless it has a decision. Returns what to report.
 [[nodiscard]] error retry_after(const acquired_record& record, const std::exception_ptr& thrown);
-/// A kafka::error as it is, anything else as handler_failed.
-[[nodiscard]] error error_of_handler(const std::exception_ptr& thrown);
 
 }  // namespace kafka::client

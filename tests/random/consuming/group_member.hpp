@@ -126,5 +126,6 @@ class group_member {
 
 [[nodiscard]] std::unique_ptr<group_member> make_blocking_member(const group_plan& plan, member_role role);
 [[nodiscard]] std::unique_ptr<group_member> make_async_member(const group_plan& plan, member_role role);
+[[nodiscard]] std::unique_ptr<group_member> make_async_loop_member(const group_plan& plan, member_role role);
 
 }  // namespace kafka::test

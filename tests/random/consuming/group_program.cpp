@@ -143,7 +143,9 @@ class group_program {
       return !one.has_ended() && one.member->slot() == role.slot;
     };
     while (std::ranges::any_of(members_, has_slot)) ++role.slot;
-    members_.emplace_back(chance(async_percent_) ? make_async_member(plan_, role) : make_blocking_member(plan_, role));
+    const auto make =
+        chance(async_percent_) ? one_of({&make_async_member, &make_async_loop_member}) : &make_blocking_member;
+    members_.emplace_back(make(plan_, role));
   }
 
   /// One more member reads what is left. Returns whether it reached the end.

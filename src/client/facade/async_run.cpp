@@ -1,0 +1,253 @@
+// SPDX-License-Identifier: Apache-2.0
+// async::consumer::async_run: the loop of consumer_loop::run, with a coroutine as its handler.
+#include <atomic>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <kafka/async.hpp>
+#include <optional>
+#include <utility>
+
+#include "client/async/async_operation.hpp"
+#include "client/loops/consumer_loop.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+/// One async_run. Its strand is the consumer's polling thread. Only handlers on the executor own it, so it ends with
+/// the context, too.
+class run_operation final : public client::async_loop, public std::enable_shared_from_this<run_operation> {
+ public:
+  run_operation(std::shared_ptr<client::consumer_engine> engine, std::shared_ptr<client::async_operation<>> done,
+                consumer::run_options options, consumer::record_handler handler)
+      : engine_(std::move(engine)),
+        options_(std::move(options)),
+        handler_(std::move(handler)),
+        errors_(*engine_, options_.on_error),
+        strand_(boost::asio::make_strand(executor_of(*engine_))),
+        owner_(strand_, never),
+        pause_(strand_),
+        done_(std::move(done)) {}
+
+  /// Returns why the loop cannot start.
+  [[nodiscard]] error start() {
+    client::pending_poll& pending = engine_->async_poll();
+    // Held to the end, so that no other thread finds a loop that has not started.
+    const std::lock_guard lock(pending.mutex);
+    if (pending.is_closing) return closed();
+    if (!pending.operation.expired() || !pending.loop.expired()) {
+      return {client_errc::invalid_state, "an async_poll or another async_run is in progress"};
+    }
+    pending.loop = weak_from_this();
+    done_->on_cancel_with_type([weak = weak_from_this()](boost::asio::cancellation_type how) {
+      using type = boost::asio::cancellation_type;
+      if (const auto self = weak.lock())
+        self->interrupt(client::cancelled_by_user(), (how & type::terminal) != type::none, nullptr);
+    });
+    owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
+    wake();
+    return {};
+  }
+
+  [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && is_attached_; }
+  void wake() override {
+    boost::asio::post(strand_, [self = shared_from_this()] { self->advance(); });
+  }
+  void close(std::function<void()> then) override {
+    // A handler that closes may be waiting for that close, which a cancellation would cut short.
+    interrupt(closed(), !strand_.running_in_this_thread(), std::move(then));
+  }
+
+ private:
+  [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
+
+  /// Any thread. With `after_detaching`, the loop leaves the engine without waiting for its handler.
+  void interrupt(error why, bool cancels_handler, std::function<void()> after_detaching) {
+    is_interrupted_ = true;
+    boost::asio::post(
+        strand_, [self = shared_from_this(), why = std::move(why), cancels_handler, then = std::move(after_detaching)] {
+          self->end_with(why);
+          if (then) {
+            self->detach();
+            then();
+          }
+          if (cancels_handler) self->cancel_handler();
+          self->advance();
+        });
+  }
+
+  [[nodiscard]] bool must_stop() const noexcept {
+    return is_interrupted_.load(std::memory_order_relaxed) || engine_->loops_stopped();
+  }
+
+  void advance() {
+    if (is_over_) return;
+    if (!is_handling_ && !is_ending_) work();
+    if (engine_->is_abandoned()) {
+      end_with(closed());
+      cancel_handler();
+    }
+    if (is_handling_) return;
+    // An interruption that is still on its way brings the result.
+    if (engine_->loops_stopped() && !is_interrupted_) end_with({});
+    if (is_ending_) complete();
+  }
+
+  /// Goes on until the handler has records, or the loop has to wait or to end.
+  void work() try {
+    if (!in_hand_) {
+      errors_.begin();
+      in_hand_.emplace(*engine_, client::record_loop::style::sequential,
+                       [this] { return strand_.running_in_this_thread(); });
+      is_attached_ = true;
+    }
+    if (next_ != std::default_sentinel && !must_stop()) {
+      in_hand_->report_progress();
+      engine_->commit_progress();
+      engine_->keep_alive();
+      errors_.check({});
+      return start_handler();
+    }
+    end_poll();
+    errors_.check({});
+    if (!must_stop()) poll();
+  } catch (...) {
+    end_with(client::error_of_handler(std::current_exception()));
+  }
+
+  void poll() {
+    (void)engine_->take_wakeup();  // it is meant for polls
+    error failure;
+    std::vector<client::record_chunk> polled = engine_->poll_unhandled(failure, engine_->config().poll_records_max);
+    if (!polled.empty()) {
+      in_hand_->begin(std::move(polled));
+      next_ = in_hand_->all().begin();
+      return start_handler();
+    }
+    errors_.check(failure);
+    engine_->commit_progress();  // callbacks may have sought
+    if (failure) return wake();
+    // The group must see that somebody polls, and nothing else reports a commit that has failed.
+    pause_.expires_after(std::min<std::chrono::milliseconds>(engine_->sign_interval(), std::chrono::seconds(1)));
+    pause_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
+      if (!stopped) self->advance();
+    });
+    engine_->on_ready([weak = weak_from_this()] {
+      if (const auto self = weak.lock()) self->wake();
+    });
+  }
+
+  void end_poll() {
+    next_ = {};
+    if (in_hand_->all().empty()) return;
+    in_hand_->end();
+    engine_->commit_progress();
+  }
+
+  void start_handler() {
+    is_handling_ = true;
+    const auto on_end = [self = shared_from_this()](const std::exception_ptr& thrown) {
+      // Later, because the coroutine still refers to the signal.
+      boost::asio::post(self->strand_, [self, thrown] { self->end_handler(thrown); });
+    };
+    boost::asio::co_spawn(strand_, handle_records(), boost::asio::bind_cancellation_slot(cancel_.slot(), on_end));
+  }
+
+  /// Ends when it is time to commit. That also lets the client use the thread if the handler never waits.
+  boost::asio::awaitable<void> handle_records() {
+    for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
+      if (!in_hand_->receive(*next_)) continue;
+      co_await handler_(*next_);
+      in_hand_->finish();
+      if (in_hand_->is_sign_due()) {
+        ++next_;
+        break;
+      }
+    }
+  }
+
+  void end_handler(const std::exception_ptr& thrown) {
+    is_handling_ = false;
+    if (thrown) {
+      error why = client::error_of_handler(thrown);
+      if (next_ != std::default_sentinel) {
+        why = why.with_context("offset " + std::to_string(next_->offset()) + " of " +
+                               to_string(topic_partition{std::string(next_->topic()), next_->partition()}));
+      }
+      end_with(engine_->is_abandoned() ? closed() : std::move(why));
+      detach();
+    }
+    advance();
+  }
+
+  /// The first reason counts.
+  void end_with(error why) {
+    if (!std::exchange(is_ending_, true)) outcome_ = std::move(why);
+  }
+
+  void cancel_handler() {
+    if (is_handling_ && !std::exchange(has_cancelled_, true)) cancel_.emit(boost::asio::cancellation_type::terminal);
+  }
+
+  /// Commits the records whose handler has returned. The others are read again.
+  void detach() {
+    if (std::exchange(is_attached_, false)) in_hand_->detach();
+  }
+
+  void complete() {
+    is_over_ = true;
+    if (is_attached_) end_poll();
+    detach();
+    in_hand_.reset();
+    {
+      client::pending_poll& pending = engine_->async_poll();
+      const std::lock_guard lock(pending.mutex);
+      pending.loop.reset();
+    }
+    // What the user's functions hold must not outlast the operation.
+    handler_ = nullptr;
+    options_.on_error = nullptr;
+    done_->complete(std::move(outcome_));
+    pause_.cancel();
+    owner_.cancel();
+  }
+
+  const std::shared_ptr<client::consumer_engine> engine_;
+  consumer::run_options options_;
+  consumer::record_handler handler_;
+  client::loop_errors errors_;
+  const boost::asio::strand<boost::asio::any_io_executor> strand_;
+  /// Its wait owns the loop.
+  boost::asio::steady_timer owner_;
+  boost::asio::steady_timer pause_;
+  const std::shared_ptr<client::async_operation<>> done_;
+  /// Set before the strand hears of a cancellation or a close, so that the handler gets no further record.
+  std::atomic<bool> is_interrupted_{false};
+
+  std::optional<client::poll_in_hand> in_hand_;
+  /// The record that the handler has, or gets next.
+  records::iterator next_;
+  boost::asio::cancellation_signal cancel_;
+  error outcome_;
+  bool is_attached_ = false;
+  bool is_handling_ = false;
+  bool has_cancelled_ = false;
+  bool is_ending_ = false;
+  bool is_over_ = false;
+};
+
+}  // namespace
+
+void consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+                         error* failure) {
+  const auto operation = client::async_operation<>::open(*engine, std::move(done), failure);
+  if (!handler) return void(operation->fail({client_errc::invalid_argument, "async_run requires a handler"}));
+  const auto loop = std::make_shared<run_operation>(engine, operation, std::move(options), std::move(handler));
+  if (error refusal = loop->start()) operation->fail(std::move(refusal));
+}
+
+}  // namespace kafka::async

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+// A group member that uses async_run on a context with several threads. Other calls come from a strand of their own.
+#include <utility>
+
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/bind_executor.hpp>
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <mutex>
+#include <optional>
+#include <thread>
+
+#include <kafka/async_consumer.hpp>
+
+#include "random/consuming/callback_calls.hpp"
+#include "random/consuming/group_member.hpp"
+
+namespace kafka::test {
+namespace {
+
+class async_loop_member final : public group_member {
+ public:
+  using group_member::group_member;
+
+  [[nodiscard]] std::uint64_t successful_commits() const override { return client_->metrics().commits; }
+
+ private:
+  [[nodiscard]] bool ignores_stored_progress() const override { return habits_.retries; }
+  void seek(const topic_partition& partition, position to) override { client_->seek(partition, to); }
+
+  void consume(const std::stop_token& stop) override {
+    note({name_, " uses async_run"});
+    std::vector<std::jthread> threads;
+    const auto work = boost::asio::make_work_guard(context_);
+    client_.emplace(context_, config_);
+    for (int left = between(2, 3); left > 0; --left) threads.emplace_back([this] { context_.run(); });
+    post(&async_loop_member::run);
+    while (!stop.stop_requested() && !is_ending_) {
+      pass(500ms);
+      if (!role_.is_reliable && chance(30)) post(&async_loop_member::act);
+    }
+    post(&async_loop_member::end);
+    if (!pass_until([this] { return pending_ == 0; }, 100s)) broken("no-outcome", {"an operation of ", name_});
+    const std::lock_guard lock(destruction_mutex_);
+    client_.reset();
+  }
+
+  void post(void (async_loop_member::*step)()) {
+    ++pending_;
+    boost::asio::post(strand_, [this, step] {
+      (this->*step)();
+      --pending_;
+    });
+  }
+
+  void act_in_callback(const char* callback) override {
+    const std::lock_guard lock(destruction_mutex_);
+    if (!client_) return;
+    if (habits_.has_slow_callbacks && chance(30)) pass(up_to(1s));
+    if (habits_.commits_in_listener) commit(joined({callback, " of ", name_}));
+  }
+
+  void commit(const std::string& caller) {
+    note({caller, " calls async_commit"});
+    ++pending_;
+    client_->async_commit(2000ms, [this](boost::system::error_code) { --pending_; });
+  }
+
+  void close(const std::string& caller) {
+    if (has_closed_.exchange(true)) return;
+    note({caller, " closes"});
+    ++pending_;
+    client_->async_close(10'000ms, [this](boost::system::error_code code) {
+      has_failed_to_close_ = code.failed();
+      --pending_;
+    });
+  }
+
+  // --- on the loop's strand
+
+  boost::asio::awaitable<void> handle(const record_view& record) {
+    const std::string caller = "the handler of " + name_;
+    if (retries(record)) co_return;
+    const bool waits = chance(50);
+    if (waits) {
+      boost::asio::steady_timer timer(context_, time_for(record));
+      co_await timer.async_wait(boost::asio::use_awaitable);
+    }
+    process(record, [&] {
+      if (!waits) pass(time_for(record));
+      if (calls_until_failure_-- == 0) throw callback_failure();
+    });
+    if (habits_.commits_in_handler && chance(10)) commit(caller);
+    if (habits_.keeps_alive && chance(15)) client_->keep_alive();
+    if (chance(5)) rewind();
+    if (habits_.ends_in_callback && chance(3)) {
+      is_ending_ = true;
+      chance(50) ? close(caller) : client_->stop();
+    }
+  }
+
+  // --- on the strand of the other calls
+
+  void run() {
+    if (must_subscribe_.exchange(false)) client_->subscribe({history::topic});
+    is_running_ = true;
+    ++pending_;
+    client_->async_run(
+        {.on_error = [this](const error& problem) { report(problem); }},
+        [this](const record_view& record) { return handle(record); }, failure_,
+        boost::asio::bind_cancellation_slot(cancel_.slot(),
+                                            boost::asio::bind_executor(strand_, [this](boost::system::error_code) {
+                                              on_end();
+                                              --pending_;
+                                            })));
+  }
+
+  void on_end() {
+    note({"the loop of ", name_, " ends: ", failure_});
+    is_running_ = false;
+    const bool was_cancelled = std::exchange(is_cancelled_, false) && failure_ == client_errc::cancelled;
+    if (is_instance_conflict(plan_.cluster, failure_)) {
+      report(failure_);
+    } else if (failure_ == client_errc::handler_failed) {
+      if (!habits_.alternates) is_ending_ = true;
+    } else if (!was_cancelled && !(is_ending_ && (!failure_ || failure_ == client_errc::closed))) {
+      broken("loop-ends", {name_, ": ", failure_});
+    }
+    if (!is_ending_) return run();
+    if (closes_) close(name_);
+  }
+
+  void act() {
+    if (is_ending_) return;
+    if (habits_.alternates && chance(30)) cancel();
+    if (habits_.commits_in_listener && chance(50)) commit(name_);
+    if (habits_.keeps_alive && chance(30)) client_->keep_alive();
+    if (habits_.pauses && chance(50)) {
+      note({name_, " pauses and resumes"});
+      client_->pause({plan_.written.any_partition()});
+      pass(up_to(300ms));
+      client_->resume(plan_.written.partitions());
+    }
+    if (chance(10)) client_->wakeup();
+  }
+
+  void cancel() {
+    using type = boost::asio::cancellation_type;
+    note({name_, " cancels its loop"});
+    is_cancelled_ = true;
+    cancel_.emit(one_of({type::terminal, type::partial}));
+  }
+
+  void end() {
+    is_ending_ = true;
+    if (!is_running_) return;
+    if (closes_ && chance(40)) return close(name_);
+    chance(50) ? cancel() : client_->stop();
+  }
+
+  boost::asio::io_context context_;
+  boost::asio::any_io_executor strand_ = boost::asio::make_strand(context_);
+  boost::asio::cancellation_signal cancel_;
+  error failure_;
+  bool is_running_ = false;
+  bool is_cancelled_ = false;
+  int calls_until_failure_ = role_.is_reliable || !chance(plan_.failing_percent) ? -1 : between(0, 20);
+  /// Operations and posted steps.
+  std::atomic<int> pending_ = 0;
+  std::atomic<bool> is_ending_ = false;
+  std::atomic<bool> has_closed_ = false;
+  /// The listener must not use the consumer while it is destroyed.
+  std::mutex destruction_mutex_;
+  std::optional<async::consumer> client_;
+};
+
+}  // namespace
+
+std::unique_ptr<group_member> make_async_loop_member(const group_plan& plan, member_role role) {
+  return std::make_unique<async_loop_member>(plan, role);
+}
+
+}  // namespace kafka::test
