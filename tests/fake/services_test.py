@@ -5,6 +5,7 @@ Usage: services_test.py KAFKA_CLI SERVICE [unittest's own arguments]
 """
 
 import contextlib
+import http.client
 import itertools
 import json
 import os
@@ -148,6 +149,67 @@ class Gateway(ServiceTest):
             client.sendall(b"short\n" + b"x" * 65536)
             self.assertEqual([line.split()[0] for line in answers], ["written", "failed"])
         self.end(gateway)
+
+
+class HttpService(ServiceTest):
+    topic = "events"
+
+    def setUp(self):
+        super().setUp()
+        self.service = self.launch(SERVICE, self.brokers, "0")
+        self.port = int(self.service.stdout.readline().split()[-1])
+
+    def connect(self):
+        connection = self.enterContext(contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE)))
+        connection.connect()
+        return connection
+
+    def ask(self, method, path, body=None, connection=None):
+        connection = connection or self.connect()
+        connection.request(method, path, body)
+        response = connection.getresponse()
+        return response.status, response.read().decode()
+
+    def until_response(self, status, words, *request):
+        def is_there():
+            found, text = self.ask(*request)
+            return found == status and words in text
+
+        self.until(is_there)
+
+    def test_the_readiness_route_and_a_post_tell_a_missing_topic_from_a_cluster_that_is_down(self):
+        self.until_response(200, "ready", "GET", "/ready")
+        self.cli("topics", "delete", self.topic, "--yes")
+        self.until_response(503, "UNKNOWN_TOPIC_OR_PARTITION", "GET", "/ready")
+        self.until_response(503, "UNKNOWN_TOPIC_OR_PARTITION", "POST", "/events", "lost")
+        self.create_topic()
+        self.tell("stop", *NODES)
+        self.until_response(503, "connect_failed", "GET", "/ready")
+        self.tell("start", *NODES)
+        self.until_response(200, "ready", "GET", "/ready")
+        self.assertEqual(self.ask("GET", "/other")[0], 404)
+        self.end(self.service)
+
+    def test_a_post_returns_where_each_line_was_written(self):
+        self.until_response(200, "ready", "GET", "/ready")
+        answers = []
+        self.until(lambda: answers.append(self.ask("POST", "/events", "a\nb\nc\n")) or answers[-1][0] == 200)
+        found = dict(line.rsplit(" ", 1) for line in self.cli("consume", self.topic, "-e", "-f", "written %p %o %s\n").splitlines())
+        self.assertEqual([found[line] for line in answers[-1][1].splitlines()], ["a", "b", "c"])
+        self.end(self.service)
+
+    def test_sigterm_closes_idle_connections_and_completes_a_request_in_progress(self):
+        idle, busy = self.connect(), self.connect()
+        self.ask("GET", "/other", connection=busy)
+        self.tell("stop", *NODES)
+        busy.request("POST", "/events", "last")
+        self.ask("GET", "/ready", connection=idle)  # takes a second, in which the service reads the other request
+        self.service.terminate()
+        self.assertEqual(idle.sock.recv(1), b"")
+        response = busy.getresponse()
+        self.assertEqual(response.status, 503)
+        self.assertIn("connect_failed", response.read().decode())
+        self.assertEqual(self.service.wait(PATIENCE), 0)
 
 
 class Ledger(ServiceTest):
