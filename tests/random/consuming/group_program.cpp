@@ -88,7 +88,9 @@ class group_program {
         !one.thread.get_stop_token().stop_requested())
       judge_.judge_commit_lag();
     if (chance(50)) history_.change();
-    if (plan_.grows && chance(15))
+    // With `latest`, an offset for only partition 0 is ignored until the group has had a member (docs/groups.md).
+    const bool may_grow = !plan_.resets_to_latest || history_.partitions().size() > 1 || judge_.has_owners_for_all();
+    if (plan_.grows && chance(15) && may_grow)
       plan_.resets_to_latest ? history_.grow_without_gap(handled_records::group) : history_.grow();
     if (chance(40)) one.member->interrupt();
     if (chance(20) && one.thread.request_stop()) note({"the member in slot ", one.member->slot(), " is stopped"});
