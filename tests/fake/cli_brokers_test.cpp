@@ -296,7 +296,7 @@ TEST_CASE_METHOD(read_by_share_group, "consume --share-group reports a slow brok
   CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("consume: brokers are slow"));
 }
 
-TEST_CASE_METHOD(read_by_share_group, "--timeout ends the wait of consume --share-group for a slow broker") {
+TEST_CASE_METHOD(read_by_share_group, "consume --share-group stops waiting for a slow broker after --timeout") {
   cluster.set_service_time(api_key::share_fetch, std::chrono::minutes(1));
   run({"consume", "t", "--share-group", "s", "--timeout", "5"});
   CHECK(failure == client_errc::timed_out);

@@ -11,12 +11,14 @@ namespace {
 TEST_CASE("the coarse clock is never ahead of steady_clock, and catches up with it") {
   using std::chrono::steady_clock;
   const steady_clock::time_point begin = steady_clock::now();
-  for (steady_clock::time_point coarse = coarse_now();; coarse = coarse_now()) {
-    const steady_clock::time_point exact = steady_clock::now();
-    if (coarse > exact) FAIL("the coarse clock is ahead");
-    if (coarse >= begin) break;
-    if (exact - begin > std::chrono::seconds(30)) FAIL("the coarse clock stays behind");
-  }
+  steady_clock::time_point coarse;
+  steady_clock::time_point exact;
+  do {
+    coarse = coarse_now();
+    exact = steady_clock::now();
+  } while (coarse <= exact && coarse < begin && exact - begin < std::chrono::seconds(30));
+  CHECK((coarse <= exact));
+  CHECK((coarse >= begin));
 }
 
 }  // namespace
