@@ -383,14 +383,15 @@ class group_world : public cluster_fixture {
     if (group && group->phase() == fake::classic_phase::stable && epoch < group->generation()) return;
     for (const auto& one : members) {
       if (one->member_id().empty() || one->member_id() != request.member_id) continue;
-      // The session expired, and the commit left before the response that says so. The group rejects it.
-      if (group && !group->members().contains(request.member_id) && !one->owned().empty()) continue;
+      // The commit may have crossed the news that the session has expired. The coordinator decides about it.
+      const auto owned_before = epoch == one->assigned_in() ? one->owned() : std::set<topic_partition>();
       one->service();  // a commit may leave in the same step that reports the assignment
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       for (const auto& topic : request.topics) {
         for (const auto& partition : topic.partitions) {
           const topic_partition where{"t", partition.partition_index};
-          judge.commits(one->name(), where, partition.committed_offset, one->may_store(where), one->asked_to_store());
+          const bool may_store = one->may_store(where) || owned_before.contains(where);
+          judge.commits(one->name(), where, partition.committed_offset, may_store, one->asked_to_store());
         }
       }
     }
