@@ -153,7 +153,8 @@ void consumer_member::set_target(std::set<id_partition> target) {
 void consumer_member::set_names(const std::map<uuid, std::string>& names) {
   names_.insert(names.begin(), names.end());
   std::erase_if(unknown_, [this](const uuid& topic) { return names_.contains(topic); });
-  reconcile();
+  // The coordinator may give a partition that the report lacks to another member. Only its response tells.
+  if (!is_report_open_) reconcile();
 }
 
 void consumer_member::reconcile() {
@@ -201,6 +202,7 @@ protocol::consumer_group_heartbeat_request consumer_member::make_heartbeat() {
     sent_pattern_ = sent_pattern_ || !pattern_.empty();
   }
   if (all || send_owned_) {
+    is_report_open_ = true;
     auto& owned = out.topic_partitions.emplace();
     for (const auto& [topic, index] : owned_) {
       if (owned.empty() || owned.back().topic_id != topic) owned.emplace_back().topic_id = topic;

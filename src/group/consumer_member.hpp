@@ -89,6 +89,8 @@ class consumer_member final : public member_base {
   bool send_everything_ = false;       // the last heartbeat may not have arrived
   bool send_subscription_ = false;
   bool send_owned_ = false;  // the group waits for this report
+  /// A heartbeat has reported the owned partitions, and none has been accepted since.
+  bool is_report_open_ = false;
   bool sent_pattern_ = false;
   bool report_assignment_ = false;  // the first assignment is reported even if it is empty
   bool maybe_joined_ = false;       // the coordinator may have this member from an earlier join

@@ -51,7 +51,7 @@ void consumer_member::schedule_heartbeat(bool has_joined, bool is_reassigned, st
 
 void consumer_member::on_accepted(const protocol::consumer_group_heartbeat_response& answer, steady_time now) {
   failures_ = 0;
-  maybe_joined_ = false;
+  maybe_joined_ = is_report_open_ = false;
   set_last_failure({});
   const bool has_joined = state_ == state::joining;
   if (has_joined) {

@@ -52,6 +52,16 @@ TEST_CASE("a commit may arrive after its member has joined anew, and stores noth
   REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
 }
 
+TEST_CASE("a member takes no partition while its report that it lacks the partition has no response") {
+  constexpr std::uint64_t seed = 83005000;
+  group_plan plan(seed);
+  plan.draw_topic_changes();
+  group_world world(std::move(plan), group_kind::consumer, consumer_rules_of(rule_set::librdkafka, seed));
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("the last commit of a member that stood still moves no offset of another member") {
   const std::uint64_t seed = GENERATE(5757138U, 7200396U, 83006366U);
   group_plan plan(seed);
