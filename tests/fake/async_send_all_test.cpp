@@ -29,6 +29,7 @@ TEST_CASE_METHOD(sends_of_several, "async_send returns the deliveries of several
   const call& sent = await(send({to(1, "a"), to(0, "b"), to(1, "c")}));
   CHECK_FALSE(sent.code);
   std::vector<std::pair<std::int32_t, std::int64_t>> places;
+  places.reserve(sent.results.size());
   for (const delivery_result& one : sent.results) places.emplace_back(one.delivery().partition, one.delivery().offset);
   CHECK(places == decltype(places){{1, 0}, {0, 0}, {1, 1}});
   CHECK(cluster.records("t", 1).at(1).value == "c");
