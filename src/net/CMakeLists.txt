@@ -12,12 +12,12 @@ kafka_sources(asio_kafka_small GROUP drivers
   resolver.cpp
   route.cpp
   socks_exchange.cpp
-  sasl/http_fetch.cpp)
+  http/http_fetch.cpp)
 kafka_sources(asio_kafka_small GROUP settings
   sasl/dates.cpp
   sasl/gss_context.cpp
-  sasl/http_answer.cpp
-  sasl/http_proxy.cpp
+  http/http_answer.cpp
+  http/http_proxy.cpp
   sasl/jwt_assertion.cpp
   sasl/oidc_request.cpp
   sasl/oidc_settings.cpp

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "client/config/login_settings.hpp"
-#include "net/sasl/http_answer.hpp"
+#include "net/http/http_answer.hpp"
 #include "registry/rest.hpp"
 
 namespace kafka::registry {

@@ -14,7 +14,7 @@
 #include <string_view>
 
 #include "base/backoff.hpp"
-#include "net/sasl/http_fetch.hpp"
+#include "net/http/http_fetch.hpp"
 #include "registry/endpoints.hpp"
 
 namespace kafka::registry {

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "fuzz/fuzz_input.hpp"
-#include "net/sasl/http_answer.hpp"
+#include "net/http/http_answer.hpp"
 
 namespace {
 

@@ -10,8 +10,8 @@
 #include <kafka/error.hpp>
 #include <kafka/security.hpp>
 
+#include "net/http/http_fetch.hpp"
 #include "net/sasl/aws_login.hpp"
-#include "net/sasl/http_fetch.hpp"
 
 namespace kafka::client {
 

@@ -21,7 +21,7 @@
 #include "client/runtime/aws_fetch.hpp"
 #include "client/runtime/kerberos_login.hpp"
 #include "client/runtime/token_source.hpp"
-#include "net/sasl/http_fetch.hpp"
+#include "net/http/http_fetch.hpp"
 #include "net/sasl/sasl.hpp"
 #include "net/sasl/secret_file.hpp"
 

@@ -9,8 +9,8 @@
 
 #include <kafka/error.hpp>
 
+#include "net/http/http_answer.hpp"
 #include "net/sasl/aws_signature.hpp"
-#include "net/sasl/http_answer.hpp"
 
 namespace kafka::net {
 

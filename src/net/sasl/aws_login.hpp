@@ -14,10 +14,10 @@
 #include <kafka/secret.hpp>
 #include <kafka/security.hpp>
 
+#include "net/http/http_answer.hpp"
+#include "net/http/http_proxy.hpp"
 #include "net/sasl/aws_profile.hpp"
 #include "net/sasl/aws_signature.hpp"
-#include "net/sasl/http_answer.hpp"
-#include "net/sasl/http_proxy.hpp"
 
 namespace kafka::net {
 

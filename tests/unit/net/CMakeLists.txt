@@ -24,7 +24,7 @@ kafka_add_test(unit_sasl SOURCES
   sasl/dates_test.cpp
   sasl/sasl_test.cpp
   ${scram_test}
-  APART sasl/oidc_request_test.cpp sasl/secret_file_test.cpp sasl/http_proxy_test.cpp)
+  APART sasl/oidc_request_test.cpp sasl/secret_file_test.cpp http/http_proxy_test.cpp)
 kafka_add_test(unit_oidc_methods SOURCES sasl/oidc_methods_test.cpp)
 if(KAFKA_HAVE_TLS)
   kafka_add_test(unit_tls SOURCES

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/sasl/http_proxy.hpp"
+#include "net/http/http_proxy.hpp"
 
 #include <map>
 #include <optional>

@@ -10,7 +10,7 @@
 #include <kafka/secret.hpp>
 
 #include "base/url.hpp"
-#include "net/sasl/http_answer.hpp"
+#include "net/http/http_answer.hpp"
 
 namespace kafka::net {
 

@@ -8,9 +8,9 @@
 
 #include <kafka/error.hpp>
 
+#include "net/http/http_answer.hpp"
+#include "net/http/http_proxy.hpp"
 #include "net/resolve.hpp"
-#include "net/sasl/http_answer.hpp"
-#include "net/sasl/http_proxy.hpp"
 #include "net/tls/tls_context.hpp"
 
 namespace kafka::net {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/sasl/http_fetch.hpp"
+#include "net/http/http_fetch.hpp"
 
 #include <array>
 #include <boost/asio/buffer.hpp>

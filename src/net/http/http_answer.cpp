@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "net/sasl/http_answer.hpp"
+#include "net/http/http_answer.hpp"
 
 #include <algorithm>
 #include <charconv>
