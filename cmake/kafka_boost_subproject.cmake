@@ -13,7 +13,7 @@ function(kafka_built_target name result)
   endif()
 endfunction()
 
-# Sets KAFKA_BOOST_TARGETS and KAFKA_BOOST_VERSION.
+# Sets KAFKA_BOOST_TARGET and KAFKA_BOOST_VERSION.
 function(kafka_use_boost_subproject)
   get_target_property(folder Boost::asio SOURCE_DIR)
   get_directory_property(version DIRECTORY "${folder}" DEFINITION Boost_VERSION)
@@ -33,8 +33,7 @@ function(kafka_use_boost_subproject)
   if(TARGET Boost::asio_core)  # without the compiled libraries that other parts of Asio need
     set(asio Boost::asio_core)
   endif()
-  # The installed package finds an installed Boost. Without $<1:...>, CMake would take that name for the subproject's target.
-  set(KAFKA_BOOST_TARGETS $<BUILD_INTERFACE:${asio}> $<INSTALL_INTERFACE:$<1:Boost::headers>> PARENT_SCOPE)
+  set(KAFKA_BOOST_TARGET ${asio} PARENT_SCOPE)
   set(KAFKA_BOOST_VERSION "${version}" PARENT_SCOPE)
   message(STATUS "asio-kafka: Boost ${version}, from the including project")
 endfunction()

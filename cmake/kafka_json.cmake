@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # kafka_boost_json: what programs and tests link that include <boost/json.hpp>. The libraries have no need of it.
 add_library(kafka_boost_json STATIC EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/cli/text/boost_json.cpp")
-target_link_libraries(kafka_boost_json PUBLIC ${KAFKA_BOOST_TARGETS})
+target_link_libraries(kafka_boost_json PUBLIC ${KAFKA_BOOST_TARGET})
 if(boost_is_subproject AND TARGET Boost::json)
   target_include_directories(kafka_boost_json PUBLIC $<TARGET_PROPERTY:Boost::json,INTERFACE_INCLUDE_DIRECTORIES>)
 endif()

@@ -35,7 +35,8 @@ function(kafka_library name output)
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_include_directories(${name} PUBLIC
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-  target_link_libraries(${name} PUBLIC ${KAFKA_BOOST_TARGETS} Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
+  # The installed package adds Boost only if it finds one.
+  target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:${KAFKA_BOOST_TARGET}> Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
   target_compile_definitions(${name} PUBLIC ${KAFKA_PUBLIC_DEFINITIONS})
   if(KAFKA_PUBLIC_OPTIONS)
     target_compile_options(${name} PUBLIC "$<$<COMPILE_LANGUAGE:CXX>:${KAFKA_PUBLIC_OPTIONS}>")
@@ -46,6 +47,11 @@ function(kafka_library name output)
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "SHARED_LIBRARY")
     target_link_options(${name} PRIVATE ${KAFKA_DROP_UNUSED} ${KAFKA_HIDE_ARCHIVES})
+    if(NOT APPLE AND output MATCHES "^asio_kafka")  # librdkafka.so.1 has its own list
+      set(hidden "${PROJECT_SOURCE_DIR}/cmake/kafka_boost.map")
+      target_link_options(${name} PRIVATE "LINKER:--version-script=${hidden}")
+      set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS "${hidden}")
+    endif()
   elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections
     target_link_options(${name} INTERFACE "${KAFKA_USERS_DROP_UNUSED}")
   endif()
@@ -81,7 +87,7 @@ function(kafka_link_inside target)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:${inside}>)
 endfunction()
 
-set(kafka_floors system base protocol net group client)
+set(kafka_floors system base io protocol net group client)
 
 # The client has three parts. What every record or request passes is compiled for speed. Settings, logins and telemetry are in
 # every program, so they are compiled for size. The rest is compiled to be quick to build.

@@ -73,7 +73,6 @@ kafka_sources(asio_kafka_fast GROUP machines
   produce/transaction.cpp
   produce/transaction_answers.cpp)
 kafka_sources(asio_kafka_fast GROUP facades
-  async/async_operation.cpp
   engine/client_base.cpp
   engine/consumer_arguments.cpp
   engine/consumer_engine_commits.cpp
@@ -84,17 +83,21 @@ kafka_sources(asio_kafka_fast GROUP facades
   engine/outage_watch.cpp
   engine/partition_progress.cpp
   engine/producer_engine_calls.cpp
-  facade/async_consumer.cpp
-  facade/async_poll.cpp
-  facade/async_producer.cpp
-  facade/async_run.cpp
-  facade/async_send_all.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp
   facade/transactional_processor.cpp
   loops/consumer_loop.cpp
   loops/consumer_workers.cpp
   loops/poll_in_hand.cpp)
+# What uses the application's Asio has its own objects, so that other programs link none of it.
+kafka_sources(asio_kafka_fast GROUP async
+  async/async_operation.cpp
+  facade/async_admin.cpp
+  facade/async_consumer.cpp
+  facade/async_poll.cpp
+  facade/async_producer.cpp
+  facade/async_run.cpp
+  facade/async_send_all.cpp)
 kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
@@ -154,7 +157,6 @@ kafka_sources(asio_kafka_small GROUP drivers
   diagnosis/route_advice.cpp
   engine/admin_engine.cpp
   facade/admin.cpp
-  facade/async_admin.cpp
   facade/password_salting.cpp
   runtime/aws_fetch.cpp
   runtime/canonical_names.cpp
@@ -183,9 +185,6 @@ kafka_sources(asio_kafka_fast GROUP share
 kafka_sources(asio_kafka_cold GROUP share
   admin/share_offsets.cpp
   engine/share_engine.cpp
-  facade/async_share_consumer.cpp
-  facade/async_share_dead_letters.cpp
-  facade/async_share_loop.cpp
   facade/share_consumer.cpp
   facade/share_dead_letters.cpp
   share/dead_letter.cpp
@@ -193,5 +192,9 @@ kafka_sources(asio_kafka_cold GROUP share
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)
+kafka_sources(asio_kafka_cold GROUP async_share
+  facade/async_share_consumer.cpp
+  facade/async_share_dead_letters.cpp
+  facade/async_share_loop.cpp)
 
 target_compile_definitions(asio_kafka_small PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# The embedded cluster. tcp_server alone knows Asio.
+# The embedded cluster. Only tcp_server uses Asio, in the private copy, so it has its own group.
+kafka_sources(asio_kafka_fake GROUP tcp_server tcp_server.cpp tcp_server_link.cpp tcp_server_tls.cpp)
 kafka_sources(asio_kafka_fake GROUP cluster
   access_rules.cpp
   batch_validation.cpp
@@ -60,9 +61,6 @@ kafka_sources(asio_kafka_fake GROUP cluster
   share/share_group.cpp
   share/share_partition.cpp
   share/share_settings.cpp
-  tcp_server.cpp
-  tcp_server_link.cpp
-  tcp_server_tls.cpp
   telemetry_receiver.cpp
   topic_creation.cpp
   topic_settings.cpp

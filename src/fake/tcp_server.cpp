@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "fake/tcp_server.hpp"
-
+#include "io/private_asio.hpp"
+// The header above must come first.
 #include <algorithm>
 #include <array>
 #include <boost/asio/buffer.hpp>
@@ -23,6 +23,7 @@
 #include <vector>
 
 #include "base/process.hpp"
+#include "fake/tcp_server.hpp"
 #include "fake/tcp_server_link.hpp"
 #include "fake/tcp_server_tls.hpp"
 #include "system/socket.hpp"

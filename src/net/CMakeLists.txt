@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Only connection, connection_pool, resolver and stream know Asio; the rest is pure and runs in the simulation as well.
+# Only connection, connection_pool, resolver, stream and http_fetch do IO; the rest is pure and runs in the simulation as well.
 kafka_sources(asio_kafka_fast GROUP client
   connection.cpp
   connection_pool.cpp

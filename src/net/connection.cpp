@@ -2,10 +2,6 @@
 #include "net/connection.hpp"
 
 #include <algorithm>
-#include <boost/asio/error.hpp>
-#include <boost/asio/ip/address.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/post.hpp>
 #include <chrono>
 #include <span>
 #include <utility>
@@ -14,8 +10,6 @@
 #include "system/addresses.hpp"
 
 namespace kafka::net {
-
-namespace asio = boost::asio;
 
 namespace {
 
@@ -32,12 +26,19 @@ dial_options dialling(const connection_options& options, const std::string& peer
   return {peer, options.connect_timeout, options.connect_timeout_max, options.resolve_timeout};
 }
 
+std::size_t size_of(std::span<const std::span<const std::byte>> pieces) noexcept {
+  std::size_t out = 0;
+  for (const std::span<const std::byte> piece : pieces) out += piece.size();
+  return out;
+}
+
 }  // namespace
 
-connection::connection(const asio::any_io_executor& executor, std::shared_ptr<const connection_options> options,
+connection::connection(const io::executor_ptr& executor, std::shared_ptr<const connection_options> options,
                        std::shared_ptr<endpoint_memory> memory, connection_id id, const std::string& host,
                        std::int32_t port, broker_identity meant)
-    : options_(std::move(options)),
+    : executor_(executor),
+      options_(std::move(options)),
       memory_(std::move(memory)),
       id_(id),
       route_(options_->addresses, options_->proxy.address, host, port),
@@ -45,7 +46,7 @@ connection::connection(const asio::any_io_executor& executor, std::shared_ptr<co
       dialer_(dialling(*options_, route_.first_hop.text()), memory_->dial),
       session_(addressed(*options_, route_.advertised.host, route_.name(), std::move(meant)), memory_->handshake),
       stream_(executor),
-      timer_(executor) {}
+      timer_(executor->make_timer()) {}
 
 /// One reading of the clock serves everything that a run() does: a clock costs more than a request.
 steady_time connection::time() const {
@@ -75,15 +76,13 @@ void connection::open(connection_owner& owner, resolver& names) {
 void connection::look_up() {
   dialer_.start(time());
   const std::string& host = route_.first_hop.host;
-  boost::system::error_code not_literal;
-  const asio::ip::address literal = asio::ip::make_address(host, not_literal);
-  const int family = literal.is_v4() ? system::ipv4_family : system::ipv6_family;
-  if (!not_literal && options_->family != system::any_family && options_->family != family) {
-    const char* const why = literal.is_v4()
+  const std::optional<io::endpoint> literal = io::parse_endpoint(host);
+  if (literal && options_->family != system::any_family && options_->family != literal->family) {
+    const char* const why = literal->family == system::ipv4_family
                                 ? "this is an IPv4 address, but only IPv6 is allowed (broker.address.family)"
                                 : "this is an IPv6 address, but only IPv4 is allowed (broker.address.family)";
     take(dialer_.resolved({{}, why}, time()));
-  } else if (!not_literal && !options_->resolves_ports) {
+  } else if (literal && !options_->resolves_ports) {
     take(dialer_.resolved({{host}, {}}, time()));
   } else {
     look_up_ = names_->resolve(options_->resolves_ports ? route_.first_hop.text() : host,
@@ -107,22 +106,21 @@ void connection::take(const dialer::step& step) {
 }
 
 void connection::connect(const std::string& address) {
-  boost::system::error_code failure;
-  const asio::ip::address parsed = asio::ip::make_address(address, failure);
-  if (failure) return take(dialer_.connect_failed("not a valid address", time()));
+  const auto to = io::parse_endpoint(address, static_cast<std::uint16_t>(route_.first_hop.port));
+  if (!to) return take(dialer_.connect_failed("not a valid address", time()));
   if (!route_.is_proxied) start_tls();
   stream_.async_connect(
-      {parsed, static_cast<std::uint16_t>(route_.first_hop.port)}, options_->stream,
-      [self = shared_from_this(), attempt = ++attempt_](const boost::system::error_code& outcome) {
+      *to, options_->stream,
+      [self = shared_from_this(), attempt = ++attempt_](const io::status& outcome) {
         self->on_connected(attempt, outcome);
       },
       peer_);
 }
 
-void connection::on_connected(unsigned attempt, const boost::system::error_code& failure) {
+void connection::on_connected(unsigned attempt, const io::status& failure) {
   if (attempt != attempt_ || session_.is_closed()) return;
   if (failure) {
-    take(dialer_.connect_failed(failure.message(), time()));
+    take(dialer_.connect_failed(failure.code.message(), time()));
   } else if (stream_.is_own_peer()) {
     stream_.close();
     take(dialer_.connect_failed("nothing is listening on this port (the socket connected to itself)", time()));
@@ -165,26 +163,25 @@ void connection::detach() {
   shut();
 }
 
-/// Ends all pending operations at once, with operation_aborted.
+/// Ends all pending operations at once, as cancelled.
 void connection::shut() {
   if (look_up_ != 0 && names_) names_->cancel(look_up_);
   look_up_ = 0;
   names_ = nullptr;
   stream_.close();
-  timer_.cancel();
+  timer_->cancel();
   timer_at_ = never;
 }
 
 void connection::read() {
   if (session_.is_closed()) return;
   stream_.expect(session_.missing_bytes());
-  stream_.async_read_some(socks_ ? socks_->prepare() : session_.prepare(),
-                          [self = shared_from_this()](const boost::system::error_code& failure, std::size_t count) {
-                            self->on_read(failure, count);
-                          });
+  stream_.async_read_some(
+      socks_ ? socks_->prepare() : session_.prepare(),
+      [self = shared_from_this()](const io::status& failure, std::size_t count) { self->on_read(failure, count); });
 }
 
-void connection::on_read(const boost::system::error_code& failure, std::size_t count) {
+void connection::on_read(const io::status& failure, std::size_t count) {
   if (session_.is_closed()) return;
   if (socks_) return on_proxy_read(failure, count);
   if (count != 0) session_.commit(count, time());
@@ -198,22 +195,14 @@ void connection::on_read(const boost::system::error_code& failure, std::size_t c
   if (owner_) read();
 }
 
-void connection::on_lost(const boost::system::error_code& reason) {
+void connection::on_lost(const io::status& reason) {
   if (const error why = stream_.tls_failure()) {
     session_.close(error_parts::about(route_.name(), why), why.retriable() ? refusal::none : refusal::protection);
   } else if (const error early = stream_.ended_early()) {
     session_.lost_early(early);
   } else {
-    session_.lost(reason == asio::error::eof ? std::error_code{} : std::error_code(reason), time());
+    session_.lost(reason.code, time());
   }
-}
-
-std::size_t connection::gather() {
-  std::array<std::span<const std::byte>, stream::pieces_max> shown;
-  const std::size_t count = session_.gather(shown);
-  std::transform(shown.begin(), shown.begin() + count, pieces_.begin(),
-                 [](std::span<const std::byte> piece) { return asio::const_buffer(piece.data(), piece.size()); });
-  return count;
 }
 
 /// Writes as much as possible without waiting. Waits only when the socket takes no more.
@@ -221,21 +210,21 @@ void connection::flush() {
   if (socks_) return write_to_proxy();
   if (!session_.was_opened()) return;  // TLS has its greeting ready before the transport is connected
   while (!waiting_for_room_ && !write_failure_ && (session_.wants_write() || stream_.wants_write())) {
-    const std::size_t count = stream_.is_writing() ? 0 : gather();
-    const auto pieces = std::span<const asio::const_buffer>(pieces_).first(count);
-    boost::system::error_code failure;
+    const std::size_t count = stream_.is_writing() ? 0 : session_.gather(pieces_);
+    const auto pieces = std::span(pieces_).first(count);
+    io::status failure;
     const std::size_t taken = stream_.write_now(pieces, failure);
     if (!stream_.is_writing()) session_.written(taken, time());
-    if (failure == asio::error::would_block || failure == asio::error::try_again) return wait_for_room();
+    if (failure.outcome == io::outcome::would_block) return wait_for_room();
     if (failure) return on_write_failure(failure);
-    if (taken < asio::buffer_size(pieces)) return wait_for_room();
+    if (taken < size_of(pieces)) return wait_for_room();
   }
 }
 
 void connection::wait_for_room() {
   if (stream_.waits_for_peer()) return;
   waiting_for_room_ = true;
-  stream_.async_wait_for_room([self = shared_from_this()](const boost::system::error_code& failure) {
+  stream_.async_wait_for_room([self = shared_from_this()](const io::status& failure) {
     self->waiting_for_room_ = false;
     if (self->session_.is_closed()) return;
     if (failure) self->on_write_failure(failure);
@@ -245,11 +234,9 @@ void connection::wait_for_room() {
 
 /// The last bytes of the peer may still be unread: a response, or the reason why it refuses the connection. So the end
 /// is reported by the read, which fails soon, too.
-void connection::on_write_failure(const boost::system::error_code& failure) {
+void connection::on_write_failure(const io::status& failure) {
   write_failure_ = failure;
-  if (failure == asio::error::connection_reset || failure == asio::error::broken_pipe) return;
-  if (failure == asio::error::connection_aborted) return;  // how Windows reports a write to a peer that has closed
-  session_.lost(failure, time());
+  if (failure.outcome != io::outcome::reset) session_.lost(failure.code, time());
 }
 
 void connection::log_in_again() {
@@ -272,7 +259,7 @@ void connection::schedule() {
   if (scheduled_ || running_ || !owner_) return;
   scheduled_ = true;
   if (owner_->collect(*this)) return;
-  asio::post(timer_.get_executor(), [self = shared_from_this()] { self->run_held(); });
+  executor_->post([self = shared_from_this()] { self->run_held(); });
 }
 
 void connection::run_held() {
@@ -316,12 +303,13 @@ void connection::arm_timer() {
   const steady_time wanted = std::min(dialer_.deadline(), session_.deadline());
   if (session_.is_closed() || wanted >= timer_at_) return;
   timer_at_ = wanted;
-  timer_.expires_at(wanted);
-  timer_.async_wait([self = shared_from_this()](const boost::system::error_code& failure) { self->on_timer(failure); });
+  timer_->wait_until(wanted, [self = shared_from_this()](bool cancelled) {
+    if (!cancelled) self->on_timer();
+  });
 }
 
-void connection::on_timer(const boost::system::error_code& failure) {
-  if (failure || session_.is_closed()) return;
+void connection::on_timer() {
+  if (session_.is_closed()) return;
   timer_at_ = never;
   const steady_time woken = time();
   if (socks_) {

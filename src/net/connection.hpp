@@ -2,17 +2,15 @@
 #pragma once
 
 #include <array>
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/system/error_code.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 
+#include "io/executor.hpp"
 #include "net/connection_event.hpp"
 #include "net/connection_pool.hpp"
 #include "net/dialer.hpp"
@@ -48,7 +46,7 @@ class connection_owner : public connection_observer {
 /// alive, so that the bytes they use stay valid.
 class connection : public std::enable_shared_from_this<connection> {
  public:
-  connection(const boost::asio::any_io_executor& executor, std::shared_ptr<const connection_options> options,
+  connection(const io::executor_ptr& executor, std::shared_ptr<const connection_options> options,
              std::shared_ptr<endpoint_memory> memory, connection_id id, const std::string& host, std::int32_t port,
              broker_identity meant);
 
@@ -72,23 +70,22 @@ class connection : public std::enable_shared_from_this<connection> {
   void look_up();
   void take(const dialer::step& step);
   void connect(const std::string& address);
-  void on_connected(unsigned attempt, const boost::system::error_code& failure);
+  void on_connected(unsigned attempt, const io::status& failure);
   void start_tls();
   void start_session();
   void read();
-  void on_read(const boost::system::error_code& failure, std::size_t count);
+  void on_read(const io::status& failure, std::size_t count);
   void flush();
   void wait_for_room();
   void log_in_again();
   /// Reports the end of the transport to the session: with TLS's reason if there is one, otherwise with `reason`.
-  void on_lost(const boost::system::error_code& reason);
-  void on_write_failure(const boost::system::error_code& failure);
-  [[nodiscard]] std::size_t gather();
+  void on_lost(const io::status& reason);
+  void on_write_failure(const io::status& failure);
 
   // In connection_proxy.cpp.
   void greet_proxy();
   void write_to_proxy();
-  void on_proxy_read(const boost::system::error_code& failure, std::size_t count);
+  void on_proxy_read(const io::status& failure, std::size_t count);
   void on_proxy_timeout();
   /// Acts on the state of the exchange: reads on, starts the session, or closes it.
   void follow_proxy();
@@ -99,8 +96,9 @@ class connection : public std::enable_shared_from_this<connection> {
   void deliver();
   void shut();
   void arm_timer();
-  void on_timer(const boost::system::error_code& failure);
+  void on_timer();
 
+  io::executor_ptr executor_;
   std::shared_ptr<const connection_options> options_;
   std::shared_ptr<endpoint_memory> memory_;
   connection_id id_;
@@ -114,18 +112,18 @@ class connection : public std::enable_shared_from_this<connection> {
   std::unique_ptr<socks_exchange> socks_;  // until the proxy has connected to the broker
   session session_;
   stream stream_;
-  boost::asio::steady_timer timer_;
+  std::unique_ptr<io::timer> timer_;
   steady_time timer_at_ = never;
   unsigned attempt_ = 0;  // distinguishes the current connect from one that timed out
   bool waiting_for_room_ = false;
   bool scheduled_ = false;
   bool running_ = false;
   steady_time time_{};  // while running_
-  boost::system::error_code write_failure_;
+  io::status write_failure_;
 
   login_attempt login_;  // until the transport is connected
   std::chrono::system_clock::time_point login_expires_{};
-  std::array<boost::asio::const_buffer, stream::pieces_max> pieces_;
+  std::array<std::span<const std::byte>, stream::pieces_max> pieces_;
 };
 
 }  // namespace kafka::net

@@ -30,7 +30,7 @@ std::shared_ptr<const connection_options> completed(connection_options options) 
 
 class connection_pool::implementation final : public connection_owner {
  public:
-  implementation(boost::asio::any_io_executor executor, connection_options options, connection_observer& observer)
+  implementation(io::executor_ptr executor, connection_options options, connection_observer& observer)
       : executor_(std::move(executor)),
         options_(completed(std::move(options))),
         observer_(observer),
@@ -85,7 +85,7 @@ class connection_pool::implementation final : public connection_owner {
     return memory;
   }
 
-  boost::asio::any_io_executor executor_;
+  io::executor_ptr executor_;
   std::shared_ptr<const connection_options> options_;
   connection_observer& observer_;
   resolver names_;
@@ -95,8 +95,7 @@ class connection_pool::implementation final : public connection_owner {
   std::vector<std::shared_ptr<connection>> held_;
 };
 
-connection_pool::connection_pool(boost::asio::any_io_executor executor, connection_options options,
-                                 connection_observer& observer)
+connection_pool::connection_pool(io::executor_ptr executor, connection_options options, connection_observer& observer)
     : implementation_(std::make_unique<implementation>(std::move(executor), std::move(options), observer)) {}
 
 connection_pool::~connection_pool() = default;

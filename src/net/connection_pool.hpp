@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -10,6 +9,7 @@
 #include <string>
 
 #include "base/address_map.hpp"
+#include "io/executor.hpp"
 #include "net/connection_event.hpp"
 #include "net/request.hpp"
 #include "net/resolve.hpp"
@@ -59,13 +59,13 @@ struct connection_options {
   socks_proxy proxy = {};
 };
 
-/// All connections of one client. Every call, including the destructor, must be made on the given executor (a strand,
-/// or an io_context that one thread runs). The observer is called there, too. The pool must be destroyed before the
-/// execution context. Its destructor never blocks, and the observer is not called afterwards.
+/// All connections of one client. Every call, including the destructor, must be made on the given executor. The
+/// observer is called there, too. The pool must be destroyed before the execution context. Its destructor never blocks,
+/// and the observer is not called afterwards.
 class connection_pool {
  public:
   /// `observer` must outlive the pool.
-  connection_pool(boost::asio::any_io_executor executor, connection_options options, connection_observer& observer);
+  connection_pool(io::executor_ptr executor, connection_options options, connection_observer& observer);
   connection_pool(const connection_pool&) = delete;
   connection_pool& operator=(const connection_pool&) = delete;
   ~connection_pool();

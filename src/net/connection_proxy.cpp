@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of a connection between the TCP connect to a SOCKS5 proxy and the first byte for the broker. The dialer's
 // deadline keeps running meanwhile.
-#include <boost/asio/error.hpp>
 #include <memory>
+#include <span>
 #include <string>
 
 #include "base/error_parts.hpp"
@@ -17,17 +17,17 @@ void connection::greet_proxy() {
 
 void connection::write_to_proxy() {
   while (!waiting_for_room_ && !session_.is_closed() && !socks_->outgoing().empty()) {
-    const boost::asio::const_buffer piece(socks_->outgoing().data(), socks_->outgoing().size());
-    boost::system::error_code failure;
+    const std::span<const std::byte> piece = std::as_bytes(std::span(socks_->outgoing()));
+    io::status failure;
     socks_->sent(stream_.write_now({&piece, 1}, failure));
-    if (failure == boost::asio::error::would_block || failure == boost::asio::error::try_again) return wait_for_room();
+    if (failure.outcome == io::outcome::would_block) return wait_for_room();
     if (failure) return;  // the pending read reports it, after any reply that gives the reason
   }
 }
 
-void connection::on_proxy_read(const boost::system::error_code& failure, std::size_t count) {
+void connection::on_proxy_read(const io::status& failure, std::size_t count) {
   socks_->commit(count);
-  if (failure) socks_->lost(failure == boost::asio::error::eof ? std::string() : failure.message());
+  if (failure) socks_->lost(failure.code ? failure.code.message() : std::string());
   follow_proxy();
   run();
 }

@@ -2,7 +2,6 @@
 #include "net/resolver.hpp"
 
 #include <atomic>
-#include <boost/asio/post.hpp>
 #include <chrono>
 #include <future>
 #include <mutex>
@@ -91,7 +90,7 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
   resolver* owner = nullptr;
   // Empty once a result was posted or the resolver is gone: the thread may outlive the execution context, but an
   // executor may not.
-  boost::asio::any_io_executor executor;
+  io::executor_ptr executor;
   std::string host;
   std::vector<std::pair<ticket, handler>> waiting;
 
@@ -100,8 +99,8 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
     const std::lock_guard lock(mutex);
     if (!owner) return;
     // Released under the lock, for which complete() waits: until then, the execution context exists.
-    const boost::asio::any_io_executor here = std::exchange(executor, {});
-    boost::asio::post(here, [self = shared_from_this(), found = std::move(found)] { self->complete(found); });
+    const io::executor_ptr here = std::exchange(executor, {});
+    here->post([self = shared_from_this(), found = std::move(found)] { self->complete(found); });
   }
 
   void complete(const resolution& found) {
@@ -127,7 +126,7 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
   }
 };
 
-resolver::resolver(boost::asio::any_io_executor executor, resolve_function function)
+resolver::resolver(io::executor_ptr executor, resolve_function function)
     : executor_(std::move(executor)), function_(std::move(function)) {}
 
 resolver::~resolver() {
@@ -149,7 +148,7 @@ resolver::ticket resolver::resolve(const std::string& host, handler done) {
     system::thread([state = slot, function = function_] { state->run(function); }).detach();
   } catch (const std::system_error& failure) {
     resolution none{{}, std::string("cannot start a thread for the DNS lookup: ") + failure.what()};
-    boost::asio::post(executor_, [state = slot, none = std::move(none)] { state->complete(none); });
+    executor_->post([state = slot, none = std::move(none)] { state->complete(none); });
   }
   return last_ticket_;
 }

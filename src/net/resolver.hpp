@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
 
+#include "io/executor.hpp"
 #include "net/resolve.hpp"
 
 namespace kafka::net {
@@ -20,7 +20,7 @@ class resolver {
   using handler = std::function<void(const resolution&)>;
   using ticket = std::uint64_t;
 
-  resolver(boost::asio::any_io_executor executor, resolve_function function);
+  resolver(io::executor_ptr executor, resolve_function function);
   resolver(const resolver&) = delete;
   resolver& operator=(const resolver&) = delete;
   /// Never blocks; no handler is called afterwards.
@@ -34,7 +34,7 @@ class resolver {
  private:
   struct lookup;
 
-  boost::asio::any_io_executor executor_;
+  io::executor_ptr executor_;
   resolve_function function_;
   std::map<std::string, std::shared_ptr<lookup>> lookups_;
   ticket last_ticket_ = 0;

@@ -2,12 +2,6 @@
 #pragma once
 
 #include <algorithm>
-#include <array>
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/error.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/system/error_code.hpp>
 #include <cerrno>
 #include <cstddef>
 #include <functional>
@@ -16,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "io/executor.hpp"
 #include "net/stream_options.hpp"
 #include "net/tls/tls_channel.hpp"
 #include "net/transfer_watch.hpp"
@@ -24,17 +19,17 @@
 namespace kafka::net {
 
 /// The bytes of one connection, in both directions, over TCP or TLS.
-/// Used on the executor. Handlers are Asio's: void(error_code, std::size_t). At most one read and one wait at a time.
+/// Used on the executor. Handlers get an io::status, and those of reads a count. At most one read and one wait at a
+/// time.
 ///
 /// This does not use `asio::ssl::stream`: when the socket takes no more bytes, its synchronous `write_some` loses what
 /// it has encrypted. Instead, this class drives a `tls_channel` and reports bytes as written once the socket has taken
 /// all that was encrypted from them.
 class stream {
  public:
-  explicit stream(const boost::asio::any_io_executor& executor) : socket_(executor) {}
+  explicit stream(const io::executor_ptr& executor) : socket_(executor->make_socket()) {}
 
-  /// As many pieces as Asio passes to one system call.
-  static constexpr std::size_t pieces_max = 64;
+  static constexpr std::size_t pieces_max = io::socket::pieces_max;
   /// See expect().
   static constexpr std::size_t wake_bytes_max = 128U << 10U;
   /// Fewer are not worth a system call.
@@ -52,38 +47,31 @@ class stream {
     tls_->start(std::move(judge));
     unreported_ = 0;
   }
-  [[nodiscard]] native_descriptor descriptor() noexcept { return socket_.native_handle(); }
+  [[nodiscard]] native_descriptor descriptor() noexcept { return socket_->descriptor(); }
   /// Null without TLS.
   [[nodiscard]] const tls_channel* tls() const noexcept { return tls_.get(); }
-  /// Why TLS failed. Says more than the error code of the failed operation; no error without TLS.
+  /// Why TLS failed. Says more than the status of the failed operation; no error without TLS.
   [[nodiscard]] error tls_failure() const { return tls_ ? tls_->failure() : error(); }
   /// If the transport ended before the TLS handshake was done: what that probably means.
   [[nodiscard]] error ended_early() const { return tls_ && !tls_->is_ready() ? tls_->ended_early() : error(); }
 
-  /// Closes the previous connection and connects again. `handler` is void(error_code).
+  /// Closes the previous connection and connects again.
   template <class Handler>
-  void async_connect(const boost::asio::ip::tcp::endpoint& to, const stream_options& options, Handler&& handler,
+  void async_connect(const io::endpoint& to, const stream_options& options, Handler&& handler,
                      const std::string& peer = {}) {
     close_socket();
-    int failure = open(to.protocol(), options);
-    if (failure == 0 && !options.connect) return socket_.async_connect(to, std::forward<Handler>(handler));
-    if (failure == 0) failure = options.connect(socket_.native_handle(), to.data(), to.size(), peer);
+    int failure = open(to, options);
+    if (failure == 0 && !options.connect) return socket_->connect(to, std::forward<Handler>(handler));
+    if (failure == 0) failure = options.connect(socket_->descriptor(), to.address(), to.size, peer);
     if (failure == EINPROGRESS) failure = 0;
     if (failure != 0) close_socket();  // the wait ends at once then
-    socket_.async_wait(boost::asio::socket_base::wait_write, [this, failure, handler = std::forward<Handler>(handler)](
-                                                                 boost::system::error_code waited) mutable {
-      if (!waited) failure = system::connect_result(socket_.native_handle());
-      handler(failure != 0 ? boost::system::error_code(failure, boost::system::system_category()) : waited);
+    async_wait_for_room([this, failure, handler = std::forward<Handler>(handler)](const io::status& waited) mutable {
+      if (!waited) failure = system::connect_result(socket_->descriptor());
+      handler(failure != 0 ? io::system_failure(failure) : waited);
     });
   }
 
-  /// Whether the socket is connected to itself, which can happen with a free ephemeral port of this host.
-  [[nodiscard]] bool is_own_peer() const noexcept {
-    boost::system::error_code failure;
-    const auto local = socket_.local_endpoint(failure);
-    const auto remote = socket_.remote_endpoint(failure);
-    return !failure && local == remote;
-  }
+  [[nodiscard]] bool is_own_peer() const noexcept { return socket_->is_own_peer(); }
 
   /// The peer will send at least `count` more bytes. The next reads wait until many of them are there, which saves most
   /// of the wake-ups while a large response arrives.
@@ -95,36 +83,32 @@ class stream {
     const int wanted = coming < wake_bytes_min ? 1 : static_cast<int>(std::min(coming, wake_bytes_max));
     if (wanted == wake_at_) return;
     wake_at_ = wanted;
-    boost::system::error_code ignored;  // it then wakes up more often
-    socket_.set_option(boost::asio::socket_base::receive_low_watermark(wanted), ignored);
+    socket_->set(io::socket::option::receive_low_watermark, wanted);  // if that fails, it wakes up more often
   }
 
   /// What the socket holds. Neither reads nor writes show slow progress, because both wait for large amounts.
   [[nodiscard]] transport_backlog backlog() noexcept {
-    if (!socket_.is_open()) return {};
-    boost::system::error_code ignored;
-    return {wake_at_ > 1 ? socket_.available(ignored) : 0, system::unsent_bytes(socket_.native_handle())};
+    if (!socket_->is_open()) return {};
+    return {wake_at_ > 1 ? socket_->available() : 0, system::unsent_bytes(socket_->descriptor())};
   }
 
   /// May complete with neither bytes nor an error: TLS then has something to write.
   template <class Handler>
   void async_read_some(std::span<std::byte> into, Handler&& handler) {
     const std::span<std::byte> room = tls_ ? tls_->prepare() : into;
-    const auto buffer = boost::asio::buffer(room.data(), room.size());
     if (wake_at_ == 1 || !tls_) {
-      return socket_.async_read_some(buffer, [this, into, handler = std::forward<Handler>(handler)](
-                                                 boost::system::error_code failure, std::size_t count) mutable {
+      return socket_->read(room, [this, into, handler = std::forward<Handler>(handler)](const io::status& failure,
+                                                                                        std::size_t count) mutable {
         finish_read(into, failure, count, handler);
       });
     }
     // A read would take at once what is there, however little. Decrypting that costs more than waiting for more.
-    socket_.async_wait(
-        boost::asio::socket_base::wait_read,
-        [this, into, buffer, handler = std::forward<Handler>(handler)](boost::system::error_code failure) mutable {
-          const std::size_t count = failure ? 0 : socket_.read_some(buffer, failure);
-          if (failure == boost::asio::error::would_block) failure = {};
-          finish_read(into, failure, count, handler);
-        });
+    socket_->wait(io::socket::direction::read,
+                  [this, into, room, handler = std::forward<Handler>(handler)](io::status failure) mutable {
+                    const std::size_t count = failure ? 0 : socket_->read_now(room, failure);
+                    if (failure.outcome == io::outcome::would_block) failure = {};
+                    finish_read(into, failure, count, handler);
+                  });
   }
   /// Returns more of what the last read received over TLS; 0 if there is no more. Must be called until then.
   std::size_t read_on(std::span<std::byte> into) { return tls_ ? tls_->decrypt(into) : 0; }
@@ -134,25 +118,25 @@ class stream {
 
   /// Writes what it can without waiting, and returns how many bytes. Clears or sets `failure`: would_block if it could
   /// write nothing. While is_writing(), the same pieces are still being written and must not be passed again.
-  std::size_t write_now(std::span<const boost::asio::const_buffer> pieces, boost::system::error_code& failure) {
-    return tls_ ? write_encrypted(pieces, failure) : socket_.write_some(pieces, failure);
+  std::size_t write_now(std::span<const std::span<const std::byte>> pieces, io::status& failure) {
+    return tls_ ? write_encrypted(pieces, failure) : socket_->write_now(pieces, failure);
   }
   [[nodiscard]] bool is_writing() const noexcept { return unreported_ != 0; }
   /// Whether TLS has something to write: its own messages or encrypted data.
   [[nodiscard]] bool wants_write() const noexcept { return tls_ && !tls_->outgoing().empty(); }
   /// Whether nothing can be written until the peer sends more.
   [[nodiscard]] bool waits_for_peer() const noexcept { return tls_ && !tls_->is_ready() && tls_->outgoing().empty(); }
-  /// Calls the handler, void(error_code), when something can be written again.
+  /// Calls the handler when something can be written again.
   template <class Handler>
   void async_wait_for_room(Handler&& handler) {
-    socket_.async_wait(boost::asio::socket_base::wait_write, std::forward<Handler>(handler));
+    socket_->wait(io::socket::direction::write, std::forward<Handler>(handler));
   }
 
-  /// Pending operations end with operation_aborted.
+  /// Pending operations end as cancelled.
   void close() noexcept {
-    if (tls_ && socket_.is_open()) {
+    if (tls_ && socket_->is_open()) {
       tls_->close();
-      boost::system::error_code ignored;
+      io::status ignored;
       send_outgoing(ignored);
     }
     close_socket();
@@ -160,81 +144,65 @@ class stream {
 
  private:
   template <class Handler>
-  void finish_read(std::span<std::byte> into, boost::system::error_code failure, std::size_t count, Handler& handler) {
-    // Aborted: the stream may be closed or already have a new TLS channel.
-    if (!tls_ || failure == boost::asio::error::operation_aborted) return handler(failure, count);
+  void finish_read(std::span<std::byte> into, io::status failure, std::size_t count, Handler& handler) {
+    // Cancelled: the stream may be closed or already have a new TLS channel.
+    if (!tls_ || failure.outcome == io::outcome::cancelled) return handler(failure, count);
     tls_->commit(count);
     const std::size_t plain = tls_->decrypt(into);
-    if (tls_->failure()) failure = boost::asio::error::connection_aborted;
-    if (plain == 0 && !failure && tls_->is_ended()) failure = boost::asio::error::eof;
+    if (tls_->failure()) failure = {io::outcome::failed};  // see tls_failure()
+    if (plain == 0 && !failure && tls_->is_ended()) failure = {io::outcome::end_of_stream};
     handler(failure, plain);
   }
 
   void close_socket() noexcept {
     wake_at_ = 1;
-    boost::system::error_code ignored;
-    if (close_ && socket_.is_open()) close_(socket_.release(ignored));
-    socket_.close(ignored);
+    if (close_ && socket_->is_open()) close_(socket_->release());
+    socket_->close();
   }
 
   /// Bytes count as written once the socket has taken everything encrypted from them: the caller may close the
   /// connection then.
-  std::size_t write_encrypted(std::span<const boost::asio::const_buffer> pieces, boost::system::error_code& failure) {
-    if (unreported_ == 0 && !pieces.empty()) {
-      std::array<std::span<const std::byte>, pieces_max> plain;
-      const std::size_t count = std::min(pieces.size(), plain.size());
-      for (std::size_t at = 0; at != count; ++at) {
-        plain[at] = {static_cast<const std::byte*>(pieces[at].data()), pieces[at].size()};
-      }
-      unreported_ = tls_->encrypt(std::span(plain).first(count));
-    }
+  std::size_t write_encrypted(std::span<const std::span<const std::byte>> pieces, io::status& failure) {
+    if (unreported_ == 0 && !pieces.empty()) unreported_ = tls_->encrypt(pieces);
     send_outgoing(failure);
     if (failure) return 0;
-    if (unreported_ == 0 && !pieces.empty()) failure = boost::asio::error::would_block;
+    if (unreported_ == 0 && !pieces.empty()) failure = {io::outcome::would_block};
     return std::exchange(unreported_, 0);
   }
 
-  void send_outgoing(boost::system::error_code& failure) noexcept {
+  void send_outgoing(io::status& failure) noexcept {
     failure = {};
     while (!failure && !tls_->outgoing().empty()) {
       const std::span<const std::byte> next = tls_->outgoing();
-      tls_->sent(socket_.write_some(boost::asio::buffer(next.data(), next.size()), failure));
+      tls_->sent(socket_->write_now({&next, 1}, failure));
     }
   }
 
   /// Programs that the application starts do not inherit the socket, not even one that it starts at this moment.
   /// Returns 0, or the number of an error.
-  int open(const boost::asio::ip::tcp& protocol, const stream_options& options) {
+  int open(const io::endpoint& to, const stream_options& options) {
     errno = EINVAL;
-    const native_descriptor made = options.open
-                                       ? options.open(protocol.family(), protocol.type(), protocol.protocol())
-                                       : system::open_socket(protocol.family(), protocol.type(), protocol.protocol());
+    const native_descriptor made = options.open ? options.open(to.family, to.type, to.protocol)
+                                                : system::open_socket(to.family, to.type, to.protocol);
     if (!system::is_socket(made)) return system::last_socket_error();
     if (options.open) system::prevent_sigpipe(made);
     close_ = options.close;
-    boost::system::error_code failure;
-    socket_.assign(protocol, made, failure);
+    const io::status failure = socket_->assign(to, made);
     if (failure) system::close_socket(made);
     set_options(options);
-    return failure.value();
+    return failure.code.value();
   }
 
   /// No failure of these options justifies failing the connection.
   void set_options(const stream_options& options) noexcept {
-    using boost::asio::socket_base;
-    boost::system::error_code ignored;
-    socket_.non_blocking(true, ignored);
-    socket_.set_option(boost::asio::ip::tcp::no_delay(options.no_delay), ignored);
-    socket_.set_option(socket_base::keep_alive(options.keep_alive), ignored);
-    if (options.send_buffer_bytes >= 0) {
-      socket_.set_option(socket_base::send_buffer_size(options.send_buffer_bytes), ignored);
-    }
-    if (options.receive_buffer_bytes >= 0) {
-      socket_.set_option(socket_base::receive_buffer_size(options.receive_buffer_bytes), ignored);
-    }
+    using option = io::socket::option;
+    socket_->set(option::no_delay, options.no_delay ? 1 : 0);
+    socket_->set(option::keep_alive, options.keep_alive ? 1 : 0);
+    if (options.send_buffer_bytes >= 0) socket_->set(option::send_buffer, options.send_buffer_bytes);
+    if (options.receive_buffer_bytes >= 0) socket_->set(option::receive_buffer, options.receive_buffer_bytes);
   }
 
-  boost::asio::ip::tcp::socket socket_;
+  std::unique_ptr<io::socket> socket_;
   std::function<void(native_descriptor)> close_;
   std::unique_ptr<tls_channel> tls_;
   int wake_at_ = 1;             // the socket's low-water mark

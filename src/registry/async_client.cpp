@@ -25,11 +25,11 @@ void start_operation(const std::shared_ptr<engine>& on, async::result_handler<Re
 }  // namespace
 
 boost::asio::any_io_executor executor_of(const engine& of) noexcept {
-  return of.executor();
+  return io::asio_executor(of.strand());
 }
 
 async_client::async_client(const boost::asio::any_io_executor& executor, const config& settings)
-    : engine_(std::make_shared<engine>(executor, settings)) {}
+    : engine_(std::make_shared<engine>(kafka::client::make_strand_on(executor), settings)) {}
 std::optional<async_client> async_client::create(const boost::asio::any_io_executor& executor, const config& settings,
                                                  error& failure) {
   return construct_or_report<async_client>(failure, executor, settings);
@@ -45,7 +45,7 @@ async_client::~async_client() {
 }
 
 async_client::executor_type async_client::get_executor() const noexcept {
-  return engine_->executor();
+  return executor_of(*engine_);
 }
 
 schema_ptr async_client::cached(const schema_id& id) const {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
 #include <condition_variable>
 #include <mutex>
 #include <utility>
 
 #include "base/construct.hpp"
 #include "client/runtime/system_resources.hpp"
+#include "io/loop.hpp"
 #include "registry/engine.hpp"
 #include "system/thread.hpp"
 
@@ -16,14 +15,17 @@ namespace kafka::registry {
 class threaded_engine {
  public:
   explicit threaded_engine(const config& settings)
-      : engine_(std::make_shared<engine>(context_->get_executor(), settings)),
-        // The thread shares the context, because the log handler may destroy the client.
-        thread_([context = context_] { context->run(); }) {}
+      : engine_(std::make_shared<engine>(loop_->executor(), settings)),
+        // The thread shares the loop, because the log handler may destroy the client.
+        thread_([loop = loop_] {
+          while (loop->run_one()) {
+          }
+        }) {}
   threaded_engine(const threaded_engine&) = delete;
   threaded_engine& operator=(const threaded_engine&) = delete;
   ~threaded_engine() {
     engine_->close();
-    work_.reset();
+    loop_->end();
   }
 
   [[nodiscard]] schema_ptr cached(const schema_id& id, error& failure) const { return engine_->cached(id, failure); }
@@ -50,8 +52,7 @@ class threaded_engine {
   }
 
  private:
-  std::shared_ptr<boost::asio::io_context> context_ = std::make_shared<boost::asio::io_context>(1);
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{context_->get_executor()};
+  std::shared_ptr<io::loop> loop_ = std::make_shared<io::loop>();
   std::shared_ptr<engine> engine_;
   system::thread thread_;
 };

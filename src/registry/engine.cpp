@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "registry/engine.hpp"
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/strand.hpp>
 #include <utility>
 
 #include "client/engine/client_base.hpp"
@@ -24,21 +22,17 @@ error closed_client() {
 
 }  // namespace
 
-engine::open_call::open_call(const boost::asio::any_io_executor& strand, call wanted, finished callback)
+engine::open_call::open_call(const io::executor_ptr& strand, call wanted, finished callback)
     : id(wanted.what == call::kind::by_id ? std::optional(wanted.id) : std::nullopt),
       requests(std::move(wanted)),
       done(std::move(callback)),
-      deadline(strand) {}
+      deadline(strand->make_timer()) {}
 
-engine::engine(const boost::asio::any_io_executor& executor, const config& settings)
-    : executor_(executor),
-      strand_(boost::asio::make_strand(executor)),
+engine::engine(io::executor_ptr strand, const config& settings)
+    : strand_(std::move(strand)),
       api_timeout_(settings.api_timeout),
       missing_id_ttl_(settings.missing_id_ttl),
-      transport_(kafka::client::with_system_resources([&] {
-        kafka::client::open_reactor(executor);
-        return std::make_shared<transport>(strand_, settings);
-      })),
+      transport_(kafka::client::with_system_resources([&] { return std::make_shared<transport>(strand_, settings); })),
       responses_(settings.cache_bytes_max / 4),
       ids_(settings.cache_bytes_max / 4 * 3) {}
 
@@ -52,19 +46,18 @@ schema_ptr engine::cached(const schema_id& id, error& failure) const {
 
 engine::call_id engine::start(call wanted, finished done) {
   const call_id id = ++last_id_;
-  boost::asio::post(strand_,
-                    [self = shared_from_this(), id, wanted = std::move(wanted), done = std::move(done)]() mutable {
-                      self->begin(id, std::move(wanted), std::move(done));
-                    });
+  strand_->post([self = shared_from_this(), id, wanted = std::move(wanted), done = std::move(done)]() mutable {
+    self->begin(id, std::move(wanted), std::move(done));
+  });
   return id;
 }
 
 void engine::cancel(call_id id) {
-  boost::asio::post(strand_, [self = shared_from_this(), id] { self->end(id, kafka::client::cancelled_by_user()); });
+  strand_->post([self = shared_from_this(), id] { self->end(id, kafka::client::cancelled_by_user()); });
 }
 
 void engine::close() {
-  boost::asio::post(strand_, [self = shared_from_this()] {
+  strand_->post([self = shared_from_this()] {
     self->is_closed_ = true;
     // The newest first, so that no queued request takes the place of one that ends.
     while (!self->calls_.empty()) self->end(self->calls_.rbegin()->first, closed_client());
@@ -76,8 +69,7 @@ void engine::begin(call_id id, call&& wanted, finished&& done) {
   const schema_ptr known = !why && wanted.what == call::kind::by_id ? cached(wanted.id, why) : nullptr;
   if (why || known) return done(why, {.schema = known});
   open_call& one = calls_.try_emplace(id, strand_, std::move(wanted), std::move(done)).first->second;
-  one.deadline.expires_at(kafka::client::after(api_timeout_));
-  one.deadline.async_wait([self = shared_from_this(), id](const boost::system::error_code&) {
+  one.deadline->wait_until(kafka::client::after(api_timeout_), [self = shared_from_this(), id](bool) {
     if (self->calls_.contains(id)) self->end(id, {client_errc::timed_out, self->transport_->withdraw(id)});
   });
   advance(id);

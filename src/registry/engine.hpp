@@ -2,8 +2,6 @@
 #pragma once
 
 #include <atomic>
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -13,6 +11,7 @@
 
 #include "base/time.hpp"
 #include "client/runtime/completion_order.hpp"
+#include "io/executor.hpp"
 #include "registry/bounded_cache.hpp"
 #include "registry/lookup.hpp"
 #include "registry/transport.hpp"
@@ -27,9 +26,9 @@ class engine : public std::enable_shared_from_this<engine> {
   using finished = std::function<void(error why, call_result result)>;
 
   /// Throws kafka::error.
-  engine(const boost::asio::any_io_executor& executor, const config& settings);
+  engine(io::executor_ptr strand, const config& settings);
 
-  [[nodiscard]] const boost::asio::any_io_executor& executor() const noexcept { return executor_; }
+  [[nodiscard]] const io::executor& strand() const noexcept { return *strand_; }
   /// For async_operation, which asks `executor_of(engine.running())`.
   [[nodiscard]] const engine& running() const noexcept { return *this; }
 
@@ -47,13 +46,13 @@ class engine : public std::enable_shared_from_this<engine> {
 
  private:
   struct open_call {
-    open_call(const boost::asio::any_io_executor& strand, call wanted, finished callback);
+    open_call(const io::executor_ptr& strand, call wanted, finished callback);
 
     /// Set for by_id.
     std::optional<schema_id> id;
     lookup requests;
     finished done;
-    boost::asio::steady_timer deadline;
+    std::unique_ptr<io::timer> deadline;
   };
   struct known_id {
     schema_ptr schema = {};
@@ -68,8 +67,7 @@ class engine : public std::enable_shared_from_this<engine> {
   void end(call_id id, error why);
   void remember(const schema_id& id, const error& why, const schema_ptr& found);
 
-  boost::asio::any_io_executor executor_;
-  boost::asio::any_io_executor strand_;
+  io::executor_ptr strand_;
   std::chrono::milliseconds api_timeout_;
   std::chrono::milliseconds missing_id_ttl_;
   std::atomic<call_id> last_id_{0};

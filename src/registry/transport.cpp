@@ -33,7 +33,7 @@ std::shared_ptr<const net::http_fetch_options> fetch_options(const security_conf
 
 }  // namespace
 
-transport::transport(boost::asio::any_io_executor strand, const config& settings)
+transport::transport(io::executor_ptr strand, const config& settings)
     : strand_(std::move(strand)),
       log_(settings.log),
       backoff_{settings.retry_backoff, settings.retry_backoff_max},
@@ -100,7 +100,7 @@ void transport::request_token() {
   const auto fail_or_take = [this](const error& why, const net::oidc_token& token) {
     // Posted, because no callback may run inside send().
     token_fetch_ = std::make_shared<bool>();
-    boost::asio::post(strand_, [self = shared_from_this(), wanted = std::weak_ptr(token_fetch_), why, token] {
+    strand_->post([self = shared_from_this(), wanted = std::weak_ptr(token_fetch_), why, token] {
       if (!wanted.expired()) self->on_token(why, token, {});
     });
   };
@@ -188,9 +188,8 @@ void transport::retry_or_fail(const exchange_ptr& one, const error& why, millise
   const auto urls = static_cast<unsigned>(endpoints_.all.size());
   if (++one->failures % urls != 0 && retry_after.count() == 0) return;
   one->is_pausing = true;
-  one->pause.expires_at(
-      kafka::client::after(std::max(retry_after, backoff_.wait((one->failures - 1) / urls, random_))));
-  one->pause.async_wait([weak = weak_from_this(), which = std::weak_ptr(one)](const boost::system::error_code&) {
+  const milliseconds pause = std::max(retry_after, backoff_.wait((one->failures - 1) / urls, random_));
+  one->pause->wait_until(kafka::client::after(pause), [weak = weak_from_this(), which = std::weak_ptr(one)](bool) {
     const auto self = weak.lock();
     const auto alive = which.lock();
     if (!self || !alive) return;

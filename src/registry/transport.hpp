@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -14,6 +12,7 @@
 #include <string_view>
 
 #include "base/backoff.hpp"
+#include "io/executor.hpp"
 #include "net/http/http_fetch.hpp"
 #include "registry/endpoints.hpp"
 
@@ -28,7 +27,7 @@ class transport : public std::enable_shared_from_this<transport> {
   using responded = std::function<void(const error& why, std::string_view body)>;
 
   /// Throws kafka::error.
-  transport(boost::asio::any_io_executor strand, const config& settings);
+  transport(io::executor_ptr strand, const config& settings);
 
   /// The endpoint that is in use, for errors.
   [[nodiscard]] const std::string& name() const noexcept { return endpoints_.all[current_].name; }
@@ -42,12 +41,12 @@ class transport : public std::enable_shared_from_this<transport> {
   static constexpr std::size_t connections_max = 8;
 
   struct exchange {
-    exchange(const boost::asio::any_io_executor& strand, rest_request wanted)
-        : request(std::move(wanted)), pause(strand) {}
+    exchange(const io::executor_ptr& strand, rest_request wanted)
+        : request(std::move(wanted)), pause(strand->make_timer()) {}
 
     rest_request request;
     std::map<waiter_id, responded> waiters;
-    boost::asio::steady_timer pause;
+    std::unique_ptr<io::timer> pause;
     bool is_pausing = false;
     /// Set while a request is in flight.
     std::shared_ptr<void> fetch;
@@ -69,7 +68,7 @@ class transport : public std::enable_shared_from_this<transport> {
   void complete(const exchange_ptr& one, const error& why, std::string_view body);
   void warn(const std::string& line) const;
 
-  boost::asio::any_io_executor strand_;
+  io::executor_ptr strand_;
   log_handler log_;
   backoff backoff_;
   random_source random_;

@@ -3,13 +3,13 @@
 // if they start after an earlier wait. Here they never end.
 #include <unistd.h>
 
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <cstdlib>
 #include <iostream>
 #include <string_view>
 
 #include "client/runtime/kerberos_login.hpp"
+#include "io/loop.hpp"
 
 namespace {
 
@@ -19,11 +19,11 @@ steady_clock::time_point last_login;
 
 void start_login() {
   static const kafka::system::gss::library unused;
-  static boost::asio::io_context& context = *new boost::asio::io_context;
+  static const kafka::io::loop& loop = *new kafka::io::loop;
   const auto hang = [](std::string_view) {
     for (;;) pause();
   };
-  kafka::client::make_kerberos_supply(unused, {}, context.get_executor(), {}, hang)
+  kafka::client::make_kerberos_supply(unused, {}, loop.executor(), {}, hang)
       .source({.host = "broker"}, [](const kafka::error&, const kafka::net::login_attempt&) {});
   last_login = steady_clock::now();
 }

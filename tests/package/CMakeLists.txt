@@ -27,6 +27,22 @@ foreach(kind IN LISTS kinds)
   set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900)
 endforeach()
 
+# beside_asio(NAME LABELS BOOST OPTION...). scripts/setup installs the other versions of Boost.
+set(cache "$ENV{HOME}/.cache/asio-kafka")
+if(DEFINED ENV{XDG_CACHE_HOME})
+  set(cache "$ENV{XDG_CACHE_HOME}/asio-kafka")
+endif()
+function(beside_asio name labels boost)
+  set(test package/the_blocking_clients_work_beside_asio_${name})
+  list(JOIN kinds " " all_kinds)
+  add_test(NAME ${test} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/own_asio" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${all_kinds}"
+    "${boost}" ${ARGN})
+  set_tests_properties(${test} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_RETURN_CODE 4)
+endfunction()
+beside_asio(of_boost_1_74 package "${cache}/old-boost/usr/include" -include utility)  # its awaitable.hpp lacks that header
+beside_asio(of_the_newest_boost "package;slow" "${cache}/new-boost/include")
+beside_asio(with_other_settings "package;slow" "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL)
+
 add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(package/a_static_lz4_is_linked_with_xxhash PROPERTIES LABELS package TIMEOUT 300)
 

@@ -23,8 +23,8 @@
 #include <kafka/async.hpp>
 #include <kafka/error.hpp>
 
+#include "client/async/runtime_on_executor.hpp"
 #include "client/engine/client_base.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 
 namespace kafka::client {
 

@@ -8,11 +8,11 @@
 
 #include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
+#include "client/async/runtime_on_executor.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
 #include "client/loops/consumer_loop.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 
 namespace kafka::async {
 

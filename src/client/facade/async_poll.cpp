@@ -13,8 +13,8 @@
 #include <utility>
 
 #include "client/async/async_operation.hpp"
+#include "client/async/runtime_on_executor.hpp"
 #include "client/engine/consumer_engine.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 
 namespace kafka::client {
 

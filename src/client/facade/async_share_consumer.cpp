@@ -7,8 +7,8 @@
 
 #include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
+#include "client/async/runtime_on_executor.hpp"
 #include "client/engine/share_engine.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 
 namespace kafka::async {
 

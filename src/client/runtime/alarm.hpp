@@ -3,9 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/system/error_code.hpp>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -13,6 +10,7 @@
 #include <utility>
 
 #include "base/time.hpp"
+#include "io/executor.hpp"
 
 namespace kafka::client {
 
@@ -24,8 +22,8 @@ namespace kafka::client {
 /// keeps one of them while the near ones, such as the end of each linger time, use the other.
 class alarm : public std::enable_shared_from_this<alarm> {
  public:
-  alarm(const boost::asio::any_io_executor& executor, std::function<void()> ring)
-      : ring_(std::move(ring)), timers_{boost::asio::steady_timer(executor), boost::asio::steady_timer(executor)} {}
+  alarm(const io::executor_ptr& executor, std::function<void()> ring)
+      : ring_(std::move(ring)), timers_{executor->make_timer(), executor->make_timer()} {}
 
   /// Makes sure that the function is called at `when` or earlier.
   void ring_by(steady_time when) {
@@ -33,8 +31,7 @@ class alarm : public std::enable_shared_from_this<alarm> {
     if (is_stopped_ || when >= std::min(due_[0], due_[1])) return;
     const std::size_t later = due_[0] < due_[1] ? 1 : 0;
     due_[later] = when;
-    timers_[later].expires_at(when);
-    timers_[later].async_wait([weak = weak_from_this(), later, when](const boost::system::error_code& cancelled) {
+    timers_[later]->wait_until(when, [weak = weak_from_this(), later, when](bool cancelled) {
       if (cancelled) return;
       if (const auto self = weak.lock()) self->on_expiry(later, when);
     });
@@ -44,7 +41,7 @@ class alarm : public std::enable_shared_from_this<alarm> {
   void stop() {
     const std::lock_guard lock(mutex_);
     is_stopped_ = true;
-    for (boost::asio::steady_timer& timer : timers_) timer.cancel();
+    for (const auto& timer : timers_) timer->cancel();
   }
 
  private:
@@ -59,7 +56,7 @@ class alarm : public std::enable_shared_from_this<alarm> {
 
   const std::function<void()> ring_;
   std::mutex mutex_;  // guards the members below
-  std::array<boost::asio::steady_timer, 2> timers_;
+  std::array<std::unique_ptr<io::timer>, 2> timers_;
   std::array<steady_time, 2> due_{never, never};
   bool is_stopped_ = false;
 };

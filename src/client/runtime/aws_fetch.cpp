@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/aws_fetch.hpp"
 
-#include <boost/asio/post.hpp>
 #include <chrono>
 #include <utility>
 
@@ -9,13 +8,12 @@ namespace kafka::client {
 
 namespace {
 
-namespace asio = boost::asio;
 using std::chrono::system_clock;
 
 /// Sends the requests of one aws_login, one after the other.
 class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
  public:
-  aws_attempt(asio::any_io_executor executor, std::shared_ptr<const net::http_fetch_options> options,
+  aws_attempt(io::executor_ptr executor, std::shared_ptr<const net::http_fetch_options> options,
               net::aws_login_settings settings, const std::string& broker_host, fetched_token done)
       : executor_(std::move(executor)),
         options_(std::move(options)),
@@ -43,14 +41,14 @@ class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
       return;
     }
     // Posted, because the result may be known before fetch_aws_token() returns.
-    asio::post(executor_, [self = shared_from_this()] { self->finish(self->login_.failure(), self->login_.token()); });
+    executor_->post([self = shared_from_this()] { self->finish(self->login_.failure(), self->login_.token()); });
   }
 
   void finish(const error& why, const bearer_token& token) {
     if (const fetched_token done = std::exchange(done_, nullptr)) done(why, token, pause_);
   }
 
-  asio::any_io_executor executor_;
+  io::executor_ptr executor_;
   std::shared_ptr<const net::http_fetch_options> options_;
   net::aws_login login_;
   fetched_token done_;  // null after the call or a cancel
@@ -60,7 +58,7 @@ class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
 
 }  // namespace
 
-std::shared_ptr<void> fetch_aws_token(const asio::any_io_executor& executor,
+std::shared_ptr<void> fetch_aws_token(const io::executor_ptr& executor,
                                       std::shared_ptr<const net::http_fetch_options> options,
                                       const net::aws_login_settings& settings, const std::string& broker_host,
                                       fetched_token done) {

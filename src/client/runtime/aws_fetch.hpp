@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -20,7 +19,7 @@ using fetched_token = std::function<void(const error& why, const bearer_token& t
 
 /// Gets a token for Amazon MSK, with the environment variables of this process. Must be called on `executor`, a strand,
 /// where `done` is called once. Destroying the returned object there cancels that.
-[[nodiscard]] std::shared_ptr<void> fetch_aws_token(const boost::asio::any_io_executor& executor,
+[[nodiscard]] std::shared_ptr<void> fetch_aws_token(const io::executor_ptr& executor,
                                                     std::shared_ptr<const net::http_fetch_options> options,
                                                     const net::aws_login_settings& settings,
                                                     const std::string& broker_host, fetched_token done);

@@ -23,7 +23,7 @@ std::vector<std::string> canonical_names(const std::string& host, const net::res
   return names;
 }
 
-std::unique_ptr<net::resolver> look_up_canonical_names(const boost::asio::any_io_executor& executor,
+std::unique_ptr<net::resolver> look_up_canonical_names(const io::executor_ptr& executor,
                                                        const net::resolve_function& resolve,
                                                        std::string_view bootstrap_servers,
                                                        const std::function<void(std::vector<node>)>& found) {

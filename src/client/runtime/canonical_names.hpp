@@ -2,7 +2,6 @@
 // client.dns.lookup=resolve_canonical_bootstrap_servers_only (KIP-235).
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <functional>
 #include <memory>
 #include <string>
@@ -25,7 +24,7 @@ namespace kafka::client {
 /// Looks up the canonical names of a valid bootstrap.servers setting. Each time the lookup of a host ends, `found` gets
 /// all servers so far, on the executor, so a slow lookup does not delay the others. Destroying the result cancels this.
 [[nodiscard]] std::unique_ptr<net::resolver> look_up_canonical_names(
-    const boost::asio::any_io_executor& executor, const net::resolve_function& resolve,
-    std::string_view bootstrap_servers, const std::function<void(std::vector<node>)>& found);
+    const io::executor_ptr& executor, const net::resolve_function& resolve, std::string_view bootstrap_servers,
+    const std::function<void(std::vector<node>)>& found);
 
 }  // namespace kafka::client

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/kerberos_login.hpp"
 
-#include <boost/asio/post.hpp>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -75,8 +74,8 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
  public:
   using login_handler = std::function<void(const error&, net::login_attempt)>;
 
-  kerberos_service(const system::gss::library& library, kerberos_settings settings,
-                   const boost::asio::any_io_executor& strand, log_handler log, const thread_start_handler& on_start)
+  kerberos_service(const system::gss::library& library, kerberos_settings settings, const io::executor_ptr& strand,
+                   log_handler log, const thread_start_handler& on_start)
       : shared_(std::make_shared<shared>(library, std::move(settings))), log_(std::move(log)) {
     shared_->strand = strand;
     shared_->threads.on_thread_start = on_start;
@@ -115,7 +114,7 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
     connection_config threads;  // only on_thread_start is set
     std::mutex mutex;
     /// Guarded by the mutex. Empty once the service is gone, because an executor must not outlive its context.
-    boost::asio::any_io_executor strand;
+    io::executor_ptr strand;
   };
 
   /// What a thread reports: the login with this number, or with 0 the failure of a refresh.
@@ -148,7 +147,7 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
     bool report(result outcome) const {
       const std::lock_guard lock(state->mutex);
       if (!state->strand) return false;
-      boost::asio::post(state->strand, [weak = service, outcome = std::move(outcome)]() mutable {
+      state->strand->post([weak = service, outcome = std::move(outcome)]() mutable {
         if (const auto self = weak.lock()) self->deliver(std::move(outcome));
       });
       return true;
@@ -193,7 +192,7 @@ const system::gss::library& kerberos_library(const kerberos_settings& settings) 
 }
 
 login_supply make_kerberos_supply(const system::gss::library& library, kerberos_settings settings,
-                                  const boost::asio::any_io_executor& strand, const log_handler& log,
+                                  const io::executor_ptr& strand, const log_handler& log,
                                   const thread_start_handler& on_thread_start) {
   auto service = std::make_shared<kerberos_service>(library, std::move(settings), strand, log, on_thread_start);
   // The service owns the connections that wait, so they must not own it.

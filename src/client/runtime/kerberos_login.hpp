@@ -14,7 +14,7 @@ namespace kafka::client {
 /// The logins with GSSAPI. Each is prepared on a detached thread, so an unresponsive KDC delays neither the strand nor
 /// the end of the client. `library` must outlive those threads.
 [[nodiscard]] login_supply make_kerberos_supply(const system::gss::library& library, kerberos_settings settings,
-                                                const boost::asio::any_io_executor& strand, const log_handler& log,
+                                                const io::executor_ptr& strand, const log_handler& log,
                                                 const thread_start_handler& on_thread_start);
 
 }  // namespace kafka::client

@@ -3,10 +3,6 @@
 
 #include <algorithm>
 #include <atomic>
-#include <boost/asio/dispatch.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/strand.hpp>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -18,7 +14,6 @@
 #include "client/runtime/canonical_names.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
-#include "client/runtime/runtime_on_executor.hpp"
 #include "client/runtime/system_resources.hpp"
 #include "client/runtime/thread_start.hpp"
 #include "net/connection_pool.hpp"
@@ -28,22 +23,16 @@ namespace kafka::client {
 
 namespace {
 
-namespace asio = boost::asio;
-
 /// A broker that does not respond to the terminating push must not use up the whole timeout of a close.
 constexpr auto last_push_wait_max = std::chrono::seconds(1);
 
 /// The driver itself. Everything except post, wake, wake_by, inside and shut_down happens on `strand_`.
 class driver final : public runtime, public net::connection_observer, public std::enable_shared_from_this<driver> {
  public:
-  using strand = asio::strand<asio::any_io_executor>;
-
-  /// `serial` never runs two handlers at once: it is a `strand`, or only one thread at a time runs its context.
-  driver(asio::any_io_executor serial, runtime_options options)
-      : strand_(std::move(serial)),
+  driver(io::executor_ptr strand, runtime_options options)
+      : strand_(std::move(strand)),
         options_(std::move(options)),
         meter_(options_.client_id, options_.connection.on_request, options_.log) {
-    open_reactor(strand_);
     bound_waits(options_.connection);
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
@@ -72,7 +61,7 @@ class driver final : public runtime, public net::connection_observer, public std
         if (const auto alive = running.lock()) alive->post(event::login_awaited{why, has_failed}, {});
       });
     }
-    asio::dispatch(strand_, [self = shared_from_this()] {
+    strand_->dispatch([self = shared_from_this()] {
       const net::resolve_function resolve = self->connecting_.options.resolve;
       self->pool_ = std::make_unique<net::connection_pool>(self->strand_, std::move(self->connecting_.options), *self);
       self->sweeper_.add(self->pool_->response_buffers());
@@ -84,7 +73,7 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void post(any_event event, std::stop_token stop) override {
-    asio::post(strand_, [self = shared_from_this(), event = std::move(event), stop = std::move(stop)]() mutable {
+    strand_->post([self = shared_from_this(), event = std::move(event), stop = std::move(stop)]() mutable {
       if (!stop.stop_requested()) self->begin(std::move(event));
     });
   }
@@ -93,12 +82,12 @@ class driver final : public runtime, public net::connection_observer, public std
   void wake_at(steady_time when) override { sink_due_ = std::min(sink_due_, when); }
 
   void call(std::function<void()> what) override {
-    asio::post(strand_, [self = shared_from_this(), what = std::move(what)] { what(); });
+    strand_->post([self = shared_from_this(), what = std::move(what)] { what(); });
   }
 
   void wake() override {
     if (wake_pending_.exchange(true, std::memory_order_acq_rel)) return;
-    asio::post(strand_, [self = shared_from_this()] {
+    strand_->post([self = shared_from_this()] {
       // Reads what wake() has written, so that this tick sees everything that callers did before it. A store would not
       // ensure that: what follows it may be read before others see it.
       self->wake_pending_.exchange(false, std::memory_order_acq_rel);
@@ -108,10 +97,8 @@ class driver final : public runtime, public net::connection_observer, public std
 
   const traffic_meter& meter() const override { return meter_; }
 
-  // These three are only for a driver on a `strand`.
-  bool inside() const override { return strand_.target<strand>()->running_in_this_thread(); }
-  [[nodiscard]] asio::any_io_executor executor() const { return strand_.target<strand>()->get_inner_executor(); }
-  [[nodiscard]] asio::any_io_executor own_strand() const { return strand_; }
+  bool inside() const override { return strand_->inside(); }
+  io::executor& strand() const override { return *strand_; }
 
   /// Whether nothing is in flight, nor due within this time. Only for the thread that runs the strand, also between two
   /// handlers.
@@ -120,10 +107,10 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void shut_down(error why, std::function<void()> done, steady_time push_by) override {
-    asio::post(strand_, [self = shared_from_this(), why = std::move(why), done = std::move(done), push_by] {
+    strand_->post([self = shared_from_this(), why = std::move(why), done = std::move(done), push_by] {
       if (const auto pushing = self->last_push_.lock()) {
         pushing->then.push_back(done);
-        return void(pushing->timer.cancel());
+        return pushing->timer->cancel();
       }
       if (self->core_ && !self->is_closed_) {
         self->step(event::closed{why});
@@ -156,7 +143,7 @@ class driver final : public runtime, public net::connection_observer, public std
   /// The wait for the terminating push. The handler of its timer owns it, so that the callbacks and the engine that
   /// they hold are released even if nobody runs the executor any more.
   struct last_push {
-    asio::steady_timer timer;
+    std::unique_ptr<io::timer> timer;
     std::vector<std::function<void()>> then;
   };
 
@@ -167,9 +154,9 @@ class driver final : public runtime, public net::connection_observer, public std
     const steady_time until = std::min(push_by, now + last_push_wait_max);
     step(event::last_push_wanted{until});
     if (!core_->is_pushing_last()) return false;
-    const std::shared_ptr<last_push> pushing(new last_push{asio::steady_timer(strand_, until), {done}});
+    const std::shared_ptr<last_push> pushing(new last_push{strand_->make_timer(), {done}});
     last_push_ = pushing;
-    pushing->timer.async_wait([self = shared_from_this(), pushing](const boost::system::error_code&) {
+    pushing->timer->wait_until(until, [self = shared_from_this(), pushing](bool) {
       self->end();
       for (auto& then : pushing->then) {
         if (then) std::exchange(then, nullptr)();
@@ -217,7 +204,7 @@ class driver final : public runtime, public net::connection_observer, public std
     sweeper_.step(now);
     alarm_->ring_by(deadline());
     if (!is_closed_ || core_->is_pushing_last()) return;
-    if (const auto pushing = last_push_.lock()) pushing->timer.cancel();
+    if (const auto pushing = last_push_.lock()) pushing->timer->cancel();
   }
 
   void carry_out(actions& wanted) {
@@ -246,7 +233,7 @@ class driver final : public runtime, public net::connection_observer, public std
 
   [[nodiscard]] steady_time deadline() const { return std::min({core_->deadline(), sink_due_, sweeper_.deadline()}); }
 
-  asio::any_io_executor strand_;
+  io::executor_ptr strand_;
   runtime_options options_;
   traffic_meter meter_;
   connection_supply connecting_;  // the options until start
@@ -268,8 +255,7 @@ class driver final : public runtime, public net::connection_observer, public std
 class threaded_runtime final : public runtime {
  public:
   explicit threaded_runtime(runtime_options options)
-      : loop_(make_loop(options.connection)),
-        driver_(std::make_shared<driver>(loop_->context().get_executor(), std::move(options))) {
+      : loop_(make_loop(options.connection)), driver_(std::make_shared<driver>(loop_->executor(), std::move(options))) {
     thread_ = system::thread([loop = loop_, running = std::weak_ptr(driver_)] {
       loop->run([&] {
         const auto alive = running.lock();
@@ -329,7 +315,7 @@ class threaded_runtime final : public runtime {
     driver_->shut_down(std::move(why), std::move(done), push_by);
     loop->attend();
   }
-  [[nodiscard]] asio::any_io_executor executor() const { return loop_->context().get_executor(); }
+  io::executor& strand() const override { return driver_->strand(); }
   const traffic_meter& meter() const override { return driver_->meter(); }
   bool inside() const override { return loop_->inside(); }
   void expect_call() override { loop_->expect_call(); }
@@ -343,8 +329,7 @@ class threaded_runtime final : public runtime {
   /// callbacks.
   static std::shared_ptr<runtime_loop> make_loop(const connection_config& config) {
     auto loop = std::make_shared<runtime_loop>();
-    if (config.on_thread_start)
-      asio::post(loop->context(), std::function<void()>([config] { begin_thread(config, "io"); }));
+    if (config.on_thread_start) loop->executor()->post([config] { begin_thread(config, "io"); });
     return loop;
   }
 
@@ -361,18 +346,8 @@ std::shared_ptr<runtime> make_threaded_runtime(runtime_options options) {
   return with_system_resources([&] { return std::make_shared<threaded_runtime>(std::move(options)); });
 }
 
-std::shared_ptr<runtime> make_runtime_on(const asio::any_io_executor& executor, runtime_options options) {
-  return with_system_resources([&] { return std::make_shared<driver>(driver::strand(executor), std::move(options)); });
-}
-
-asio::any_io_executor executor_of(const runtime& running) {
-  if (const auto* own = dynamic_cast<const threaded_runtime*>(&running)) return own->executor();
-  return dynamic_cast<const driver&>(running).executor();
-}
-
-asio::any_io_executor strand_of(const runtime& running) {
-  const auto* on_executor = dynamic_cast<const driver*>(&running);
-  return on_executor ? on_executor->own_strand() : asio::any_io_executor();
+std::shared_ptr<runtime> make_runtime(io::executor_ptr strand, runtime_options options) {
+  return with_system_resources([&] { return std::make_shared<driver>(std::move(strand), std::move(options)); });
 }
 
 }  // namespace kafka::client

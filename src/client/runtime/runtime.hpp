@@ -13,6 +13,7 @@
 #include "client/core.hpp"
 #include "client/runtime/completion_order.hpp"
 #include "client/runtime/traffic_meter.hpp"
+#include "io/executor.hpp"
 
 namespace kafka::net {
 struct connection_options;
@@ -83,6 +84,8 @@ class runtime {
   [[nodiscard]] virtual const traffic_meter& meter() const = 0;
   /// Whether the caller runs on the strand, where blocking would wait for itself.
   [[nodiscard]] virtual bool inside() const = 0;
+  /// Where everything of the runtime happens.
+  [[nodiscard]] virtual io::executor& strand() const = 0;
   /// A caller that waited has just received its result, and will soon call again. Call it on the strand.
   virtual void expect_call() {}
   /// Does the IO thread's work on the calling thread, if the IO thread has stepped aside. Calls `begin` and, if that
@@ -109,5 +112,8 @@ class runtime {
 /// A runtime with its own IO thread. Releasing the last reference ends the thread: it is joined, or detached if that
 /// happens on the thread itself. Throws kafka::error if the system refuses a thread or a descriptor.
 [[nodiscard]] std::shared_ptr<runtime> make_threaded_runtime(runtime_options options);
+/// A runtime that starts no thread. The execution context must outlive the work that shut_down() completes, or be
+/// destroyed without running it.
+[[nodiscard]] std::shared_ptr<runtime> make_runtime(io::executor_ptr strand, runtime_options options);
 
 }  // namespace kafka::client

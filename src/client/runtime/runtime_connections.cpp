@@ -78,7 +78,7 @@ std::string_view software_version() noexcept {
   return KAFKA_VERSION;
 }
 
-connection_supply make_connection_supply(const runtime_options& options, const boost::asio::any_io_executor& strand) {
+connection_supply make_connection_supply(const runtime_options& options, const io::executor_ptr& strand) {
   warn_of(options.connection.security, options.log);
   net::connection_options out;
   out.session.client_id = options.client_id;

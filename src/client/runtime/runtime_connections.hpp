@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <memory>
 
 #include "client/runtime/runtime.hpp"
@@ -22,7 +21,6 @@ struct connection_supply {
 
 /// For the connections of a client, which are used on `strand`. Throws kafka::error for certificates or logins that
 /// cannot work with any broker.
-[[nodiscard]] connection_supply make_connection_supply(const runtime_options& options,
-                                                       const boost::asio::any_io_executor& strand);
+[[nodiscard]] connection_supply make_connection_supply(const runtime_options& options, const io::executor_ptr& strand);
 
 }  // namespace kafka::client

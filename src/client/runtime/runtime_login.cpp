@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/runtime_login.hpp"
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <cstdint>
 #include <exception>
@@ -29,7 +27,6 @@ namespace kafka::client {
 
 namespace {
 
-namespace asio = boost::asio;
 using login_done = std::function<void(const error&, net::login_attempt)>;
 
 /// 32 random characters, about 190 bits, that nobody can predict.
@@ -65,11 +62,11 @@ class token_service final : public token_supply, public std::enable_shared_from_
   /// Fetches one token over connections of its own. Destroying the result cancels that.
   using fetcher = std::function<std::shared_ptr<void>(const token_request& broker, fetched_token done)>;
 
-  token_service(const security_config& config, const asio::any_io_executor& strand, log_handler log)
+  token_service(const security_config& config, const io::executor_ptr& strand, log_handler log)
       : tokens_(config, random_source(random_seed())),
         provider_(config.token_provider),
         log_(std::move(log)),
-        timer_(strand),
+        timer_(strand->make_timer()),
         mailbox_(std::make_shared<mailbox>()),
         silence_(silence_of("the token provider")) {
     mailbox_->strand = strand;
@@ -103,7 +100,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   /// must not outlive its context.
   struct mailbox {
     std::mutex mutex;
-    asio::any_io_executor strand;
+    io::executor_ptr strand;
   };
 
   static error silence_of(const std::string& source) {
@@ -149,7 +146,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
                                                                                                  bearer_token token) {
       const std::lock_guard lock(box->mutex);
       if (!box->strand) return;
-      asio::post(box->strand, [weak, number, why, token = std::move(token)] {
+      box->strand->post([weak, number, why, token = std::move(token)] {
         if (const auto self = weak.lock()) self->answered(number, why, token, {});
       });
     };
@@ -181,9 +178,8 @@ class token_service final : public token_supply, public std::enable_shared_from_
     const steady_time wanted = tokens_.deadline();
     if (wanted == armed_for_) return;
     armed_for_ = wanted;
-    if (wanted == never) return timer_.cancel(), void();
-    timer_.expires_at(wanted);
-    timer_.async_wait([weak = weak_from_this()](const boost::system::error_code& cancelled) {
+    if (wanted == never) return timer_->cancel();
+    timer_->wait_until(wanted, [weak = weak_from_this()](bool cancelled) {
       const auto self = cancelled ? nullptr : weak.lock();
       if (!self) return;
       self->armed_for_ = never;
@@ -197,7 +193,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   fetcher fetcher_;
   log_handler log_;
   outage_log outages_;  // of the provider alone
-  asio::steady_timer timer_;
+  std::unique_ptr<io::timer> timer_;
   steady_time armed_for_ = never;
   std::shared_ptr<mailbox> mailbox_;
   std::shared_ptr<void> fetch_;
@@ -229,8 +225,7 @@ error with_setting(const error& why) {
   return error_parts::mended_by(known, why, "; check sasl.oauthbearer.token.endpoint.url");
 }
 
-token_service::fetcher from_oidc(const security_config& config, token_endpoint from,
-                                 const asio::any_io_executor& strand) {
+token_service::fetcher from_oidc(const security_config& config, token_endpoint from, const io::executor_ptr& strand) {
   const auto options = fetch_options(config, from.client.url.is_secure ? &from.tls : nullptr);
   if (from.client.uses_assertion() && from.client.assertion.file.empty()) {
     // A key or template that cannot be used is reported when the client is created.
@@ -273,7 +268,7 @@ token_provider from_file(token_file from) {
   };
 }
 
-token_service::fetcher from_aws(const security_config& config, aws_access access, const asio::any_io_executor& strand) {
+token_service::fetcher from_aws(const security_config& config, aws_access access, const io::executor_ptr& strand) {
   const auto options = fetch_options(config, &access.tls);
   return [options, strand, login = std::move(access.login)](const token_request& broker, fetched_token done) {
     return fetch_aws_token(strand, options, login, broker.host, std::move(done));
@@ -287,8 +282,8 @@ double random_renewal_point() {
   return 0.85 + 0.1 * static_cast<double>(std::random_device()() & 0xFFFFU) / 0x10000;
 }
 
-login_supply make_login_supply(const security_config& config, const asio::any_io_executor& strand,
-                               const log_handler& log, const thread_start_handler& on_thread_start) {
+login_supply make_login_supply(const security_config& config, const io::executor_ptr& strand, const log_handler& log,
+                               const thread_start_handler& on_thread_start) {
   login_settings settings;
   if (const error failure = read_login_settings(config, settings)) throw failure;
   if (!settings.warning.empty() && log) log(log_level::warning, settings.warning);

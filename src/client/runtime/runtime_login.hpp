@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <functional>
 #include <memory>
 
@@ -34,7 +33,7 @@ struct login_supply {
 
 /// The logins for the connections of one client. Used on `strand`, where all answers are delivered. Throws kafka::error
 /// for a configuration that cannot log in to any broker.
-[[nodiscard]] login_supply make_login_supply(const security_config& config, const boost::asio::any_io_executor& strand,
+[[nodiscard]] login_supply make_login_supply(const security_config& config, const io::executor_ptr& strand,
                                              const log_handler& log, const thread_start_handler& on_thread_start = {});
 /// The part of a login's lifetime after which to authenticate again. It is random, so that connections do not all do
 /// so at once.

@@ -14,16 +14,16 @@ thread_local const runtime_loop* running_here = nullptr;
 
 void runtime_loop::run(std::function<bool()> is_quiet) {
   is_quiet_ = std::move(is_quiet);
-  while (context_.run_one() != 0) {
+  while (events_.run_one()) {
     if (expecting_.exchange(false, std::memory_order_relaxed) && is_quiet_()) step_aside();
   }
 }
 
 void runtime_loop::step_aside() {
   runner_.store(runner::thread_leaving);
-  // Posts before this line did not call the thread back, so run their work. The context's own lock ensures that all
+  // Posts before this line did not call the thread back, so run their work. The event loop's own lock ensures that all
   // later posts do call it.
-  const bool more = context_.poll() != 0;
+  const bool more = events_.poll();
   std::unique_lock lock(mutex_);
   if (!more && !called_back_) {
     runner_.store(runner::nobody);
@@ -69,7 +69,7 @@ bool runtime_loop::run_here(const std::function<bool()>& begin, const std::funct
     }
   } const until_the_end{*this};
   if (!begin()) return false;
-  while (!over() && (until == never ? context_.run_one() : context_.run_one_until(until)) != 0) {
+  while (!over() && events_.run_one(until)) {
   }
   return true;
 }

@@ -2,8 +2,6 @@
 #pragma once
 
 #include <atomic>
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -11,10 +9,11 @@
 #include <mutex>
 
 #include "base/time.hpp"
+#include "io/loop.hpp"
 
 namespace kafka::client {
 
-/// An io_context and the thread that runs it: its own thread or, while that has stepped aside, a caller that waits for
+/// An event loop and the thread that runs it: its own thread or, while that has stepped aside, a caller that waits for
 /// a result.
 ///
 /// A caller that sends one record, waits for its result and then sends the next needs no second thread. Waking that
@@ -25,15 +24,16 @@ class runtime_loop {
  public:
   static constexpr std::chrono::milliseconds patience{1};
 
-  [[nodiscard]] boost::asio::io_context& context() noexcept { return context_; }
+  [[nodiscard]] const io::executor_ptr& executor() const noexcept { return events_.executor(); }
   /// Whether the calling thread is in a handler of this loop.
-  [[nodiscard]] bool inside() { return context_.get_executor().running_in_this_thread(); }
+  [[nodiscard]] bool inside() const noexcept { return executor()->inside(); }
 
   /// The work of the thread. Returns after end(), when no work is left. `is_quiet` tells whether nothing is in flight
   /// and nothing is due within `patience`; it is called by the thread that runs the loop.
   void run(std::function<bool()> is_quiet);
   /// Any thread.
-  void end() { work_.reset(); }
+  void end() { events_.end(); }
+  [[nodiscard]] bool has_ended() const { return events_.has_ended(); }
 
   /// Call it inside the loop: a caller that waited has just received its result, and will soon call again.
   void expect_call() noexcept { expecting_.store(true, std::memory_order_relaxed); }
@@ -52,10 +52,7 @@ class runtime_loop {
   void leave();
 
   std::function<bool()> is_quiet_;
-  /// Engines rely on handlers running in the order of their posts, from whichever thread. With a concurrency hint of 1,
-  /// Asio would hold back the posts of a running handler, and those of other threads could overtake them.
-  boost::asio::io_context context_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_{context_.get_executor()};
+  io::loop events_;
   std::atomic<bool> expecting_{false};
 
   std::mutex mutex_;  // guards everything below; runner_ is also read without it

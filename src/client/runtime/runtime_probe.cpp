@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/runtime_probe.hpp"
 
-#include <boost/asio/post.hpp>
 #include <variant>
 
 #include "base/deadline.hpp"
@@ -16,13 +15,14 @@ constexpr net::connection_id only_connection = 1;
 }  // namespace
 
 void waiting_loop::waker::operator()() const {
-  boost::asio::post(*loop, [] {});
+  loop->post([] {});
 }
 
 waiting_loop::waiting_loop(const std::stop_token& stop, steady_time ends)
-    : loop_(1), work_(loop_.get_executor()), stop_(stop), ends_(ends), wake_(stop, waker{&loop_}) {
-  with_system_resources([this] { open_reactor(executor()); });
-}
+    : loop_(with_system_resources([] { return std::make_unique<io::loop>(); })),
+      stop_(stop),
+      ends_(ends),
+      wake_(stop, waker{executor().get()}) {}
 
 bool waiting_loop::pause(std::chrono::milliseconds length) {
   const steady_time over = deadline_after(std::chrono::steady_clock::now(), length);

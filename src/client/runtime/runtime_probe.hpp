@@ -3,9 +3,6 @@
 #pragma once
 
 #include <algorithm>
-#include <boost/asio/any_io_executor.hpp>
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <cstdint>
 #include <memory>
@@ -20,6 +17,7 @@
 
 #include "base/shared_bytes.hpp"
 #include "base/time.hpp"
+#include "io/loop.hpp"
 #include "net/connection.hpp"
 #include "net/resolver.hpp"
 #include "protocol/codec.hpp"
@@ -34,14 +32,14 @@ class waiting_loop {
 
   waiting_loop(const std::stop_token& stop, steady_time ends);
 
-  [[nodiscard]] boost::asio::any_io_executor executor() { return loop_.get_executor(); }
+  [[nodiscard]] const io::executor_ptr& executor() const noexcept { return loop_->executor(); }
 
   /// False if `last`, or the end of all time allowed, comes first.
   template <class Condition>
   [[nodiscard]] bool until(const Condition& happened, steady_time last = never) {
     while (!happened()) {
       if (stop_.stop_requested()) throw stopped{};
-      if (loop_.run_one_until(std::min(last, ends_)) == 0) return false;
+      if (!loop_->run_one(std::min(last, ends_))) return false;
     }
     return true;
   }
@@ -52,12 +50,11 @@ class waiting_loop {
 
  private:
   struct waker {
-    boost::asio::io_context* loop;
+    io::executor* loop;
     void operator()() const;
   };
 
-  boost::asio::io_context loop_;
-  boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;
+  std::unique_ptr<io::loop> loop_;
   std::stop_token stop_;
   steady_time ends_;
   std::stop_callback<waker> wake_;

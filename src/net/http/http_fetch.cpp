@@ -2,10 +2,6 @@
 #include "net/http/http_fetch.hpp"
 
 #include <array>
-#include <boost/asio/buffer.hpp>
-#include <boost/asio/ip/address.hpp>
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <cstddef>
 #include <cstdlib>
 #include <optional>
@@ -22,15 +18,13 @@ namespace kafka::net {
 
 namespace {
 
-namespace asio = boost::asio;
-using boost::system::error_code;
-
 /// One attempt. Pending operations keep it alive; cancel() drops the callback.
 class attempt : public std::enable_shared_from_this<attempt> {
  public:
-  attempt(const asio::any_io_executor& executor, std::shared_ptr<const http_fetch_options> options,
-          http_request request, std::optional<http_proxy> proxy, http_fetched done)
-      : options_(std::move(options)),
+  attempt(const io::executor_ptr& executor, std::shared_ptr<const http_fetch_options> options, http_request request,
+          std::optional<http_proxy> proxy, http_fetched done)
+      : executor_(executor),
+        options_(std::move(options)),
         request_(std::move(request)),
         proxy_(std::move(proxy)),
         done_(std::move(done)),
@@ -41,7 +35,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
                  .resolve_timeout = options_->connect_timeout},
                 memory_),
         stream_(executor),
-        timer_(executor),
+        timer_(executor->make_timer()),
         answer_(request_.peer, request_.url.is_secure, request_.response_mib_max) {
     if (!proxy_) return;
     if (request_.url.is_secure) {
@@ -60,9 +54,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   void start() {
     dialer_.start(now());
     const std::string& host = next_hop().host;
-    error_code not_literal;
-    (void)asio::ip::make_address(host, not_literal);
-    if (!not_literal) {
+    if (io::parse_endpoint(host)) {
       take(dialer_.resolved({{host}, {}}, now()));
     } else {
       look_up_ = names_.resolve(host, [self = shared_from_this()](const resolution& found) {
@@ -76,7 +68,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     done_ = nullptr;
     names_.cancel(look_up_);  // or it would keep this object, perhaps for longer than the executor exists
     stream_.close();
-    timer_.cancel();
+    timer_->cancel();
   }
 
  private:
@@ -92,27 +84,25 @@ class attempt : public std::enable_shared_from_this<attempt> {
     // Until the way to an https server is open, only the proxy can fail.
     if (proxy_ && (begin_ || !request_.url.is_secure)) why = error_parts::mended_by(remedy::proxy, why);
     // Posted, because the result may be known before http_fetch() returns.
-    if (done) asio::post(timer_.get_executor(), [self = shared_from_this(), done, why] { done(why, self->answer_); });
+    if (done) executor_->post([self = shared_from_this(), done, why] { done(why, self->answer_); });
   }
 
   void take(const dialer::step& step) {
     const auto* address = std::get_if<std::string>(&step);
     if (!address) return finish(std::get<error>(step));
-    error_code failure;
-    const asio::ip::address parsed = asio::ip::make_address(*address, failure);
-    if (failure) return take(dialer_.connect_failed("not a valid address", now()));
+    const auto to = io::parse_endpoint(*address, static_cast<std::uint16_t>(next_hop().port));
+    if (!to) return take(dialer_.connect_failed("not a valid address", now()));
     error unused;  // if changed files cannot be used, the previous ones stay in use
     if (request_.url.is_secure && !proxy_ && options_->tls)
       stream_.protect(options_->tls->current(now(), unused), request_.url.host);
     arm(dialer_.deadline());
-    stream_.async_connect({parsed, static_cast<std::uint16_t>(next_hop().port)}, {},
-                          [self = shared_from_this(), number = ++attempts_](const error_code& outcome) {
-                            if (self->done_ && number == self->attempts_) self->on_connected(outcome);
-                          });
+    stream_.async_connect(*to, {}, [self = shared_from_this(), number = ++attempts_](const io::status& outcome) {
+      if (self->done_ && number == self->attempts_) self->on_connected(outcome);
+    });
   }
 
-  void on_connected(const error_code& failure) {
-    if (failure) return take(dialer_.connect_failed(failure.message(), now()));
+  void on_connected(const io::status& failure) {
+    if (failure) return take(dialer_.connect_failed(failure.code.message(), now()));
     dialer_.connected();
     is_connected_ = true;
     arm(now() + options_->read_timeout);
@@ -123,12 +113,12 @@ class attempt : public std::enable_shared_from_this<attempt> {
   void write() {
     while (done_ && (written_ != outgoing().size() || stream_.wants_write())) {
       const std::string_view rest = outgoing().substr(written_);
-      const asio::const_buffer piece(rest.data(), stream_.is_writing() ? 0 : rest.size());
-      error_code failure;
+      const auto piece = std::as_bytes(std::span(rest.data(), stream_.is_writing() ? 0 : rest.size()));
+      io::status failure;
       written_ += stream_.write_now(std::span(&piece, 1), failure);
-      if (failure == asio::error::would_block || failure == asio::error::try_again) {
+      if (failure.outcome == io::outcome::would_block) {
         if (stream_.waits_for_peer()) return;
-        return stream_.async_wait_for_room([self = shared_from_this()](const error_code& ended) {
+        return stream_.async_wait_for_room([self = shared_from_this()](const io::status& ended) {
           if (!ended) self->write();
         });
       }
@@ -137,12 +127,12 @@ class attempt : public std::enable_shared_from_this<attempt> {
   }
 
   void read() {
-    stream_.async_read_some(input_, [self = shared_from_this()](const error_code& failure, std::size_t count) {
+    stream_.async_read_some(input_, [self = shared_from_this()](const io::status& failure, std::size_t count) {
       if (self->done_) self->on_read(failure, count);
     });
   }
 
-  void on_read(const error_code& failure, std::size_t count) {
+  void on_read(const io::status& failure, std::size_t count) {
     bool is_complete = false;
     while (count != 0 && !is_complete) {
       is_complete = answer_.received({reinterpret_cast<const char*>(input_.data()), count});
@@ -176,8 +166,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   }
 
   void arm(steady_time when) {
-    timer_.expires_at(when);
-    timer_.async_wait([self = shared_from_this()](const error_code& cancelled) {
+    timer_->wait_until(when, [self = shared_from_this()](bool cancelled) {
       if (!cancelled && self->done_) self->on_timer();
     });
   }
@@ -194,6 +183,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     if (const auto step = dialer_.tick(now())) take(*step);
   }
 
+  io::executor_ptr executor_;
   std::shared_ptr<const http_fetch_options> options_;
   http_request request_;
   std::optional<http_proxy> proxy_;
@@ -204,7 +194,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   dial_memory memory_;
   dialer dialer_;
   stream stream_;
-  asio::steady_timer timer_;
+  std::unique_ptr<io::timer> timer_;
   std::size_t written_ = 0;
   http_answer answer_;
   std::array<std::byte, 4096> input_{};
@@ -219,7 +209,7 @@ std::string variable_of_process(const char* name) {
   return value ? value : "";
 }
 
-std::shared_ptr<void> http_fetch(const asio::any_io_executor& executor,
+std::shared_ptr<void> http_fetch(const io::executor_ptr& executor,
                                  const std::shared_ptr<const http_fetch_options>& options, http_request request,
                                  http_fetched done) {
   std::optional<http_proxy> proxy;

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <boost/asio/any_io_executor.hpp>
 #include <chrono>
 #include <functional>
 #include <memory>
 
 #include <kafka/error.hpp>
 
+#include "io/executor.hpp"
 #include "net/http/http_answer.hpp"
 #include "net/http/http_proxy.hpp"
 #include "net/resolve.hpp"
@@ -34,7 +34,7 @@ using http_fetched = std::function<void(const error& why, const http_answer& ans
 
 /// Sends a request over a separate connection or a proxy. Must be called on `executor`, a strand. Destroying the
 /// returned object cancels the attempt; this must happen on the strand, too, and `done` is not called then.
-[[nodiscard]] std::shared_ptr<void> http_fetch(const boost::asio::any_io_executor& executor,
+[[nodiscard]] std::shared_ptr<void> http_fetch(const io::executor_ptr& executor,
                                                const std::shared_ptr<const http_fetch_options>& options,
                                                http_request request, http_fetched done);
 

@@ -1,9 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # A user's project, three ways: HOW is find_package, FetchContent (ASIO_KAFKA: a folder) or git (ASIO_KAFKA: a repository).
-# With ALONE the program is left out.
+# With ALONE the program is left out. With OWN_BOOST it finds Boost first. own_asio.cpp belongs to ../own_asio.
 cmake_minimum_required(VERSION 3.25)
 project(program LANGUAGES CXX)
 
+if(OWN_BOOST)
+  find_package(Boost REQUIRED)
+endif()
 if(HOW STREQUAL "find_package")
   # What was written for version 0.1 compiles with every later one; what was written for a later version may not.
   find_package(asio_kafka 0.1 REQUIRED COMPONENTS ${KIND})
@@ -23,6 +26,10 @@ else()
   include(FetchContent)
   FetchContent_Declare(asio_kafka SOURCE_DIR "${ASIO_KAFKA}")
   FetchContent_MakeAvailable(asio_kafka)
+endif()
+
+if(OWN_BOOST AND NOT Boost_FOUND)
+  message(FATAL_ERROR "The project's Boost was forgotten")
 endif()
 
 if(ALONE)

@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "io/application_strand.hpp"
 #include "net/connection_pool.hpp"
 #include "support/catch.hpp"
 #include "unit/net/net_support.hpp"
@@ -99,7 +100,8 @@ class loopback : public net::connection_observer {
  public:
   explicit loopback(net::connection_options options = {})
       : acceptor(io, tcp::endpoint(asio::ip::address_v4::loopback(), 0)),
-        pool(std::make_unique<net::connection_pool>(io.get_executor(), std::move(options), *this)) {
+        pool(std::make_unique<net::connection_pool>(kafka::io::make_application_strand(io.get_executor()),
+                                                    std::move(options), *this)) {
     accept();
   }
   ~loopback() {

@@ -6,13 +6,13 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/strand.hpp>
 #include <future>
 #include <memory>
 #include <stdexcept>
 #include <string>
 #include <vector>
 
+#include "io/application_strand.hpp"
 #include "support/catch.hpp"
 
 using namespace kafka;
@@ -70,7 +70,7 @@ TEST_CASE("a result comes on the executor, later, to all who asked for the name"
   std::atomic<int> calls = 0;
   std::promise<void> go;
   auto gone = go.get_future().share();
-  net::resolver names(asio::make_strand(io), [&calls, gone](const std::string& host) {
+  net::resolver names(kafka::io::make_application_strand(io.get_executor()), [&calls, gone](const std::string& host) {
     ++calls;
     gone.wait();
     return net::resolution{{host + " address"}, {}};
@@ -95,7 +95,7 @@ TEST_CASE("a result comes on the executor, later, to all who asked for the name"
 
 TEST_CASE("a function that throws is a look-up that failed") {
   asio::io_context io;
-  net::resolver names(io.get_executor(),
+  net::resolver names(kafka::io::make_application_strand(io.get_executor()),
                       [](const std::string&) -> net::resolution { throw std::runtime_error("out of order"); });
   std::string problem;
   names.resolve("a", [&](const net::resolution& found) { problem = found.problem; });
@@ -105,7 +105,8 @@ TEST_CASE("a function that throws is a look-up that failed") {
 
 TEST_CASE("a resolver may be destroyed inside a handler") {
   asio::io_context io;
-  auto names = std::make_unique<net::resolver>(io.get_executor(), [](const std::string&) { return net::resolution{}; });
+  auto names = std::make_unique<net::resolver>(kafka::io::make_application_strand(io.get_executor()),
+                                               [](const std::string&) { return net::resolution{}; });
   int reported = 0;
   for (int asked = 0; asked < 3; ++asked) {
     names->resolve("a", [&](const net::resolution&) {

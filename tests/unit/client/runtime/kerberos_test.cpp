@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <array>
-#include <boost/asio/executor_work_guard.hpp>
-#include <boost/asio/io_context.hpp>
 #include <chrono>
 #include <fstream>
 #include <future>
@@ -13,6 +11,7 @@
 #include "client/runtime/canonical_names.hpp"
 #include "client/runtime/kerberos_login.hpp"
 #include "client/runtime/kerberos_tickets.hpp"
+#include "io/loop.hpp"
 #include "support/catch.hpp"
 #include "support/fake_gss.hpp"
 #include "support/scratch_file.hpp"
@@ -254,9 +253,8 @@ TEST_CASE("the strand continues while the KDC is slow, and a login that outlives
   auto ended = std::make_shared<std::promise<void>>();
   const std::future<void> threads = ended->get_future();
   {
-    boost::asio::io_context context;
-    const auto work = boost::asio::make_work_guard(context);
-    const client::login_supply supply = client::make_kerberos_supply(gss.library, {}, context.get_executor(), {},
+    io::loop loop;
+    const client::login_supply supply = client::make_kerberos_supply(gss.library, {}, loop.executor(), {},
                                                                      [held = std::move(ended)](std::string_view) {});
     error awaited;
     supply.tokens->on_wait([&](const error& why, bool) { awaited = why; });
@@ -266,7 +264,7 @@ TEST_CASE("the strand continues while the KDC is slow, and a login that outlives
       });
     }
     kdc.entered.get_future().wait();
-    while (results.empty()) context.run_one();
+    while (results.empty()) loop.run_one();
     CHECK_THAT(awaited.cause(), Contains("the KDC has not responded"));
   }
   kdc.released.set_value();
@@ -296,21 +294,20 @@ TEST_CASE("an alias is replaced with the confirmed name of each of its addresses
 }
 
 TEST_CASE("each canonical name becomes one bootstrap server with the port of its alias") {
-  boost::asio::io_context context;
-  const auto work = boost::asio::make_work_guard(context);
+  io::loop loop;
   // Not literal addresses, so there is no reverse lookup.
   const auto resolve = [](const std::string& host) {
     return net::resolution{{"one", host == "alias" ? "two" : "one"}, {}};
   };
   std::vector<std::string> servers;
   int reports = 0;
-  const auto lookups = client::look_up_canonical_names(context.get_executor(), resolve, "alias:1,other:1,other:2",
+  const auto lookups = client::look_up_canonical_names(loop.executor(), resolve, "alias:1,other:1,other:2",
                                                        [&](const std::vector<node>& found) {
                                                          ++reports;
                                                          servers.clear();
                                                          for (const node& each : found)
                                                            servers.push_back(client::address_of(each));
                                                        });
-  while (reports != 3) context.run_one();
+  while (reports != 3) loop.run_one();
   CHECK_THAT(servers, Catch::Matchers::UnorderedEquals(std::vector<std::string>{"one:1", "two:1", "one:2"}));
 }

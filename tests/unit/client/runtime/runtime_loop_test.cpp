@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/runtime/runtime_loop.hpp"
 
-#include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <functional>
 #include <future>
 #include <string>
@@ -12,8 +10,6 @@
 
 namespace kafka::client {
 namespace {
-
-namespace asio = boost::asio;
 
 /// A loop and its thread.
 class attended_loop {
@@ -28,7 +24,7 @@ class attended_loop {
   /// Runs a handler from another thread and tells which thread that was.
   std::thread::id run_one(std::function<void()> handler = [] {}) {
     std::promise<std::thread::id> ran;
-    asio::post(loop.context(), [&] {
+    loop.executor()->post([&] {
       handler();
       ran.set_value(std::this_thread::get_id());
     });
@@ -51,9 +47,9 @@ class attended_loop {
 TEST_CASE("a handler's post runs before a later post from another thread") {
   runtime_loop loop;
   std::string order;
-  boost::asio::post(loop.context(), [&] {
-    boost::asio::post(loop.context(), [&] { order += "first "; });
-    std::thread([&] { boost::asio::post(loop.context(), [&] { order += "second"; }); }).join();
+  loop.executor()->post([&] {
+    loop.executor()->post([&] { order += "first "; });
+    std::thread([&] { loop.executor()->post([&] { order += "second"; }); }).join();
   });
   loop.end();
   loop.run([] { return false; });
@@ -66,7 +62,7 @@ TEST_CASE("a caller that comes back runs the loop itself, until it has its outco
   bool ran_more = false;
   tested.run_here(
       [&] {
-        asio::post(tested.loop.context(), [&] { ran_by = std::this_thread::get_id(); });
+        tested.loop.executor()->post([&] { ran_by = std::this_thread::get_id(); });
         return true;
       },
       [&] { return ran_by != std::thread::id(); });
@@ -100,7 +96,7 @@ TEST_CASE("what others post while a caller runs the loop is run by the caller, a
   tested.run_here(
       [&] {
         std::thread([&] {
-          asio::post(tested.loop.context(), [&] { first = std::this_thread::get_id(); });
+          tested.loop.executor()->post([&] { first = std::this_thread::get_id(); });
           tested.loop.attend();
         }).join();
         return true;
@@ -112,12 +108,11 @@ TEST_CASE("what others post while a caller runs the loop is run by the caller, a
 
 TEST_CASE("a caller may stay in the loop for longer than its thread's patience") {
   attended_loop tested;
-  asio::steady_timer timer(tested.loop.context());
+  const auto timer = tested.loop.executor()->make_timer();
   bool over = false;
   tested.run_here(
       [&] {
-        timer.expires_after(5 * runtime_loop::patience);
-        timer.async_wait([&](const boost::system::error_code&) { over = true; });
+        timer->wait_until(std::chrono::steady_clock::now() + 5 * runtime_loop::patience, [&](bool) { over = true; });
         return true;
       },
       [&] { return over; });
@@ -127,7 +122,7 @@ TEST_CASE("a caller may stay in the loop for longer than its thread's patience")
 TEST_CASE("a caller in a loop that ends comes out of it") {
   attended_loop tested;
   tested.run_here([&] { return tested.loop.end(), true; }, [] { return false; });
-  REQUIRE(tested.loop.context().stopped());
+  REQUIRE(tested.loop.has_ended());
 }
 
 }  // namespace

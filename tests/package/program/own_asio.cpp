@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+// An application's own use of Asio, before and after main. It compiles with Boost 1.74 and later.
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <boost/version.hpp>
+#include <chrono>
+#include <cstdio>
+
+namespace {
+
+namespace asio = boost::asio;
+
+void connect_to_itself() {
+  asio::io_context context;
+  asio::ip::tcp::acceptor acceptor(context, {asio::ip::address_v4::loopback(), 0});
+  asio::ip::tcp::socket client(asio::make_strand(context));
+  asio::steady_timer timer(context, std::chrono::milliseconds(1));
+  int completed = 0;
+  const auto count = [&](const boost::system::error_code& failure) { completed += failure ? 0 : 1; };
+  acceptor.async_accept([&](const boost::system::error_code& failure, asio::ip::tcp::socket) { count(failure); });
+  client.async_connect(acceptor.local_endpoint(), count);
+  timer.async_wait(count);
+  asio::post(context, [&] { count({}); });
+  context.run();
+  std::printf("Boost %s completed %d operations\n", BOOST_LIB_VERSION, completed);
+}
+
+const struct around_main {
+  around_main() { connect_to_itself(); }
+  ~around_main() { connect_to_itself(); }
+} both_times;
+
+}  // namespace
