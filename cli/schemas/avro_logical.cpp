@@ -7,6 +7,7 @@
 
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
+#include "cli/text/escapes.hpp"
 #include "cli/text/iso_time.hpp"
 #include "cli/text/json_text.hpp"
 
@@ -98,11 +99,9 @@ constexpr bool begins_uuid_group(std::size_t byte) noexcept {
 }
 
 void append_uuid_digits(std::string& out, std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     if (begins_uuid_group(at)) out += '-';
-    out += digits[static_cast<unsigned char>(bytes[at]) >> 4U];
-    out += digits[static_cast<unsigned char>(bytes[at]) & 15U];
+    append_hex_digits(out, static_cast<unsigned char>(bytes[at]));
   }
 }
 

@@ -21,11 +21,8 @@ bool take_character(std::string_view& text, std::size_t digits_max, int base, st
 }
 
 void append_byte_escape(std::string& out, char byte) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  const auto value = static_cast<unsigned char>(byte);
   out += "\\x";
-  out += digits[value >> 4U];
-  out += digits[value & 0xFU];
+  append_hex_digits(out, static_cast<unsigned char>(byte));
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "cli/text/escapes.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
@@ -39,7 +40,6 @@ std::size_t plain_length(std::string_view text) {
 }
 
 void append_escape(std::string& out, unsigned char byte) {
-  constexpr std::string_view digits = "0123456789abcdef";
   constexpr std::string_view short_codes = "\b\t\n\f\r\"\\";
   constexpr std::string_view short_names = "btnfr\"\\";
   out += '\\';
@@ -48,8 +48,7 @@ void append_escape(std::string& out, unsigned char byte) {
     out += short_names[known];
   } else {
     out += "u00";
-    out += digits[byte >> 4U];
-    out += digits[byte & 0xFU];
+    append_hex_digits(out, byte);
   }
 }
 

@@ -6,6 +6,7 @@
 
 #include "cli/text/escapes.hpp"
 #include "cli/text/integer.hpp"
+#include "cli/text/lower.hpp"
 #include "cli/text/offsets_json.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -72,8 +73,7 @@ bool is_numeric_cell(const std::string& text) {
 /// Removes what differs between tools from a column name: `CURRENT-OFFSET` becomes currentoffset.
 std::string plain_word(const std::string& cell) {
   std::string word;
-  for (const char letter : cell) {
-    if (letter >= 'A' && letter <= 'Z') word += static_cast<char>(letter - 'A' + 'a');
+  for (const char letter : lower(cell)) {
     if (letter >= 'a' && letter <= 'z') word += letter;
   }
   return word;

@@ -6,6 +6,7 @@
 #include <charconv>
 #include <utility>
 
+#include "base/text.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka {
@@ -15,9 +16,7 @@ namespace {
 constexpr std::size_t host_bytes_max = 255;
 
 std::string_view without_blanks(std::string_view text) noexcept {
-  constexpr std::string_view blanks = " \t\r\n";
-  text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
-  return text.substr(0, text.find_last_not_of(blanks) + 1);
+  return trimmed(text, " \t\r\n");
 }
 
 /// Underscores are not valid in DNS host names, but container names have them.
@@ -45,8 +44,7 @@ std::string normalized_host(std::string host) {
     return system::address_text(address);
   }
   if (host.ends_with('.')) host.pop_back();
-  for (char& c : host) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  return host;
+  return to_lower(host);
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <limits>
 
+#include "base/text.hpp"
+
 namespace kafka {
 
 namespace {
@@ -13,9 +15,6 @@ constexpr std::int64_t minute = 60 * second;
 constexpr std::int64_t hour = 60 * minute;
 constexpr std::int64_t day = 24 * hour;
 
-constexpr char upper(char letter) noexcept {
-  return letter >= 'a' && letter <= 'z' ? static_cast<char>(letter - 'a' + 'A') : letter;
-}
 constexpr bool is_digit(char letter) noexcept {
   return letter >= '0' && letter <= '9';
 }
@@ -43,7 +42,7 @@ std::optional<part> take_part(std::string_view& text) {
     for (++at; at < text.size() && is_digit(text[at]); ++at, place /= 10) out.thousandths += place * (text[at] - '0');
   }
   if (at == text.size()) return std::nullopt;
-  out.unit = upper(text[at]);
+  out.unit = to_upper(text[at]);
   text.remove_prefix(at + 1);
   return out;
 }
@@ -58,17 +57,17 @@ bool add(std::int64_t& total, std::int64_t count, std::int64_t unit) {
 }  // namespace
 
 std::optional<std::chrono::milliseconds> parse_iso_duration(std::string_view text) {
-  if (text.empty() || upper(text[0]) != 'P') return std::nullopt;
+  if (text.empty() || to_upper(text[0]) != 'P') return std::nullopt;
   text.remove_prefix(1);
   std::int64_t total = 0;
   bool any = false;
-  if (!text.empty() && upper(text[0]) != 'T') {
+  if (!text.empty() && to_upper(text[0]) != 'T') {
     const auto days = take_part(text);
     if (!days || days->unit != 'D' || days->has_fraction || !add(total, days->whole, day)) return std::nullopt;
     any = true;
   }
   if (!text.empty()) {
-    if (upper(text[0]) != 'T') return std::nullopt;
+    if (to_upper(text[0]) != 'T') return std::nullopt;
     text.remove_prefix(1);
     constexpr std::string_view units = "HMS";
     constexpr std::int64_t sizes[] = {hour, minute, second};

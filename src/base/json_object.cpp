@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/secret_text.hpp"
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 
 namespace kafka {
@@ -37,11 +38,7 @@ class json_reader {
     rest_.remove_prefix(word.size());
     return true;
   }
-  void spaces() noexcept {
-    while (!rest_.empty() && std::string_view(" \t\r\n").find(rest_.front()) != std::string_view::npos) {
-      rest_.remove_prefix(1);
-    }
-  }
+  void spaces() noexcept { rest_ = trimmed_front(rest_, " \t\r\n"); }
 
   /// Parses the rest of an object after its opening brace.
   bool members(std::span<json_member> wanted, unsigned depth) {
@@ -120,10 +117,9 @@ class json_reader {
     if (rest_.size() < 4) return std::nullopt;
     std::uint32_t out = 0;
     for (const char one : rest_.substr(0, 4)) {
-      const char lower = static_cast<char>(one | 0x20);
-      const bool is_digit = one >= '0' && one <= '9';
-      if (!is_digit && (lower < 'a' || lower > 'f')) return std::nullopt;
-      out = out << 4U | static_cast<std::uint32_t>(is_digit ? one - '0' : lower - 'a' + 10);
+      const auto digit = hex_value(one);
+      if (!digit) return std::nullopt;
+      out = out << 4U | *digit;
     }
     rest_.remove_prefix(4);
     return out;

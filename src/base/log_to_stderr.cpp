@@ -6,6 +6,8 @@
 
 #include <kafka/log.hpp>
 
+#include "base/text.hpp"
+
 namespace kafka {
 
 namespace {
@@ -25,10 +27,7 @@ std::string time_text(std::chrono::sys_time<std::chrono::milliseconds> time) {
 }
 
 void append_escaped(std::string& out, std::string_view line) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  const auto append_code = [&](unsigned char code) {
-    out.append("\\x").append({digits[code >> 4U], digits[code & 15U]});
-  };
+  const auto append_code = [&](unsigned char code) { append_hex_byte(out.append("\\x"), code); };
   for (std::size_t at = 0; at < line.size(); ++at) {
     const auto code = static_cast<unsigned char>(line[at]);
     const auto next = at + 1 < line.size() ? static_cast<unsigned char>(line[at + 1]) : 0U;

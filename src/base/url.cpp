@@ -6,34 +6,27 @@
 #include <cstddef>
 #include <system_error>
 
+#include "base/text.hpp"
 #include "system/file.hpp"
 
 namespace kafka {
 
 namespace {
 
-char lower(char one) noexcept {
-  return one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one;
-}
-
-/// Removes `prefix` (lower case) from the front of `text`, ignoring case.
+/// Removes `prefix` from the front of `text`, ignoring case.
 bool take(std::string_view& text, std::string_view prefix) noexcept {
-  if (text.size() < prefix.size() || !std::equal(prefix.begin(), prefix.end(), text.begin(),
-                                                 [](char one, char other) { return one == lower(other); })) {
-    return false;
-  }
+  if (!equal_ignoring_case(text.substr(0, prefix.size()), prefix)) return false;
   text.remove_prefix(prefix.size());
   return true;
 }
 
 bool is_host_character(char one) noexcept {
-  const char letter = lower(one);
+  const char letter = to_lower(one);
   return (letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || one == '.' || one == '-' || one == '_';
 }
 
 bool is_address_character(char one) noexcept {
-  const char letter = lower(one);
-  return (letter >= 'a' && letter <= 'f') || (one >= '0' && one <= '9') || one == ':' || one == '.';
+  return hex_value(one).has_value() || one == ':' || one == '.';
 }
 
 /// Removes the host from the front and returns it, an IPv6 address without its brackets. Empty if there is no host.
@@ -103,16 +96,13 @@ std::optional<std::string> parse_file_url(std::string_view text) {
 }
 
 void append_percent_encoded(secret_text& out, std::string_view text, std::string_view kept) {
-  constexpr std::string_view digits = "0123456789ABCDEF";
   for (const char one : text) {
-    const auto byte = static_cast<unsigned char>(one);
-    const char letter = lower(one);
+    const char letter = to_lower(one);
     if ((letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || kept.find(one) != std::string_view::npos) {
       out.push_back(one);
     } else {
       out.push_back('%');
-      out.push_back(digits[byte >> 4U]);
-      out.push_back(digits[byte & 15U]);
+      append_hex_byte(out, one, letter_case::upper);
     }
   }
 }

@@ -6,14 +6,13 @@
 #include <optional>
 #include <string_view>
 
+#include "base/text.hpp"
+
 namespace kafka {
 
 /// Compares ASCII letters without their case; `_` is the same as `-`.
 [[nodiscard]] constexpr bool is_same_word(std::string_view left, std::string_view right) noexcept {
-  const auto plain = [](char letter) {
-    if (letter == '_') return '-';
-    return letter >= 'A' && letter <= 'Z' ? static_cast<char>(letter - 'A' + 'a') : letter;
-  };
+  const auto plain = [](char letter) { return letter == '_' ? '-' : to_lower(letter); };
   return std::equal(left.begin(), left.end(), right.begin(), right.end(),
                     [&](char one, char other) { return plain(one) == plain(other); });
 }

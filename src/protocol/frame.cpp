@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "base/error_parts.hpp"
+#include "base/text.hpp"
 #include "protocol/codec.hpp"
 #include "protocol/messages/headers.hpp"
 
@@ -44,11 +45,9 @@ void append_integer(std::vector<std::byte>& out, Int value) {
 }
 
 void append_hex(std::string& out, std::span<const std::byte> bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
   for (const std::byte value : bytes) {
     if (!out.empty() && out.back() != ' ') out += ' ';
-    out += digits[std::to_integer<unsigned>(value) >> 4U];
-    out += digits[std::to_integer<unsigned>(value) & 0xFU];
+    append_hex_byte(out, value);
   }
 }
 

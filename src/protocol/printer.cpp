@@ -5,13 +5,12 @@
 #include <cmath>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 
 namespace kafka::protocol {
 
 namespace {
 
-constexpr std::string_view lower_hex = "0123456789abcdef";
-constexpr std::string_view upper_hex = "0123456789ABCDEF";
 constexpr std::string_view replacement = "\xEF\xBF\xBD";
 
 /// The front of a text: one character, or the malformed part that becomes one replacement character.
@@ -59,8 +58,7 @@ void append_escaped(std::string& out, char character) {
     out += letters[index];
   } else if (code < 0x20) {
     out += "\\u00";
-    out += upper_hex[code >> 4U];
-    out += upper_hex[code & 15U];
+    append_hex_byte(out, code, letter_case::upper);
   } else {
     out += character;
   }
@@ -96,10 +94,7 @@ void append_json_string(std::string& out, std::string_view text) {
 }
 
 void append_hex(std::string& out, std::span<const std::byte> bytes) {
-  for (const std::byte value : bytes) {
-    out += lower_hex[std::to_integer<unsigned>(value) >> 4U];
-    out += lower_hex[std::to_integer<unsigned>(value) & 15U];
-  }
+  for (const std::byte value : bytes) append_hex_byte(out, value);
 }
 
 void append_json_number(std::string& out, double value) {
@@ -144,7 +139,7 @@ void printer::separate() {
 void printer::key(std::string_view name) {
   separate();
   out_ += '"';
-  if (!name.empty()) out_ += name[0] >= 'A' && name[0] <= 'Z' ? static_cast<char>(name[0] - 'A' + 'a') : name[0];
+  if (!name.empty()) out_ += to_lower(name[0]);
   out_ += name.substr(name.empty() ? 0 : 1);
   out_ += "\":";
 }

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 
 namespace kafka::registry {
 
@@ -19,8 +20,7 @@ bool fits_in_header(std::string_view text) noexcept {
 }
 
 std::string_view without_spaces(std::string_view text) noexcept {
-  text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
-  return text.substr(0, text.find_last_not_of(" \t,") + 1);
+  return trimmed_back(trimmed_front(text, " \t"), " \t,");
 }
 
 /// Removes the first URL from a list. A comma ends it only before another URL, because passwords may contain commas.
@@ -52,7 +52,7 @@ error read_endpoint(std::string_view text, endpoint& out) {
     out.authorization = basic_authorization(percent_decoded(text.substr(0, at)));
     text.remove_prefix(at + 1);
   }
-  address += text.substr(0, text.find_last_not_of('/') + 1);
+  address += trimmed_back(text, "/");
   const auto url = parse_http_url(address);
   if (!url || text.find_first_of("?#") != std::string_view::npos)
     return wrong_setting("schema.registry.url must be one or more http:// or https:// URLs without a query");

@@ -6,6 +6,7 @@
 
 #include <kafka/registry.hpp>
 
+#include "base/text.hpp"
 #include "client/config/file_layout.hpp"
 #include "client/config/login_settings.hpp"
 #include "client/config/value_references.hpp"
@@ -25,10 +26,8 @@ class registry_properties {
   explicit registry_properties(const std::vector<property>& all) : all_(all) {
     for (const property& each : all) {
       if (!is_own(each.key)) continue;
-      std::string_view value = each.value;
-      value.remove_prefix(std::min(value.find_first_not_of(" \t"), value.size()));
       const std::size_t prefix = each.key.starts_with(registry_prefix) ? registry_prefix.size() : 0;
-      own_[std::string_view(each.key).substr(prefix)] = value.substr(0, value.find_last_not_of(" \t") + 1);
+      own_[std::string_view(each.key).substr(prefix)] = trimmed(each.value, " \t");
     }
   }
 

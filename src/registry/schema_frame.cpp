@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "base/text.hpp"
+
 namespace kafka::registry {
 
 namespace {
@@ -54,12 +56,10 @@ void append_index(std::string& out, std::size_t index) {
 
 std::string schema_id::str() const {
   if (guid.is_zero()) return std::to_string(number);
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
   for (std::size_t at = 0; at < guid.bytes.size(); ++at) {
     if (follows_hyphen(at)) out += '-';
-    out += digits[guid.bytes[at] >> 4U];
-    out += digits[guid.bytes[at] & 15U];
+    append_hex_byte(out, guid.bytes[at]);
   }
   return out;
 }

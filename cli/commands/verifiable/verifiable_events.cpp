@@ -6,6 +6,7 @@
 #include <cmath>
 
 #include "cli/text/json_text.hpp"
+#include "cli/text/lower.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -138,8 +139,7 @@ std::string camel_case(std::string_view name) {
   std::string text;
   bool begins = true;
   for (const char c : name) {
-    const bool is_letter = c >= 'A' && c <= 'Z';
-    if (c != '_') text += begins || !is_letter ? c : static_cast<char>(c - 'A' + 'a');
+    if (c != '_') text += begins ? c : lower(c);
     begins = c == '_';
   }
   return text;

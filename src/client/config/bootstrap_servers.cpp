@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/config/bootstrap_servers.hpp"
 
-#include <algorithm>
 #include <array>
-#include <cctype>
 #include <charconv>
 #include <string>
 #include <utility>
+
+#include "base/text.hpp"
 
 namespace kafka::client {
 
@@ -63,8 +63,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
     const std::size_t comma = text.find(',');
     std::string_view part = text.substr(0, comma);
     text = comma == std::string_view::npos ? std::string_view() : text.substr(comma + 1);
-    while (!part.empty() && part.front() == ' ') part.remove_prefix(1);
-    while (!part.empty() && part.back() == ' ') part.remove_suffix(1);
+    part = trimmed(part, " ");
     if (part.empty()) continue;
     node server;
     if (error failure = parse_server(without_scheme(part), server)) return failure;
@@ -77,9 +76,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
 }
 
 bool names_event_hubs(std::string_view servers) {
-  std::string lower(servers);
-  std::transform(lower.begin(), lower.end(), lower.begin(),
-                 [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
+  const std::string lower = to_lower(servers);
   for (const std::string_view domain : event_hubs_domains) {
     for (std::size_t at = lower.find(domain); at != std::string::npos; at = lower.find(domain, at + 1)) {
       std::size_t end = at + domain.size();

@@ -3,6 +3,7 @@
 // in.
 #include <algorithm>
 
+#include "base/text.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
@@ -138,8 +139,7 @@ std::vector<std::string> assignor_names(const consumer_config& config) {
     const std::size_t end = std::min(config.assignors.find(',', begin), config.assignors.size());
     std::string_view name(config.assignors.data() + begin, end - begin);
     begin = end + 1;
-    while (name.starts_with(' ')) name.remove_prefix(1);
-    while (name.ends_with(' ')) name.remove_suffix(1);
+    name = trimmed(name, " ");
     if (!name.empty()) out.emplace_back(name);
   }
   return out;

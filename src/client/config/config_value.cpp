@@ -10,6 +10,7 @@
 #include "base/iso_duration.hpp"
 #include "base/pem.hpp"
 #include "base/sizes.hpp"
+#include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "system/number.hpp"
 
@@ -18,19 +19,6 @@ namespace {
 
 /// auto.offset.reset accepts `by_duration:PT1H`: a word and a value in one.
 constexpr std::string_view by_duration_prefix = "by_duration:";
-
-std::string_view trimmed(std::string_view text) noexcept {
-  constexpr std::string_view space = " \t\r\n\f";
-  const auto first = text.find_first_not_of(space);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(space) - first + 1);
-}
-
-bool same_word(std::string_view left, std::string_view right) noexcept {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                    [lower](char a, char b) { return lower(a) == lower(b); });
-}
 
 std::optional<std::int64_t> parse_number(std::string_view text) noexcept {
   std::int64_t value = 0;
@@ -132,7 +120,7 @@ std::optional<std::int64_t> parse_in_range(const value_rule& rule, std::string_v
   for (const std::span<const config_word> words : {rule.words, rule.other_words}) {
     for (const config_word& word : words) {
       // The text of by_duration describes a form, and is not a word itself.
-      if (!word.text.starts_with(by_duration_prefix) && same_word(word.text, text)) return word.value;
+      if (!word.text.starts_with(by_duration_prefix) && equal_ignoring_case(word.text, text)) return word.value;
     }
   }
   const std::optional<std::int64_t> number = parse_number(text);
@@ -166,7 +154,7 @@ std::string allowed_values(const value_rule& rule) {
 
 bool set_by_duration(consumer_config& config, std::string_view text) {
   if (text.size() < by_duration_prefix.size()) return false;
-  if (!same_word(text.substr(0, by_duration_prefix.size()), by_duration_prefix)) return false;
+  if (!equal_ignoring_case(text.substr(0, by_duration_prefix.size()), by_duration_prefix)) return false;
   const auto duration = parse_iso_duration(text.substr(by_duration_prefix.size()));
   if (!duration) return false;
   config.offset_reset = consumer_config::reset::by_duration;
@@ -305,7 +293,7 @@ const config_row<Config>* find_config_row(std::string_view key) noexcept {
 
 template <class Config>
 error set_member(const config_row<Config>& row, Config& config, std::string_view text) {
-  const std::string_view value = row.is_verbatim ? text : trimmed(text);
+  const std::string_view value = row.is_verbatim ? text : trimmed(text, " \t\r\n\f");
   if constexpr (std::is_same_v<Config, consumer_config>) {
     if (is_reset(row) && set_by_duration(config, value)) return {};
   }

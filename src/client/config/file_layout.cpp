@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "base/text.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"
 
@@ -18,10 +19,7 @@ std::string section_of(const property& each) {
   if (!each.value.empty()) text += ' ' + each.value;
   const std::size_t end = text.find_last_not_of(" \t");
   if (!text.starts_with('[') || text[end] != ']') return {};
-  text = text.substr(1, end - 1);
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one; });
-  return text;
+  return to_lower(text.substr(1, end - 1));
 }
 
 /// What Kafka Streams and Kafka Connect put before settings for one kind of client.
@@ -87,8 +85,7 @@ std::vector<std::size_t> document_starts(std::string_view text) {
   std::vector<std::size_t> starts;
   for (std::size_t line = 1; !text.empty(); ++line) {
     const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-    std::string_view mark = text.substr(0, end);
-    mark = mark.substr(0, mark.find_last_not_of(" \t") + 1);
+    const std::string_view mark = trimmed_back(text.substr(0, end), " \t");
     if (mark == "#---" || mark == "!---") starts.push_back(line);
     text.remove_prefix(std::min(end + (text.substr(end).starts_with("\r\n") ? 2 : 1), text.size()));
   }
@@ -99,7 +96,7 @@ std::vector<std::size_t> document_starts(std::string_view text) {
 std::string_view take_line(std::string_view& text, std::size_t& indent) noexcept {
   std::string_view line = text.substr(0, text.find('\n'));
   text.remove_prefix(std::min(line.size() + 1, text.size()));
-  line = line.substr(0, line.find_last_not_of(" \t\r") + 1);
+  line = trimmed_back(line, " \t\r");
   indent = std::min(line.find_first_not_of(' '), line.size());
   return line.substr(indent);
 }

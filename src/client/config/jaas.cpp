@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "base/secret_text.hpp"
+#include "base/text.hpp"
 
 namespace kafka::client {
 
@@ -133,9 +134,7 @@ class jaas_scanner {
 using jaas_token = jaas_scanner::token;
 
 bool is_flag(std::string_view text) {
-  std::string lower(text);
-  std::transform(text.begin(), text.end(), lower.begin(),
-                 [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one; });
+  const std::string lower = to_lower(text);
   return lower == "required" || lower == "requisite" || lower == "sufficient" || lower == "optional";
 }
 

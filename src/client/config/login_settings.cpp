@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "base/text.hpp"
 #include "base/url.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
@@ -292,13 +293,8 @@ class login_reader {
 
   static error add_extension(std::string_view property, std::string_view name, std::string_view value,
                              std::map<std::string, std::string>& out) {
-    const auto trimmed = [](std::string_view text) {
-      while (text.starts_with(' ')) text.remove_prefix(1);
-      while (text.ends_with(' ')) text.remove_suffix(1);
-      return text;
-    };
-    name = trimmed(name);
-    value = trimmed(value);
+    name = trimmed(name, " ");
+    value = trimmed(value, " ");
     if (error why = net::check_extension(name, value)) return why.with_context(property);
     const auto [at, is_new] = out.emplace(name, value);
     if (is_new || at->second == value) return {};

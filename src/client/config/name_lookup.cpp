@@ -5,6 +5,7 @@
 #include <map>
 #include <type_traits>
 
+#include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/property_names.hpp"
 
@@ -33,13 +34,6 @@ void append_keys(std::vector<std::string_view>& keys) {
   }
 }
 
-constexpr bool is_upper_case(char one) noexcept {
-  return one >= 'A' && one <= 'Z';
-}
-constexpr char lower_case(char one) noexcept {
-  return is_upper_case(one) ? static_cast<char>(one + ('a' - 'A')) : one;
-}
-
 /// The name in Kafka's form: words in lower case with dots between them.
 std::string with_dots(std::string_view name) {
   std::string dotted;
@@ -47,7 +41,7 @@ std::string with_dots(std::string_view name) {
     const bool begins_word =
         at > 0 && is_upper_case(name[at]) && !is_upper_case(name[at - 1]) && !dotted.ends_with('.');
     if (begins_word) dotted += '.';
-    dotted += name[at] == '-' || name[at] == '_' ? '.' : lower_case(name[at]);
+    dotted += name[at] == '-' || name[at] == '_' ? '.' : to_lower(name[at]);
   }
   return dotted;
 }
@@ -114,7 +108,7 @@ std::string_view nearest_name(std::string_view unknown, const std::vector<std::s
 std::string letters_of(std::string_view name) {
   std::string letters;
   for (const char one : name) {
-    const char low = lower_case(one);
+    const char low = to_lower(one);
     if ((low >= 'a' && low <= 'z') || (low >= '0' && low <= '9')) letters += low;
   }
   return letters;

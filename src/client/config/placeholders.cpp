@@ -5,6 +5,8 @@
 #include <cstddef>
 #include <cstdlib>
 
+#include "base/text.hpp"
+
 namespace kafka::client {
 namespace {
 
@@ -27,10 +29,7 @@ std::size_t find_outside(std::string_view text, char one) noexcept {
 std::string variable_of(const std::string& name) {
   if (std::getenv(name.c_str())) return name;
   std::string upper;
-  for (const char one : name) {
-    const bool is_lower = one >= 'a' && one <= 'z';
-    upper += is_lower ? static_cast<char>(one - ('a' - 'A')) : one == '.' || one == '-' ? '_' : one;
-  }
+  for (const char one : name) upper += one == '.' || one == '-' ? '_' : to_upper(one);
   return std::getenv(upper.c_str()) ? upper : std::string();
 }
 

@@ -9,6 +9,7 @@
 #include <type_traits>
 
 #include "base/error_parts.hpp"
+#include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/file_layout.hpp"
 #include "client/config/jaas.hpp"
@@ -40,7 +41,7 @@ std::string name_of_variable(std::string_view variable) {
   std::string name;
   if (!variable.starts_with(prefix)) return name;
   for (const char one : variable.substr(prefix.size())) {
-    name += one == '_' ? '.' : one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one;
+    name += one == '_' ? '.' : to_lower(one);
   }
   return name;
 }
@@ -235,8 +236,7 @@ bool is_no_name(std::string_view text) {
 }
 
 bool ends_with_semicolon(std::string_view text) noexcept {
-  const std::size_t last = text.find_last_not_of(" \t\r\n\f");
-  return last != std::string_view::npos && text[last] == ';';
+  return trimmed_back(text, " \t\r\n\f").ends_with(';');
 }
 
 /// How many of the properties behind this one are the rest of its value, because backslashes are missing.

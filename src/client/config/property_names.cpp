@@ -7,6 +7,7 @@
 #include <string>
 
 #include "base/error_parts.hpp"
+#include "base/text.hpp"
 
 namespace kafka::client {
 namespace {
@@ -208,12 +209,6 @@ constexpr std::string_view foreign_names[] = {
     "zookeeper.*"};
 constexpr std::array<std::string_view, 4> foreign_ends{".serializer", ".deserializer", ".serde", ".exception.handler"};
 
-constexpr bool is_same_word(std::string_view left, std::string_view right) noexcept {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; };
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                    [lower](char a, char b) { return lower(a) == lower(b); });
-}
-
 constexpr bool matches(std::string_view pattern, std::string_view name) noexcept {
   if (!pattern.ends_with('*')) return pattern == name;
   return name.starts_with(pattern.substr(0, pattern.size() - 1));
@@ -250,13 +245,11 @@ const memberless_property* find_memberless(std::string_view name) noexcept {
 }
 
 bool is_harmless(const memberless_property& property, std::string_view value) noexcept {
-  constexpr std::string_view space = " \t\r\n\f";
-  const std::size_t first = value.find_first_not_of(space);
-  if (property.refusal.empty() || first == std::string_view::npos) return true;
-  value = value.substr(first, value.find_last_not_of(space) - first + 1);
+  value = trimmed(value, " \t\r\n\f");
+  if (property.refusal.empty() || value.empty()) return true;
   for (std::string_view left = property.harmless; !left.empty();) {
     const std::size_t end = std::min(left.find(' '), left.size());
-    if (is_same_word(left.substr(0, end), value)) return true;
+    if (equal_ignoring_case(left.substr(0, end), value)) return true;
     left.remove_prefix(std::min(end + 1, left.size()));
   }
   return false;

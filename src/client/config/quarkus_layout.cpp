@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/text.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"
 #include "client/config/placeholders.hpp"
@@ -54,9 +55,7 @@ template <class Use>
 void for_each_name(std::string_view list, const Use& use) {
   while (!list.empty()) {
     const std::size_t end = std::min(list.find(','), list.size());
-    std::string_view name = list.substr(0, end);
-    while (name.starts_with(' ')) name.remove_prefix(1);
-    while (name.ends_with(' ')) name.remove_suffix(1);
+    const std::string_view name = trimmed(list.substr(0, end), " ");
     if (!name.empty()) use(name);
     list.remove_prefix(std::min(end + 1, list.size()));
   }

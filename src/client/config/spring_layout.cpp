@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"
 #include "client/config/placeholders.hpp"
@@ -93,10 +94,8 @@ std::string without_brackets(std::string_view name) {
 std::optional<std::string> name_below(std::string_view key) {
   if (take_off(key, spring_prefix)) return without_brackets(key);
   if (!take_off(key, variable_prefix)) return std::nullopt;
-  std::string name(key);
-  std::transform(name.begin(), name.end(), name.begin(), [](char one) {
-    return one == '_' ? '.' : one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one;
-  });
+  std::string name = to_lower(key);
+  std::ranges::replace(name, '_', '.');
   return name;
 }
 
@@ -116,7 +115,7 @@ bool take_negations_off(std::string_view& text) noexcept {
   bool is_negated = false;
   for (; !text.empty() && std::string_view(" \t!").find(text.front()) != std::string_view::npos; text.remove_prefix(1))
     is_negated = is_negated != (text.front() == '!');
-  text = text.substr(0, text.find_last_not_of(" \t") + 1);
+  text = trimmed_back(text, " \t");
   return is_negated;
 }
 

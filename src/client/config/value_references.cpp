@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
 #include "system/file.hpp"
 
 namespace kafka::client {
@@ -16,10 +17,7 @@ constexpr std::string_view list_key = "config.providers";
 constexpr std::string_view class_end = ".class";
 
 std::string_view without_space(std::string_view text) noexcept {
-  constexpr std::string_view space = " \t\r\n\f";
-  const std::size_t first = text.find_first_not_of(space);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(space) - first + 1);
+  return trimmed(text, " \t\r\n\f");
 }
 
 error refused(std::string cause) {

@@ -7,8 +7,8 @@
 #include "fake/handlers.hpp"
 
 #include <algorithm>
-#include <cctype>
 
+#include "base/text.hpp"
 #include "fake/handlers/groups.hpp"
 #include "protocol/messages/group_lists.hpp"
 
@@ -16,15 +16,9 @@ namespace kafka::fake {
 
 namespace {
 
-std::string lower(std::string text) {
-  std::transform(text.begin(), text.end(), text.begin(),
-                 [](unsigned char letter) { return static_cast<char>(std::tolower(letter)); });
-  return text;
-}
-
 bool passes(const std::vector<std::string>& filter, const std::string& value) {
   return filter.empty() ||
-         std::any_of(filter.begin(), filter.end(), [&](const auto& one) { return lower(one) == lower(value); });
+         std::any_of(filter.begin(), filter.end(), [&](const auto& one) { return equal_ignoring_case(one, value); });
 }
 
 protocol::list_groups_response::group listing_of(cluster_state& state, const std::string& name) {

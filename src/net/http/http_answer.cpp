@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/text.hpp"
 #include "net/sasl/dates.hpp"
 
 namespace kafka::net {
@@ -16,16 +17,8 @@ namespace {
 // The longest line of the head. An incomplete line is searched again after every read.
 constexpr std::size_t line_bytes_max = 16U << 10U;
 
-bool equals_ignoring_case(std::string_view text, std::string_view lower) noexcept {
-  return std::equal(text.begin(), text.end(), lower.begin(), lower.end(), [](char one, char other) {
-    return (one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one) == other;
-  });
-}
-
 std::string_view without_padding(std::string_view text) noexcept {
-  while (text.starts_with(' ') || text.starts_with('\t')) text.remove_prefix(1);
-  while (text.ends_with(' ') || text.ends_with('\t')) text.remove_suffix(1);
-  return text;
+  return trimmed(text, " \t");
 }
 
 /// Parses all of `text` as a number in `base`; false if it is anything else. A number that has 64 bits but does not
@@ -141,15 +134,15 @@ void http_answer::read_field(std::string_view line) {
   const std::size_t colon = std::min(line.find(':'), line.size());
   const std::string_view name = line.substr(0, colon);
   const std::string_view value = without_padding(line.substr(std::min(colon + 1, line.size())));
-  if (equals_ignoring_case(name, "transfer-encoding")) {
-    is_chunked_ = equals_ignoring_case(value, "chunked");
+  if (equal_ignoring_case(name, "transfer-encoding")) {
+    is_chunked_ = equal_ignoring_case(value, "chunked");
     if (!is_chunked_) fail(client_errc::malformed_response, "the response uses an unsupported transfer encoding");
-  } else if (equals_ignoring_case(name, "content-length")) {
+  } else if (equal_ignoring_case(name, "content-length")) {
     is_sized_ = true;
     if (!read_size(value, 10, size_))
       fail(client_errc::malformed_response, "the Content-Length of the response is not a number");
     if (size_ > bytes_max_) fail_for_size();
-  } else if (equals_ignoring_case(name, "retry-after")) {
+  } else if (equal_ignoring_case(name, "retry-after")) {
     retry_after_ = value;
   }
 }

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::net {
@@ -39,20 +40,13 @@ bool includes(std::string_view network, std::string_view address) {
   return differences >> (8U - rest) == 0;
 }
 
-/// In host names `_` differs from `-`, so words.hpp does not serve.
-bool is_same_name(std::string_view left, std::string_view right) noexcept {
-  const auto plain = [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one; };
-  return std::equal(left.begin(), left.end(), right.begin(), right.end(),
-                    [&](char one, char other) { return plain(one) == plain(other); });
-}
-
 /// Whether `name` is the domain or lies below it.
 bool is_within(std::string_view name, std::string_view domain) noexcept {
   if (domain.ends_with('.')) domain.remove_suffix(1);
   if (domain.starts_with('.')) domain.remove_prefix(1);
   if (domain.empty() || domain.size() > name.size()) return false;
   const std::size_t above = name.size() - domain.size();
-  return (above == 0 || name[above - 1] == '.') && is_same_name(name.substr(above), domain);
+  return (above == 0 || name[above - 1] == '.') && equal_ignoring_case(name.substr(above), domain);
 }
 
 struct named_value {
@@ -81,7 +75,7 @@ error read_proxy(const named_value& variable, http_proxy& out) {
   std::string_view text = variable.value;
   if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
     const std::string_view scheme = text.substr(0, end);
-    if (!is_same_name(scheme, "http")) {
+    if (!equal_ignoring_case(scheme, "http")) {
       // Behind a colon that ends no scheme there may be a password.
       const bool is_scheme = scheme.find_first_of(":@/") == std::string_view::npos;
       return refused("specifies a proxy with " +

@@ -4,23 +4,19 @@
 #include <algorithm>
 #include <cstddef>
 
+#include "base/text.hpp"
+
 namespace kafka::net {
 
 namespace {
 
 constexpr std::string_view blanks = " \t\r\f\v";
 
-std::string_view trimmed(std::string_view text) noexcept {
-  const std::size_t first = text.find_first_not_of(blanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(blanks) - first + 1);
-}
-
 /// The words of a heading without quotes, and with one space between them: [ profile  "my team" ] is "profile my team".
 std::string heading(std::string_view line) {
   std::string out;
   char quote = 0;
-  for (const char one : trimmed(line.substr(1, line.find(']') - 1))) {
+  for (const char one : trimmed(line.substr(1, line.find(']') - 1), blanks)) {
     const bool is_space = quote == 0 && (one == ' ' || one == '\t');
     if (one == quote) {
       quote = 0;
@@ -30,13 +26,6 @@ std::string heading(std::string_view line) {
       out += is_space ? ' ' : one;
     }
   }
-  return out;
-}
-
-std::string lower(std::string_view text) {
-  std::string out(text);
-  std::transform(out.begin(), out.end(), out.begin(),
-                 [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one + ('a' - 'A')) : one; });
   return out;
 }
 
@@ -52,7 +41,7 @@ void read_aws_profile(std::string_view text, std::string_view name, aws_file kin
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
     const std::string_view whole = text.substr(0, end);
-    const std::string_view line = trimmed(whole);
+    const std::string_view line = trimmed(whole, blanks);
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
     const std::size_t indent = whole.find_first_not_of(blanks);
@@ -68,7 +57,7 @@ void read_aws_profile(std::string_view text, std::string_view name, aws_file kin
     }
     const std::size_t middle = line.find_first_of("=:");
     if (!is_inside || middle == std::string_view::npos) continue;
-    found.insert_or_assign(lower(trimmed(line.substr(0, middle))), trimmed(line.substr(middle + 1)));
+    found.insert_or_assign(to_lower(trimmed(line.substr(0, middle), blanks)), trimmed(line.substr(middle + 1), blanks));
   }
   out.merge(found);
 }

@@ -5,6 +5,7 @@
 
 #include "base/base64.hpp"
 #include "base/secret_text.hpp"
+#include "base/text.hpp"
 #include "base/url.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/scram_hash.hpp"
@@ -21,12 +22,7 @@ constexpr std::chrono::seconds msk_token_lifetime{900};
 
 template <class Text>
 void append_hexadecimal(Text& out, std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  for (const char one : bytes) {
-    const auto byte = static_cast<unsigned char>(one);
-    out.push_back(digits[byte >> 4U]);
-    out.push_back(digits[byte & 15U]);
-  }
+  for (const char one : bytes) append_hex_byte(out, one);
 }
 
 /// `20261222T090807Z`

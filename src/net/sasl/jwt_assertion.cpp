@@ -7,6 +7,7 @@
 
 #include "base/base64.hpp"
 #include "base/json_object.hpp"
+#include "base/text.hpp"
 #include "net/sasl/secret_file.hpp"
 #include "protocol/printer.hpp"
 
@@ -64,13 +65,12 @@ void append_jwt_part(secret_text& out, const jwt_members& members) {
 
 /// A UUID of version 4.
 std::string uuid_text(const assertion_id& id) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text = "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx";
   unsigned used = 0;
   for (char& each : text) {
     if (each != 'x' && each != 'y') continue;
     const auto bits = static_cast<unsigned>(id[used / 16] >> (used % 16 * 4) & 15U);
-    each = digits[each == 'x' ? bits : 8U | (bits & 3U)];
+    each = hex_digit(each == 'x' ? bits : 8U | (bits & 3U));
     ++used;
   }
   return text;

@@ -11,6 +11,7 @@
 #include "base/base64.hpp"
 #include "base/json_object.hpp"
 #include "base/redact.hpp"
+#include "base/text.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 #include "system/number.hpp"
 
@@ -54,9 +55,7 @@ secret_text user_and_password(const oidc_client& who) {
 secret credentials_of(const oidc_client& who) {
   secret_text out;
   append_base64(out, user_and_password(who));
-  std::string_view text = out;
-  while (text.ends_with('=')) text.remove_suffix(1);
-  return secret(text);
+  return secret(trimmed_back(out, "="));
 }
 
 /// Some providers send the number as a string.

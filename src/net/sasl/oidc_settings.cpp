@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <string_view>
 
+#include "base/text.hpp"
 #include "base/url.hpp"
 
 namespace kafka::net {
@@ -21,8 +22,7 @@ std::string_view query_in(std::string_view list) {
     const std::size_t end = std::min(list.find(','), list.size());
     std::string_view entry = list.substr(0, end);
     list.remove_prefix(std::min(end + 1, list.size()));
-    while (entry.starts_with(' ')) entry.remove_prefix(1);
-    while (entry.ends_with(' ')) entry.remove_suffix(1);
+    entry = trimmed(entry, " ");
     if (entry.starts_with(name)) return entry.substr(name.size());
   }
   return {};

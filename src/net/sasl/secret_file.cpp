@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/secret_text.hpp"
+#include "base/text.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 #include "system/file.hpp"
@@ -20,10 +21,7 @@ std::optional<secret> read_secret_file(const std::string& path) {
   if (!file) return std::nullopt;
   secret_text text;
   for (char one = 0; text.size() < most && file.get(one);) text.push_back(one);
-  const std::string_view all = text;
-  const std::size_t first = all.find_first_not_of(space);
-  if (first == std::string_view::npos) return secret();
-  return secret(all.substr(first, all.find_last_not_of(space) - first + 1));
+  return secret(trimmed(text, space));
 }
 
 error read_token_file(const std::string& path, std::chrono::system_clock::time_point now, bearer_token& out) {

@@ -9,6 +9,7 @@
 
 #include "base/base64.hpp"
 #include "base/pem.hpp"
+#include "base/text.hpp"
 
 namespace kafka::net {
 
@@ -81,7 +82,7 @@ secret with_line_feeds(std::string_view pem) {
   const std::size_t first = pem.find(pem_beginning);
   if (first == std::string_view::npos) return pem;
   const std::string_view whole = pem;
-  pem = pem.substr(0, pem.find_last_not_of(space) + 1);
+  pem = trimmed_back(pem, space);
   if (pem.substr(first).find('\n') != std::string_view::npos) return with_plain_lines(whole);
   std::string out;
   out.reserve(pem.size() * 2 + 64);  // large enough not to grow, which would leave a copy of a key in memory

@@ -12,6 +12,7 @@
 
 #include "base/error_parts.hpp"
 #include "base/pem.hpp"
+#include "base/text.hpp"
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/key_files.hpp"
 #include "net/tls/revocation_lists.hpp"
@@ -35,10 +36,7 @@ owned_context make_context(const SSL_METHOD* method) {
 }
 
 error allow_versions(SSL_CTX& context, const std::string& versions) {
-  std::string upper(versions);
-  std::ranges::transform(upper, upper.begin(), [](char each) {
-    return each >= 'a' && each <= 'z' ? static_cast<char>(each - 'a' + 'A') : each;
-  });
+  const std::string upper = to_upper(versions);
   const bool has_12 = upper.find("TLSV1.2") != std::string::npos;
   const bool has_13 = upper.find("TLSV1.3") != std::string::npos;
   if (!has_12 && !has_13) {

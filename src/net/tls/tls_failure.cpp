@@ -8,6 +8,7 @@
 #include <climits>
 
 #include "base/error_parts.hpp"
+#include "base/text.hpp"
 #include "net/tls/certificates.hpp"
 
 namespace kafka::net {
@@ -22,17 +23,14 @@ bool is_about_certificate(int alert) noexcept {
 
 /// The first bytes of a peer that does not use TLS, for an error text.
 std::string greeting_text(std::string_view greeting) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string text;
   for (const char each : greeting) {
     if (each == '\r' || each == '\n') break;
     if (const auto code = static_cast<unsigned char>(each); code < 0x20 || code >= 0x7F) {
       text.clear();
       for (const char byte : greeting) {
-        const auto value = static_cast<unsigned char>(byte);
         if (!text.empty()) text += ' ';
-        text += digits[value >> 4U];
-        text += digits[value & 0xFU];
+        append_hex_byte(text, byte);
       }
       return text;
     }

@@ -10,10 +10,10 @@
 
 #include <kafka/admin.hpp>
 
+#include "base/text.hpp"
 #include "rdkafka/admin/administration.hpp"
 #include "rdkafka/admin/node.hpp"
 #include "rdkafka/base/partitions.hpp"
-#include "rdkafka/base/words.hpp"
 
 using shared_list = std::shared_ptr<const rd_kafka_topic_partition_list_t>;
 
@@ -60,7 +60,7 @@ constexpr const char* type_names[] = {"Unknown", "Consumer", "Classic"};
 template <class Names>
 int index_of(const Names& names, const char* name) {
   const auto found = std::find_if(std::begin(names), std::end(names),
-                                  [name](const char* one) { return name && equal_ignoring_case(one, name); });
+                                  [name](const char* one) { return name && kafka::equal_ignoring_case(one, name); });
   return found == std::end(names) ? 0 : static_cast<int>(found - std::begin(names));
 }
 

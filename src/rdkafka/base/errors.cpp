@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "rdkafka/base/words.hpp"
 
 namespace kafka::rdkafka {
@@ -253,7 +254,7 @@ struct error_table {
       if (word == "MSG") word = "MESSAGE";
       if (word == "PART") word = "PARTITION";
       const std::size_t capitals = word == "SASL" ? word.size() : out.ends_with(':') ? 1 : 0;
-      for (std::size_t at = capitals; at < word.size(); ++at) word[at] = static_cast<char>(word[at] - 'A' + 'a');
+      for (std::size_t at = capitals; at < word.size(); ++at) word[at] = to_lower(word[at]);
       out += ' ' + word;
     }
     return out;

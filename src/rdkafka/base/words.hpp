@@ -20,10 +20,4 @@ namespace kafka::rdkafka {
   return out;
 }
 
-/// Only ASCII letters have a case, whatever the locale.
-[[nodiscard]] inline bool equal_ignoring_case(std::string_view left, std::string_view right) noexcept {
-  const auto lower = [](char letter) { return letter >= 'A' && letter <= 'Z' ? letter - 'A' + 'a' : int{letter}; };
-  return std::ranges::equal(left, right, {}, lower, lower);
-}
-
 }  // namespace kafka::rdkafka

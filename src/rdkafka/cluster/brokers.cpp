@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/text.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "net/connection_pool.hpp"
 #include "rdkafka/base/errors.hpp"

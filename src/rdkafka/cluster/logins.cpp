@@ -23,15 +23,6 @@ bearer_token for_one_login(bearer_token token) {
   return token;
 }
 
-std::string base64_for_urls(std::string_view text) {
-  std::string out;
-  append_base64(out, text);
-  std::erase(out, '=');
-  std::ranges::replace(out, '+', '-');
-  std::ranges::replace(out, '/', '_');
-  return out;
-}
-
 /// What RFC 7628 allows as the name and as the value of an extension.
 bool is_extension_name(std::string_view text) {
   return !text.empty() && text != "auth" &&
@@ -100,7 +91,12 @@ void logins::make_unsecured_token() {
   for (const std::string& one : words_of(given["scope"], ","))
     scopes.append(scopes.empty() ? "" : ",").append(quoted(one));
   if (!scopes.empty()) claims += "," + quoted(given["scopeClaimName"]) + ":[" + scopes + "]";
-  token.value = base64_for_urls(R"({"alg":"none"})") + "." + base64_for_urls(claims + "}") + ".";
+  secret_text value;
+  append_base64url(value, R"({"alg":"none"})");
+  value.push_back('.');
+  append_base64url(value, claims + "}");
+  value.push_back('.');
+  token.value = value.view();
   token.expires = now + std::chrono::seconds(life);
   set_token(std::move(token));
 }

@@ -11,6 +11,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/text.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/base/words.hpp"
 #include "rdkafka/system/plugin.hpp"

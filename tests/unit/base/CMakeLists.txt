@@ -11,4 +11,5 @@ kafka_add_test(unit_base SOURCES
   name_matcher_test.cpp
   shared_bytes_test.cpp
   sizes_test.cpp
+  text_test.cpp
   url_test.cpp)
