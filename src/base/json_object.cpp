@@ -20,14 +20,23 @@ class json_reader {
   explicit json_reader(std::string_view text, std::vector<json_field>* fields = nullptr) noexcept
       : rest_(text), fields_(fields) {}
 
-  bool document(std::span<json_member> wanted) {
+  bool object_document(std::span<json_member> wanted) {
     spaces();
-    if (!take('{') || !members(wanted, 1)) return false;
+    return take('{') && members(wanted, 1) && at_end();
+  }
+
+  bool array_document(std::vector<std::string_view>& out) {
+    spaces();
+    return take('[') && elements(&out, 1) && at_end();
+  }
+
+  bool value_document(json_member& out) { return value(out, 0) && at_end(); }
+
+ private:
+  bool at_end() noexcept {
     spaces();
     return rest_.empty();
   }
-
- private:
   bool take(char one) noexcept {
     if (!rest_.starts_with(one)) return false;
     rest_.remove_prefix(1);
@@ -66,12 +75,16 @@ class json_reader {
     return take('}');
   }
 
-  bool elements(unsigned depth) {
+  /// Parses the rest of an array after its opening bracket. `out` receives the elements, unless it is null.
+  bool elements(std::vector<std::string_view>* out, unsigned depth) {
     spaces();
     if (take(']')) return true;
     do {
       json_member ignored;
+      spaces();
+      const std::string_view from = rest_;
       if (!value(ignored, depth)) return false;
+      if (out) out->push_back(from.substr(0, from.size() - rest_.size()));
       spaces();
     } while (take(','));
     return take(']');
@@ -88,7 +101,7 @@ class json_reader {
     }
     out.is = json_member::kind::other;
     if (take('{')) return depth < depth_max && members({}, depth + 1);
-    if (take('[')) return depth < depth_max && elements(depth + 1);
+    if (take('[')) return depth < depth_max && elements(nullptr, depth + 1);
     if (take("true") || take("false") || take("null")) return true;
     out.is = json_member::kind::number;
     return number(out.text);
@@ -172,11 +185,21 @@ class json_reader {
 }  // namespace
 
 bool read_json_object(std::string_view text, std::span<json_member> wanted) {
-  return json_reader(text).document(wanted);
+  return json_reader(text).object_document(wanted);
 }
 
 bool split_json_object(std::string_view text, std::vector<json_field>& out) {
-  return json_reader(text, &out).document({});
+  return json_reader(text, &out).object_document({});
+}
+
+bool split_json_array(std::string_view text, std::vector<std::string_view>& out) {
+  return json_reader(text).array_document(out);
+}
+
+json_member read_json_value(std::string_view text) {
+  json_member out;
+  if (!json_reader(text).value_document(out)) return {};
+  return out;
 }
 
 }  // namespace kafka

@@ -34,4 +34,12 @@ struct json_field {
 /// Appends all members of the JSON object in `text`, in order. Returns false for the same texts as read_json_object.
 [[nodiscard]] bool split_json_object(std::string_view text, std::vector<json_field>& out);
 
+/// Appends the elements of the JSON array in `text`, in order, each as the part of `text` that is its JSON. Returns
+/// false if the text is not exactly one JSON array, or is nested deeper than 32 levels.
+[[nodiscard]] bool split_json_array(std::string_view text, std::vector<std::string_view>& out);
+
+/// Reads a JSON value of any kind, as a member without a name. It is `missing` if the text is not exactly one value, or
+/// is nested deeper than 32 levels.
+[[nodiscard]] json_member read_json_value(std::string_view text);
+
 }  // namespace kafka

@@ -71,13 +71,6 @@ error malformed(std::string_view expected) {
   return error(errc::unexpected_response, "the response is not " + std::string(expected));
 }
 
-/// base/json_object reads only objects, so this makes one of any JSON value.
-json_member read_value(std::string_view json) {
-  json_member out{"v"};
-  if (!read_json_object(R"({"v":)" + std::string(json) + '}', {&out, 1})) out.is = json_kind::missing;
-  return out;
-}
-
 std::optional<std::int32_t> number_in(const json_member& member) {
   const std::string_view text = member.text.reveal();
   std::int32_t out = 0;
@@ -86,39 +79,15 @@ std::optional<std::int32_t> number_in(const json_member& member) {
   return out;
 }
 
-/// The texts of the elements of a JSON array. Empty if `json` is anything else.
-std::optional<std::vector<std::string_view>> split_array(std::string_view json) {
-  constexpr std::string_view spaces = " \t\r\n";
-  const std::size_t open = json.find_first_not_of(spaces);
-  if (open == std::string_view::npos || json[open] != '[' || read_value(json).is != json_kind::other)
-    return std::nullopt;
-  std::vector<std::string_view> out;
-  std::size_t begin = open + 1;
-  for (std::size_t at = begin, depth = 1; depth > 0; ++at) {
-    if (json[at] == '"') {
-      for (++at; json[at] != '"'; ++at) at += json[at] == '\\' ? 1U : 0U;
-    } else if (json[at] == '[' || json[at] == '{') {
-      ++depth;
-    } else if (json[at] == ']' || json[at] == '}') {
-      --depth;
-    }
-    if (depth > 1 || (depth == 1 && json[at] != ',')) continue;
-    if (json.find_first_not_of(spaces, begin) < at) out.push_back(json.substr(begin, at - begin));
-    begin = at + 1;
-  }
-  if (json.find_first_not_of(spaces, begin) != std::string_view::npos) return std::nullopt;
-  return out;
-}
-
 bool read_references(std::string_view body, std::vector<schema_reference>& out) {
   std::vector<json_field> fields;
   if (!split_json_object(body, fields)) return false;
   const auto found = std::ranges::find(fields, std::string_view("references"), &json_field::name);
   if (found == fields.end() || found->value == "null") return true;
-  const auto elements = split_array(found->value);
-  if (!elements) return false;
+  std::vector<std::string_view> elements;
+  if (!split_json_array(found->value, elements)) return false;
   out.clear();
-  for (const std::string_view each : *elements) {
+  for (const std::string_view each : elements) {
     json_member members[] = {{"name"}, {"subject"}, {"version"}};
     const auto& [name, subject, version] = members;
     if (!read_json_object(each, members)) return false;
@@ -206,10 +175,10 @@ error read_schema(std::string_view body, bool needs_text, registered_schema& out
 }
 
 error read_subjects(std::string_view body, std::vector<std::string>& out) {
-  const auto elements = split_array(body);
-  if (!elements) return malformed("a list of subjects");
-  for (const std::string_view each : *elements) {
-    const json_member subject = read_value(each);
+  std::vector<std::string_view> elements;
+  if (!split_json_array(body, elements)) return malformed("a list of subjects");
+  for (const std::string_view each : elements) {
+    const json_member subject = read_json_value(each);
     if (subject.is != json_kind::string) return malformed("a list of subjects");
     out.emplace_back(subject.text.reveal());
   }
@@ -218,10 +187,10 @@ error read_subjects(std::string_view body, std::vector<std::string>& out) {
 }
 
 error read_versions(std::string_view body, std::vector<std::int32_t>& out) {
-  const auto elements = split_array(body);
-  if (!elements) return malformed("a list of versions");
-  for (const std::string_view each : *elements) {
-    const auto version = number_in(read_value(each));
+  std::vector<std::string_view> elements;
+  if (!split_json_array(body, elements)) return malformed("a list of versions");
+  for (const std::string_view each : elements) {
+    const auto version = number_in(read_json_value(each));
     if (!version) return malformed("a list of versions");
     out.push_back(*version);
   }
