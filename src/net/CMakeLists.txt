@@ -18,6 +18,7 @@ kafka_sources(asio_kafka_small GROUP settings
   sasl/gss_context.cpp
   http/http_answer.cpp
   http/http_proxy.cpp
+  http/request_writer.cpp
   sasl/jwt_assertion.cpp
   sasl/oidc_request.cpp
   sasl/oidc_settings.cpp

@@ -6,6 +6,7 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
+#include "net/http/request_writer.hpp"
 
 namespace kafka::registry {
 
@@ -123,18 +124,18 @@ net::http_request http_request_for(const endpoint& to, std::string_view headers,
   constexpr auto response_mib_max = static_cast<unsigned>(2 * schema_bytes_max >> 20U);
   net::http_request out{.url = to.url, .peer = to.name, .role = "the registry", .response_mib_max = response_mib_max};
   out.url.target += request.path;
-  secret_text text;
-  text += (request.body.empty() ? "GET " : "POST ") + out.url.target + " HTTP/1.1\r\nHost: " + to.url.authority();
-  text += "\r\nUser-Agent: asio-kafka\r\nAccept: application/vnd.schemaregistry.v1+json, application/json\r\n";
-  text += "Content-Type: application/vnd.schemaregistry.v1+json\r\nConnection: close\r\n";
-  text += headers;
+  net::request_writer text(request.body.empty() ? "GET" : "POST", out.url.target, to.url.authority());
+  text.user_agent();
+  text.header("Accept", "application/vnd.schemaregistry.v1+json, application/json");
+  text.header("Content-Type", "application/vnd.schemaregistry.v1+json");
+  text.header("Connection", "close");
+  text.formatted_headers(headers);
   if (!token.empty()) {
-    ((text += "Authorization: Bearer ") += token.reveal()) += "\r\n";
+    text.authorization("Bearer", token.reveal());
   } else if (!to.authorization.empty()) {
-    ((text += "Authorization: ") += to.authorization.reveal()) += "\r\n";
+    text.header("Authorization", to.authorization.reveal());
   }
-  if (!request.body.empty()) text += "Content-Length: " + std::to_string(request.body.size()) + "\r\n";
-  out.text = ((text += "\r\n") += request.body).view();
+  out.text = std::move(text).finish(request.body);
   return out;
 }
 

@@ -12,6 +12,7 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
+#include "net/http/request_writer.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::net {
@@ -151,15 +152,11 @@ secret request_through(const http_proxy& proxy, const http_request& request) {
 }
 
 secret connect_request(const http_proxy& proxy, const http_url& to) {
-  secret_text out;
-  out += "CONNECT ";
-  out += host_and_port(to);
-  out += " HTTP/1.1\r\nHost: ";
-  out += host_and_port(to);
-  out += "\r\nUser-Agent: asio-kafka\r\n";
-  out += proxy.header.reveal();
-  out += "\r\n";
-  return out;
+  const std::string server = host_and_port(to);
+  request_writer out("CONNECT", server, server);
+  out.user_agent();
+  out.formatted_headers(proxy.header.reveal());
+  return std::move(out).finish();
 }
 
 }  // namespace kafka::net

@@ -8,6 +8,7 @@
 
 #include "base/secret_text.hpp"
 #include "base/words.hpp"
+#include "net/http/request_writer.hpp"
 #include "net/sasl/aws_answer.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/secret_file.hpp"
@@ -332,19 +333,17 @@ aws_login::step aws_login::ask(awaited what, std::string_view method, const serv
   awaited_ = what;
   // As in Amazon's own libraries, no proxy sees what a container or an instance is told.
   question_ = {.url = *url, .peer = "the AWS service " + url->authority(), .is_direct = what != awaited::keys_as_xml};
-  secret_text text;
-  text += method;
-  text += " ";
-  text += url->target;
-  if (!query.empty()) text += "?";
-  text += query.reveal();
-  text += " HTTP/1.1\r\nHost: ";
-  text += url->authority();
-  text += "\r\nUser-Agent: asio-kafka\r\nAccept: */*\r\nConnection: close\r\n";
-  if (method == "PUT") text += "Content-Length: 0\r\n";
-  text += line;
-  text += line.empty() ? "\r\n" : "\r\n\r\n";
-  question_.text = text;
+  secret_text target;
+  target += url->target;
+  if (!query.empty()) target += "?";
+  target += query.reveal();
+  request_writer out(method, target, url->authority());
+  out.user_agent();
+  out.header("Accept", "*/*");
+  out.header("Connection", "close");
+  if (method == "PUT") out.header("Content-Length", "0");
+  out.formatted_headers(line);
+  question_.text = std::move(out).finish();
   return step::ask;
 }
 

@@ -12,6 +12,7 @@
 #include "base/json_object.hpp"
 #include "base/redact.hpp"
 #include "base/text.hpp"
+#include "net/http/request_writer.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 #include "system/number.hpp"
 
@@ -136,26 +137,21 @@ secret_text form_of(const oidc_client& who, const secret& assertion) {
 
 secret oidc_request(const oidc_client& who, const secret& assertion) {
   const bool is_azure = who.method == oidc_method::azure_imds;
-  secret_text out;
-  out += is_azure ? "GET " : "POST ";
-  out += who.url.target;
-  out += " HTTP/1.1\r\nHost: ";
-  out += who.url.authority();
+  request_writer out(is_azure ? "GET" : "POST", who.url.target, who.url.authority());
   if (who.method == oidc_method::client_secret) {
-    out += "\r\nAuthorization: Basic ";
-    append_base64(out, user_and_password(who));
+    secret_text credentials;
+    append_base64(credentials, user_and_password(who));
+    out.authorization("Basic", credentials);
   }
-  out += "\r\nUser-Agent: asio-kafka\r\nAccept: application/json\r\n";
+  out.user_agent();
+  out.header("Accept", "application/json");
   if (is_azure) {
-    out += "Metadata: true\r\nConnection: close\r\n\r\n";
-    return out;
+    out.header("Metadata", "true");
+  } else {
+    out.header("Content-Type", "application/x-www-form-urlencoded");
   }
-  const secret_text body = form_of(who, assertion);
-  out += "Content-Type: application/x-www-form-urlencoded\r\nConnection: close\r\nContent-Length: ";
-  out += std::to_string(body.size());
-  out += "\r\n\r\n";
-  out += body;
-  return out;
+  out.header("Connection", "close");
+  return std::move(out).finish(is_azure ? secret_text() : form_of(who, assertion));
 }
 
 http_request oidc_http_request(const oidc_client& who, const secret& assertion) {

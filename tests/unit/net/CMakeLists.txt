@@ -21,6 +21,7 @@ else()
   set(scram_test sasl/sasl_scram_off_test.cpp)
 endif()
 kafka_add_test(unit_sasl SOURCES
+  http/request_writer_test.cpp
   sasl/dates_test.cpp
   sasl/sasl_test.cpp
   ${scram_test}
