@@ -15,7 +15,7 @@ option(KAFKA_STATIC "Link all libraries but glibc into the programs, so that eac
 option(KAFKA_SELF_CONTAINED "As KAFKA_STATIC, but compiled for speed, and with a librdkafka.so.1 that contains them, too" OFF)
 option(KAFKA_INSTALL "Generate the install rules" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
-option(KAFKA_UNITY "Compile the sources of a subject as one: quicker in all, with up to 2 GB for each compiler" ON)
+option(KAFKA_UNITY "Compile the sources of a subject as one: quicker in all, with 1 GB or more for each compiler" ON)
 option(KAFKA_PCH "Precompile the headers that most sources include" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_FUZZ "Link the fuzz targets with libFuzzer (clang)" OFF)
 option(KAFKA_WERROR "Treat warnings as errors" ${KAFKA_KNOWN_COMPILER})
