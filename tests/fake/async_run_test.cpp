@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // async::consumer::async_run.
+#include <boost/asio/bind_executor.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/strand.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <optional>
 #include <stdexcept>
 
@@ -122,6 +126,23 @@ TEST_CASE_METHOD(running_loop, "the handler of async_run may await async_close, 
   CHECK(await(run()).failure == client_errc::closed);
   CHECK(handled == offsets{0, 1, 2, 3});
   CHECK(stored() == 3);
+}
+
+TEST_CASE_METHOD(running_loop, "async_run starts each handler on its strand, even if the previous one left it") {
+  namespace asio = boost::asio;
+  reader.emplace(context, config);
+  reader->subscribe({"t"});
+  const auto leave_strand = [this](const record_view& one) -> task {
+    const asio::any_io_executor own = co_await asio::this_coro::executor;
+    if (own.target<asio::strand<asio::any_io_executor>>()->running_in_this_thread()) handled.push_back(one.offset());
+    co_await asio::post(asio::bind_executor(context, asio::use_awaitable));
+  };
+  call& loop = new_call();
+  reader->async_run(leave_strand, loop.handler());
+  REQUIRE(run_until([&] { return stored() == 10; }));
+  CHECK(handled == offsets{0, 1, 2, 3, 4, 5, 6, 7, 8, 9});
+  reader->stop();
+  CHECK_FALSE(await(loop).code);
 }
 
 TEST_CASE_METHOD(running_loop, "destroying the consumer ends async_run with closed, also from its handler") {

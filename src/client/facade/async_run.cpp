@@ -7,6 +7,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <kafka/async.hpp>
 #include <optional>
 #include <utility>
@@ -162,6 +163,8 @@ class run_operation final : public client::async_loop, public std::enable_shared
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
       if (!in_hand_->receive(*next_)) continue;
       co_await handler_(*next_);
+      // A handler that has awaited with a token bound to another executor returns there.
+      if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
       in_hand_->finish();
       if (in_hand_->is_sign_due()) {
         ++next_;
