@@ -9,7 +9,9 @@
 #endif
 
 #define boost kafka_boost
-#define boost_asio_detail_posix_thread_function kafka_boost_posix_thread_function  // it has C linkage
+// This function has C linkage. In Boost 1.91 it has the second name, as in standalone Asio.
+#define boost_asio_detail_posix_thread_function kafka_boost_posix_thread_function
+#define asio_detail_posix_thread_function kafka_boost_posix_thread_function
 // Boost's default is in angle brackets, where a macro's text would be renamed too.
 #ifndef BOOST_USER_CONFIG
 #define BOOST_USER_CONFIG "boost/config/user.hpp"
