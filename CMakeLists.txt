@@ -29,6 +29,7 @@ include(kafka_system)
 include(kafka_static)
 include(kafka_build)
 include(kafka_dependencies)
+include(kafka_boost_exports)
 include(kafka_programs)
 
 add_subdirectory(src)

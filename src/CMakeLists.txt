@@ -48,9 +48,7 @@ function(kafka_library name output)
   if(type STREQUAL "SHARED_LIBRARY")
     target_link_options(${name} PRIVATE ${KAFKA_DROP_UNUSED} ${KAFKA_HIDE_ARCHIVES})
     if(NOT APPLE AND output MATCHES "^asio_kafka")  # librdkafka.so.1 has its own list
-      set(hidden "${PROJECT_SOURCE_DIR}/cmake/kafka_boost.map")
-      target_link_options(${name} PRIVATE "LINKER:--version-script=${hidden}")
-      set_property(TARGET ${name} APPEND PROPERTY LINK_DEPENDS "${hidden}")
+      kafka_hide_boost(${name})
     endif()
   elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections
     target_link_options(${name} INTERFACE "${KAFKA_USERS_DROP_UNUSED}")

@@ -10,7 +10,8 @@
 #endif
 #include <boost/asio/buffer.hpp>  // may define BOOST_ASIO_ENABLE_BUFFER_DEBUGGING
 
-// KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as 1 or as nothing, otherwise "".
+// KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as nothing or as a usual value of a switch, otherwise "". Asio
+// only asks whether a macro is defined, so 0 counts too.
 #define KAFKA_ABI_IF(macro, text) KAFKA_ABI_CHOOSE(macro, text)
 #define KAFKA_ABI_CHOOSE(value, text) KAFKA_ABI_SECOND(KAFKA_ABI_COMMA_##value text, "", )
 // MSVC's traditional preprocessor splits __VA_ARGS__ into arguments only when it scans them again.
@@ -18,10 +19,21 @@
 #define KAFKA_ABI_RESCAN(text) text
 #define KAFKA_ABI_SECOND_OF(first, second, ...) second
 #define KAFKA_ABI_COMMA_ ,
+#define KAFKA_ABI_COMMA_0 ,
 #define KAFKA_ABI_COMMA_1 ,
+#define KAFKA_ABI_COMMA_OFF ,
+#define KAFKA_ABI_COMMA_ON ,
+#define KAFKA_ABI_COMMA_FALSE ,
+#define KAFKA_ABI_COMMA_TRUE ,
+#define KAFKA_ABI_COMMA_false ,
+#define KAFKA_ABI_COMMA_true ,
 
 #if defined(BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE) && BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE != 2
 #define KAFKA_ABI_CACHE_SIZE 1
+#endif
+// The default differs between systems, and so does the kind of thread-local state.
+#ifndef BOOST_ASIO_HAS_THREAD_KEYWORD_EXTENSION
+#define KAFKA_ABI_THREAD_KEYS 1
 #endif
 // With MinGW, the order of includes decides which threads Asio uses, unless this macro is defined.
 #if defined(_WIN32) && defined(BOOST_ASIO_HAS_PTHREADS)
@@ -42,9 +54,10 @@
   KAFKA_ABI_IF(_GLIBCXX_DEBUG, "_GLIBCXX_DEBUG") \
   KAFKA_ABI_IF(BOOST_ASIO_NO_EXCEPTIONS, "_BOOST_ASIO_NO_EXCEPTIONS") \
   KAFKA_ABI_IF(BOOST_ASIO_DISABLE_THREADS, "_BOOST_ASIO_DISABLE_THREADS") \
-  KAFKA_ABI_IF(BOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION, "_BOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION") \
+  KAFKA_ABI_IF(KAFKA_ABI_THREAD_KEYS, "_without_thread_keyword") \
   KAFKA_ABI_IF(BOOST_ASIO_DISABLE_EPOLL, "_BOOST_ASIO_DISABLE_EPOLL") \
   KAFKA_ABI_IF(BOOST_ASIO_DISABLE_EVENTFD, "_BOOST_ASIO_DISABLE_EVENTFD") \
+  KAFKA_ABI_IF(BOOST_ASIO_DISABLE_TIMERFD, "_BOOST_ASIO_DISABLE_TIMERFD") \
   KAFKA_ABI_IF(BOOST_ASIO_HAS_IO_URING, "_BOOST_ASIO_HAS_IO_URING") \
   KAFKA_ABI_IF(BOOST_ASIO_ENABLE_BUFFER_DEBUGGING, "_BOOST_ASIO_ENABLE_BUFFER_DEBUGGING") \
   KAFKA_ABI_IF(BOOST_ASIO_ENABLE_HANDLER_TRACKING, "_BOOST_ASIO_ENABLE_HANDLER_TRACKING") \

@@ -41,7 +41,8 @@ function(beside_asio name labels boost)
 endfunction()
 beside_asio(of_boost_1_74 package "${cache}/old-boost/usr/include" -include utility)  # its awaitable.hpp lacks that header
 beside_asio(of_the_newest_boost "package;slow" "${cache}/new-boost/include")
-beside_asio(with_other_settings "package;slow" "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL)
+beside_asio(with_other_settings "package;slow" "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL
+  -DBOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION)
 
 add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(package/a_static_lz4_is_linked_with_xxhash PROPERTIES LABELS package TIMEOUT 300)

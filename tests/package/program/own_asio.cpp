@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // An application's own use of Asio, before and after main. It compiles with Boost 1.74 and later.
+#include <pthread.h>
+
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/post.hpp>
@@ -14,6 +16,9 @@ namespace {
 namespace asio = boost::asio;
 
 void connect_to_itself() {
+  // If Asio had not created its own key, it would use this one.
+  pthread_key_t key{};
+  pthread_key_create(&key, nullptr);
   asio::io_context context;
   asio::ip::tcp::acceptor acceptor(context, {asio::ip::address_v4::loopback(), 0});
   asio::ip::tcp::socket client(asio::make_strand(context));
@@ -23,7 +28,7 @@ void connect_to_itself() {
   acceptor.async_accept([&](const boost::system::error_code& failure, asio::ip::tcp::socket) { count(failure); });
   client.async_connect(acceptor.local_endpoint(), count);
   timer.async_wait(count);
-  asio::post(context, [&] { count({}); });
+  asio::post(context, [&] { completed += pthread_getspecific(key) == nullptr ? 1 : 0; });
   context.run();
   std::printf("Boost %s completed %d operations\n", BOOST_LIB_VERSION, completed);
 }
