@@ -16,12 +16,36 @@ struct one_of;
 template <class Types>
 class compact_variant;
 
+namespace variant_detail {
+
+struct lifetime {
+  void (*move)(void* to, void* from) noexcept;
+  void (*destroy)(void* value) noexcept;
+};
+
+template <class Type>
+void move(void* to, void* from) noexcept {
+  std::construct_at(static_cast<Type*>(to), std::move(*static_cast<Type*>(from)));
+}
+template <class Type>
+void destroy(void* value) noexcept {
+  std::destroy_at(static_cast<Type*>(value));
+}
+template <class Type>
+inline constexpr lifetime lifetime_of{move<Type>, destroy<Type>};
+
+template <class First, class...>
+struct first_of {
+  using type = First;
+};
+
+}  // namespace variant_detail
+
 /// Holds a value of one of many types, like std::variant. That compiles code for each pair of its types, again in each
 /// source file, which takes many seconds once there are thirty large ones. Here a file compiles only what it does with
-/// the types that it names; moving and destroying are compiled once.
+/// the types that it names, and a program contains the code to move and destroy only the types that it stores.
 ///
-/// One source file includes compact_variant_members.hpp and instantiates the class. holds, get_if, get and visit do
-/// what their namesakes do for std::variant.
+/// holds, get_if, get and visit do what their namesakes do for std::variant.
 template <class... Types>
 class compact_variant<one_of<Types...>> {
  public:
@@ -35,25 +59,44 @@ class compact_variant<one_of<Types...>> {
   }();
 
   /// Holds the first type.
-  compact_variant();
-  compact_variant(compact_variant&& other) noexcept;
+  compact_variant() : lifetime_(&variant_detail::lifetime_of<first>) {
+    std::construct_at(static_cast<first*>(storage()));
+  }
+  compact_variant(compact_variant&& other) noexcept { move_from(other); }
   template <class Type>
     requires(index_of<std::remove_cvref_t<Type>> < size)
-  compact_variant(Type&& value) : index_(index_of<std::remove_cvref_t<Type>>) {
+  compact_variant(Type&& value)
+      : index_(index_of<std::remove_cvref_t<Type>>),
+        lifetime_(&variant_detail::lifetime_of<std::remove_cvref_t<Type>>) {
     std::construct_at(static_cast<std::remove_cvref_t<Type>*>(storage()), std::forward<Type>(value));
   }
   compact_variant(const compact_variant&) = delete;
-  compact_variant& operator=(compact_variant&& other) noexcept;
+  compact_variant& operator=(compact_variant&& other) noexcept {
+    if (this != &other) {
+      lifetime_->destroy(storage());
+      move_from(other);
+    }
+    return *this;
+  }
   compact_variant& operator=(const compact_variant&) = delete;
-  ~compact_variant();
+  ~compact_variant() { lifetime_->destroy(storage()); }
 
   [[nodiscard]] std::size_t index() const noexcept { return index_; }
   [[nodiscard]] void* storage() noexcept { return storage_; }
   [[nodiscard]] const void* storage() const noexcept { return storage_; }
 
  private:
+  using first = typename variant_detail::first_of<Types...>::type;
+
+  void move_from(compact_variant& other) noexcept {
+    index_ = other.index_;
+    lifetime_ = other.lifetime_;
+    lifetime_->move(storage(), other.storage());
+  }
+
   alignas(Types...) std::byte storage_[std::max({sizeof(Types)...})];
-  std::size_t index_;
+  std::size_t index_ = 0;
+  const variant_detail::lifetime* lifetime_ = nullptr;
 };
 
 /// Declare aliases of a compact_variant with this, which completes the class first. If an alias is declared before

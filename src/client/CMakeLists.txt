@@ -1,42 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
+# A compiler process must stay below 1 GB for each group. Sources that call each other for every record share a group.
 kafka_sources(asio_kafka_fast GROUP client
+  runtime/runtime.cpp
+  runtime/runtime_loop.cpp)
+kafka_sources(asio_kafka_fast GROUP cluster
+  cluster/bootstrap_timeout.cpp
+  cluster/broker_directory.cpp
+  cluster/broker_directory_identity.cpp
+  cluster/login_gate.cpp
   cluster/metadata.cpp
+  cluster/outage_reporter.cpp
   cluster/pacer.cpp
   cluster/router.cpp
   cluster/wire.cpp
-  consume/aborted_filter.cpp
-  consume/consume_metrics.cpp
-  consume/fetch_machine.cpp
-  consume/fetch_machine_ahead.cpp
-  consume/fetch_machine_answers.cpp
-  consume/fetch_machine_renewal.cpp
-  consume/fetch_machine_stalls.cpp
-  consume/fetch_session.cpp
-  consume/key_schedule.cpp
-  core.cpp
-  core_events.cpp
-  engine/consumer_engine.cpp
-  engine/consumer_reader.cpp
+  core.cpp)
+kafka_sources(asio_kafka_fast GROUP producing
+  core_producer.cpp
   engine/declared_topics.cpp
-  engine/fetched_queue.cpp
-  engine/partition_table.cpp
-  engine/poll_waiter.cpp
   engine/producer_engine.cpp
+  engine/producer_engine_calls.cpp
   engine/producer_engine_topics.cpp
   engine/producer_engine_waiting.cpp
   engine/topic_routes.cpp
   engine/transaction_admission.cpp
-  engine/unpacking.cpp
   engine/waiting_records.cpp
   facade/producer.cpp
-  loops/consumer_workers_reading.cpp
-  loops/consumer_workers_threads.cpp
-  loops/kept_batch.cpp
   produce/accumulator.cpp
+  produce/batch_division.cpp
   produce/partition_chooser.cpp
   produce/partition_line.cpp
   produce/partitioners.cpp
   produce/produce_flow.cpp
+  produce/produce_limits.cpp
   produce/produce_machine.cpp
   produce/produce_machine_answers.cpp
   produce/produce_machine_flow.cpp
@@ -44,18 +39,21 @@ kafka_sources(asio_kafka_fast GROUP client
   produce/produce_machine_status.cpp
   produce/produce_metrics.cpp
   produce/produce_verdict.cpp
+  produce/producer_identity.cpp
   produce/record_budget.cpp
-  runtime/runtime.cpp
-  runtime/runtime_loop.cpp)
-kafka_sources(asio_kafka_fast GROUP machines
-  cluster/bootstrap_timeout.cpp
-  cluster/broker_directory.cpp
+  produce/transaction.cpp
+  produce/transaction_answers.cpp)
+kafka_sources(asio_kafka_fast GROUP consumer_machines
   cluster/fetch_size.cpp
-  cluster/broker_directory_identity.cpp
-  cluster/login_gate.cpp
-  cluster/outage_reporter.cpp
+  consume/aborted_filter.cpp
   consume/coordinator_finder.cpp
   consume/early_connections.cpp
+  consume/fetch_machine.cpp
+  consume/fetch_machine_ahead.cpp
+  consume/fetch_machine_answers.cpp
+  consume/fetch_machine_renewal.cpp
+  consume/fetch_machine_stalls.cpp
+  consume/fetch_session.cpp
   consume/group_assignment.cpp
   consume/group_session.cpp
   consume/group_session_answers.cpp
@@ -63,31 +61,38 @@ kafka_sources(asio_kafka_fast GROUP machines
   consume/group_status.cpp
   consume/group_subscription.cpp
   consume/offset_lookups.cpp
-  consume/processed_ranges.cpp
-  consume/skip_filter.cpp
   consume/topic_history.cpp
   consume/whole_topics.cpp
-  produce/batch_division.cpp
-  produce/produce_limits.cpp
-  produce/producer_identity.cpp
-  produce/transaction.cpp
-  produce/transaction_answers.cpp)
-kafka_sources(asio_kafka_fast GROUP facades
+  core_consumer.cpp)
+kafka_sources(asio_kafka_fast GROUP consuming
+  consume/consume_metrics.cpp
+  consume/processed_ranges.cpp
+  consume/skip_filter.cpp
   engine/client_base.cpp
   engine/consumer_arguments.cpp
+  engine/consumer_engine.cpp
   engine/consumer_engine_commits.cpp
   engine/consumer_engine_group.cpp
   engine/consumer_engine_progress.cpp
+  engine/consumer_reader.cpp
   engine/consumer_reader_calls.cpp
+  engine/fetched_queue.cpp
   engine/offering_engine.cpp
   engine/outage_watch.cpp
   engine/partition_progress.cpp
-  engine/producer_engine_calls.cpp
+  engine/partition_table.cpp
+  engine/poll_waiter.cpp
+  engine/unpacking.cpp)
+kafka_sources(asio_kafka_fast GROUP loops
+  consume/key_schedule.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp
   facade/transactional_processor.cpp
   loops/consumer_loop.cpp
   loops/consumer_workers.cpp
+  loops/consumer_workers_reading.cpp
+  loops/consumer_workers_threads.cpp
+  loops/kept_batch.cpp
   loops/poll_in_hand.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_fast GROUP async
@@ -98,10 +103,21 @@ kafka_sources(asio_kafka_fast GROUP async
   facade/async_producer.cpp
   facade/async_run.cpp
   facade/async_send_all.cpp)
+# What producers and consumers need besides, including the admin operations that they use.
+kafka_sources(asio_kafka_cold GROUP common
+  admin/admin_requests.cpp
+  admin/item_operation.cpp
+  admin/leader_operation.cpp
+  admin/offset_queries.cpp
+  admin/operation.cpp
+  admin/readiness.cpp
+  admin/topic_queries.cpp
+  engine/hooked_record.cpp
+  engine/producer_engine_hooks.cpp
+  runtime/traffic_meter.cpp)
 kafka_sources(asio_kafka_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
-  admin/admin_requests.cpp
   admin/broker_operations.cpp
   admin/broker_sweep.cpp
   admin/config_operations.cpp
@@ -113,23 +129,16 @@ kafka_sources(asio_kafka_cold GROUP admin
   admin/group_offset_changes.cpp
   admin/group_offset_lists.cpp
   admin/group_words.cpp
-  admin/item_operation.cpp
-  admin/leader_operation.cpp
-  admin/offset_queries.cpp
-  admin/operation.cpp
   admin/producer_operations.cpp
   admin/quota_operations.cpp
-  admin/readiness.cpp
   admin/record_deletion.cpp
   admin/replica_operations.cpp
   admin/scram_operations.cpp
   admin/topic_changes.cpp
-  admin/topic_queries.cpp
-  admin/transaction_operations.cpp)
-kafka_sources(asio_kafka_small GROUP telemetry
-  cluster/telemetry_machine.cpp
-  cluster/telemetry_meter.cpp
-  core_telemetry.cpp)
+  admin/transaction_operations.cpp
+  engine/admin_engine.cpp
+  facade/admin.cpp
+  facade/password_salting.cpp)
 kafka_sources(asio_kafka_small GROUP settings
   config/bootstrap_servers.cpp
   config/config_table.cpp
@@ -152,12 +161,9 @@ kafka_sources(asio_kafka_small GROUP settings
   config/spring_values.cpp
   config/value_references.cpp)
 kafka_sources(asio_kafka_small GROUP drivers
-  diagnosis/diagnose.cpp
-  diagnosis/diagnosis.cpp
-  diagnosis/route_advice.cpp
-  engine/admin_engine.cpp
-  facade/admin.cpp
-  facade/password_salting.cpp
+  cluster/telemetry_machine.cpp
+  cluster/telemetry_meter.cpp
+  core_telemetry.cpp
   runtime/aws_fetch.cpp
   runtime/canonical_names.cpp
   runtime/kerberos_login.cpp
@@ -166,10 +172,10 @@ kafka_sources(asio_kafka_small GROUP drivers
   runtime/runtime_login.cpp
   runtime/runtime_probe.cpp
   runtime/token_source.cpp)
-kafka_sources(asio_kafka_cold GROUP hooks
-  engine/hooked_record.cpp
-  engine/producer_engine_hooks.cpp
-  runtime/traffic_meter.cpp)
+kafka_sources(asio_kafka_small GROUP diagnosis
+  diagnosis/diagnose.cpp
+  diagnosis/diagnosis.cpp
+  diagnosis/route_advice.cpp)
 kafka_sources(asio_kafka_cold GROUP metric_list
   facade/metric_list.cpp
   facade/prometheus_writer.cpp)

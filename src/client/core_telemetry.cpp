@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "client/cluster/telemetry_machine.hpp"
-#include "client/core.hpp"
+#include "client/core_parts.hpp"
 
 namespace kafka::client {
 
@@ -55,21 +55,8 @@ actions& core::push_last(steady_time now) {
 
 void core::measure(bool has_group_news) {
   telemetry_meter& meter = telemetry_->meter();
-  for (const completed_batch& done : out_.batches) {
-    const producer_batch& batch = *done.batch;
-    const auto records = static_cast<std::uint64_t>(batch.record_count());
-    meter.add(done.failure ? telemetry_meter::record_errors : telemetry_meter::records, records);
-    if (batch.attempts > 1) meter.add(telemetry_meter::record_retries, records * (batch.attempts - 1));
-    if (batch.first_sent_at == never) continue;
-    meter.add(telemetry_meter::queue_time, batch.first_sent_at - batch.opened_at);
-    meter.add(telemetry_meter::batch_size, batch.sealed_bytes.size());
-  }
-  if (!group_ || !has_group_news) return;
-  if (out_.rebalance_time) meter.on_rebalance(*out_.rebalance_time);
-  const group::membership& member = group_->membership();
-  meter.set_assigned_partitions(member.assigned().size());
-  // The terminating push still names the member that has left.
-  if (!member.member_id().empty()) telemetry_source_.member_id = member.member_id();
+  if (producer_) producer_->measure(meter);
+  if (consumer_ && has_group_news) consumer_->measure(meter);
 }
 
 }  // namespace kafka::client

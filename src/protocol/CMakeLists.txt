@@ -20,19 +20,16 @@ kafka_sources(asio_kafka_fast GROUP bytes
   varint.cpp)
 # Sources that include codec_definitions.hpp are not grouped with those that call codecs, which would compile them again.
 kafka_sources(asio_kafka_cold GROUP messages
-  messages/instantiate_1.cpp
-  messages/instantiate_2.cpp
-  messages/instantiate_3.cpp
-  messages/instantiate_4.cpp
-  messages/instantiate_5.cpp
-  messages/instantiate_6.cpp
-  messages/instantiate_7.cpp
-  messages/instantiate_8.cpp
+  messages/instantiate_common.cpp
   printer.cpp)
+kafka_sources(asio_kafka_cold GROUP admin_messages messages/instantiate_admin.cpp)
 kafka_sources(asio_kafka_cold GROUP share_messages messages/instantiate_share.cpp)
 kafka_sources(asio_kafka_cold GROUP otlp otlp.cpp)
-kafka_sources(asio_kafka_cold GROUP registry
-  registry.cpp
-  registry_json.cpp)
 # Alone, like base/error.cpp: it has an error category.
 kafka_sources(asio_kafka_cold GROUP broker_errors broker_errors.cpp)
+
+# Only a broker, and code that handles any message, needs these.
+kafka_sources(asio_kafka_fake GROUP broker_messages messages/instantiate_broker.cpp)
+kafka_sources(asio_kafka_fake GROUP registry
+  registry.cpp
+  registry_json.cpp)

@@ -6,7 +6,6 @@
 #include "protocol/codec.hpp"
 #include "protocol/decoder.hpp"
 #include "protocol/encoder.hpp"
-#include "protocol/registry.hpp"
 
 namespace kafka::protocol {
 
@@ -36,22 +35,16 @@ error decode(const shared_bytes& body, std::int16_t version, M& out, trailing_by
   return codec_detail::decode(M::name, M::api, codec_detail::read<M>, body, version, &out, trailing, consumed);
 }
 
-template <class M>
-const message_type& type_of() noexcept {
-  static constexpr message_type type{.name = M::name,
-                                     .api = M::api,
-                                     .create = []() -> void* { return new M; },
-                                     .destroy = [](void* message) noexcept { delete static_cast<M*>(message); },
-                                     .read = codec_detail::read<M>,
-                                     .write = codec_detail::write<M>};
-  return type;
-}
-
 }  // namespace kafka::protocol
 
-/// Instantiates the codec of one message.
-#define KAFKA_INSTANTIATE_CODEC(M)                                                                          \
-  template ::kafka::error kafka::protocol::encode<M>(const M&, std::int16_t, encoded_message&);             \
+#define KAFKA_INSTANTIATE_ENCODER(M) \
+  template ::kafka::error kafka::protocol::encode<M>(const M&, std::int16_t, encoded_message&);
+#define KAFKA_INSTANTIATE_DECODER(M)                                                                        \
   template ::kafka::error kafka::protocol::decode<M>(const shared_bytes&, std::int16_t, M&, trailing_bytes, \
-                                                     std::size_t*);                                         \
-  template const ::kafka::protocol::message_type& kafka::protocol::type_of<M>() noexcept;
+                                                     std::size_t*);
+
+/// What a client needs of an API, and what a broker needs of it.
+#define KAFKA_INSTANTIATE_FOR_CLIENT(Request) \
+  KAFKA_INSTANTIATE_ENCODER(Request) KAFKA_INSTANTIATE_DECODER(Request::response)
+#define KAFKA_INSTANTIATE_FOR_BROKER(Request) \
+  KAFKA_INSTANTIATE_DECODER(Request) KAFKA_INSTANTIATE_ENCODER(Request::response)

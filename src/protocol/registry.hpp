@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// All messages at run time, for code that learns the type of a message only from its bytes.
+// All messages at run time, for code that learns the type of a message only from its bytes. Part of the embedded
+// cluster's library, because it needs each codec in both directions.
 #pragma once
 
 #include <cstdint>
@@ -22,13 +23,24 @@ struct message_type {
   api_spec api;
   void* (*create)();
   void (*destroy)(void* message) noexcept;
-  codec_detail::message_reader read;
-  codec_detail::message_writer write;
+  error (*decode)(const shared_bytes& body, std::int16_t version, void* out, trailing_bytes trailing);
+  error (*encode)(const void* message, std::int16_t version, encoded_message& out);
 };
 
 /// The only object that represents the type M.
 template <class M>
-[[nodiscard]] const message_type& type_of() noexcept;
+[[nodiscard]] const message_type& type_of() noexcept {
+  static constexpr message_type type{
+      .name = M::name,
+      .api = M::api,
+      .create = []() -> void* { return new M; },
+      .destroy = [](void* message) noexcept { delete static_cast<M*>(message); },
+      .decode = [](const shared_bytes& body, std::int16_t version, void* out,
+                   trailing_bytes trailing) { return decode(body, version, *static_cast<M*>(out), trailing); },
+      .encode = [](const void* message, std::int16_t version,
+                   encoded_message& out) { return encode(*static_cast<const M*>(message), version, out); }};
+  return type;
+}
 
 /// Null for an unsupported API. The pointers stay valid.
 [[nodiscard]] const message_type* find_request(api_key key) noexcept;
@@ -55,10 +67,10 @@ class any_message {
   /// Like the templates in codec.hpp.
   [[nodiscard]] error decode(const shared_bytes& body, std::int16_t version,
                              trailing_bytes trailing = trailing_bytes::ignored) {
-    return codec_detail::decode(type_->name, type_->api, type_->read, body, version, message_.get(), trailing, nullptr);
+    return type_->decode(body, version, message_.get(), trailing);
   }
   [[nodiscard]] error encode(std::int16_t version, encoded_message& out) const {
-    return codec_detail::encode(type_->name, type_->api, type_->write, message_.get(), version, out);
+    return type_->encode(message_.get(), version, out);
   }
   /// In registry_json.cpp: a program that never calls this does not contain the printing of messages.
   [[nodiscard]] std::string to_json(std::int16_t version) const;

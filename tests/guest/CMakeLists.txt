@@ -34,6 +34,14 @@ if(NOT KAFKA_STATIC)  # its objects have no machine code yet
     Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/destroyed_statics.py" ${objects} COMMAND_EXPAND_LISTS)
 endif()
 
+# Shared libraries are linked whole, and link-time optimization inlines the functions that the test looks for.
+if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD_TYPE STREQUAL "Release")
+  guest_program(only_producer asio_kafka_client)
+  guest_program(only_consumer asio_kafka_client)
+  guest_test(a_producer_and_a_consumer_do_not_link_the_machines_of_the_other Python3::Interpreter -B
+    "${CMAKE_CURRENT_SOURCE_DIR}/linked_parts.py" $<TARGET_FILE:guest_only_producer> $<TARGET_FILE:guest_only_consumer>)
+endif()
+
 guest_program(plugin_host Threads::Threads ${CMAKE_DL_LIBS})
 set_target_properties(guest_plugin_host PROPERTIES ENABLE_EXPORTS ON)
 foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)

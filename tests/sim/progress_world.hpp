@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/backoff.hpp"
+#include "client/produce/accumulator.hpp"
 #include "client/produce/partition_chooser.hpp"
 #include "sim/share_world.hpp"
 #include "support/simulated_member.hpp"

@@ -3,6 +3,7 @@
 #include <set>
 
 #include "client/cluster/telemetry_meter.hpp"
+#include "client/produce/accumulator.hpp"
 #include "fake/otlp_reader.hpp"
 #include "protocol/compression/compression.hpp"
 #include "protocol/messages/telemetry.hpp"

@@ -13,6 +13,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "client/core.hpp"
+#include "client/produce/accumulator.hpp"
 #include "fake/cluster.hpp"
 #include "fake/log/records.hpp"
 #include "protocol/records/record_batch_reader.hpp"

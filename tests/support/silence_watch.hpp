@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 
+#include "client/consume/fetch_machine.hpp"
 #include "client/core.hpp"
 #include "fake/cluster.hpp"
 

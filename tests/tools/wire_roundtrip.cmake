@@ -4,7 +4,7 @@ add_library(kafka_message_json STATIC
   ${CMAKE_CURRENT_LIST_DIR}/json_value.cpp
   ${CMAKE_CURRENT_LIST_DIR}/wire_roundtrip_json.cpp
   ${CMAKE_CURRENT_LIST_DIR}/wire_roundtrip_messages.cpp)
-target_link_libraries(kafka_message_json PUBLIC asio_kafka_client asio_kafka_internal)
+target_link_libraries(kafka_message_json PUBLIC asio_kafka_fake asio_kafka_internal)
 target_include_directories(kafka_message_json PUBLIC "${PROJECT_SOURCE_DIR}/tests")
 set_target_properties(kafka_message_json PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON)
 if(KAFKA_TEST_SUITES)

@@ -78,15 +78,3 @@ admin_call<std::vector<offset_result>> admin_calls::list_offsets(std::vector<ass
 }
 
 }  // namespace kafka::client
-
-std::vector<kafka::offset_result> kafka::admin::list_offsets(const std::vector<assignment>& queries,
-                                                             bool read_committed) {
-  return run(client::admin_calls::list_offsets(queries, read_committed));
-}
-std::vector<kafka::offset_result> kafka::admin::list_offsets(const std::vector<assignment>& queries, error& failure) {
-  return run(client::admin_calls::list_offsets(queries, false), &failure);
-}
-std::vector<kafka::offset_result> kafka::admin::list_offsets(const std::vector<assignment>& queries,
-                                                             bool read_committed, error& failure) {
-  return run(client::admin_calls::list_offsets(queries, read_committed), &failure);
-}

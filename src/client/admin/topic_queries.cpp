@@ -171,23 +171,3 @@ admin_call<cluster_description> admin_calls::describe_cluster() {
 }
 
 }  // namespace kafka::client
-
-std::vector<std::string> kafka::admin::list_topics(bool internal) {
-  return run(client::admin_calls::list_topics(internal));
-}
-std::vector<std::string> kafka::admin::list_topics(bool internal, error& failure) {
-  return run(client::admin_calls::list_topics(internal), &failure);
-}
-std::vector<kafka::topic_description> kafka::admin::describe_topics(const std::vector<std::string>& names) {
-  return run(client::admin_calls::describe_topics(names));
-}
-std::vector<kafka::topic_description> kafka::admin::describe_topics(const std::vector<std::string>& names,
-                                                                    error& failure) {
-  return run(client::admin_calls::describe_topics(names), &failure);
-}
-kafka::cluster_description kafka::admin::describe_cluster() {
-  return run(client::admin_calls::describe_cluster());
-}
-kafka::cluster_description kafka::admin::describe_cluster(error& failure) {
-  return run(client::admin_calls::describe_cluster(), &failure);
-}

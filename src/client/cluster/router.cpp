@@ -2,7 +2,6 @@
 #include "client/cluster/router.hpp"
 
 #include <algorithm>
-#include <type_traits>
 #include <variant>
 
 #include "base/assertion.hpp"
@@ -24,22 +23,6 @@ std::int32_t throttle_of(const Request& response) {
 std::int32_t throttle_of(const remote_response& response) {
   return response.call->throttle_time_ms();
 }
-
-template <class Request>
-error decode_response(const shared_bytes& body, std::int16_t version, any_response& out) {
-  if constexpr (std::is_same_v<Request, remote_request>) {
-    return {client_errc::malformed_response, "no such request type"};
-  } else {
-    out = typename Request::response();
-    return protocol::decode(body, version, get<typename Request::response>(out));
-  }
-}
-
-using decoder = error (*)(const shared_bytes& body, std::int16_t version, any_response& out);
-template <class Types>
-constexpr std::array<decoder, 0> decoders{};
-template <class... Request>
-constexpr std::array<decoder, sizeof...(Request)> decoders<one_of<Request...>>{decode_response<Request>...};
 
 std::string request_name(api_key key, std::int16_t version) {
   return std::string(to_string(key)) + " v" + std::to_string(version);
@@ -73,23 +56,6 @@ api_key key_of(const any_request& request) {
       },
       request);
 }
-
-namespace {
-
-error encode_request(const any_request& request, std::int16_t version, protocol::encoded_message& out) {
-  if (const auto* remote = get_if<remote_request>(&request)) return remote->call->encode(version, out);
-  return visit(
-      [&](const auto& typed) {
-        if constexpr (requires { typed.api; }) {
-          return protocol::encode(typed, version, out);
-        } else {
-          return error();
-        }
-      },
-      request);
-}
-
-}  // namespace
 
 void router::submit(outgoing&& request, steady_time now) {
   KAFKA_ASSERT(!sent_.contains(request.id), "each request has its own id, and so its own reply");
@@ -234,7 +200,7 @@ void router::handle(connection_id, net::event::response& response, steady_time n
     done.failure = sent.call->decode(body, sent.version);
     done.response = remote_response{sent.call};
   } else {
-    done.failure = decoders<request_types>[sent.type](body, sent.version, done.response);
+    done.failure = sent.codec->decode(body, sent.version, done.response);
   }
   if (!done.failure) done.failure = judge_source(sent, done.response, now);
   if (done.failure) {
@@ -279,7 +245,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   }
   fit_to_version(request.request, *version);
   action::send_request send;
-  const error failure = encode_request(request.request, *version, send.request.body);
+  const error failure = request.request.codec().encode(request.request.storage(), *version, send.request.body);
   if (failure) return fail(std::move(request), directory_.describe(node_id), failure, write_outcome::not_written);
   send.connection = link.id;
   send.request.id = request.id;
@@ -297,7 +263,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
                        link.id,
                        {node_id, on},
                        *version,
-                       request.request.index(),
+                       &request.request.codec(),
                        key,
                        pacer::question_of(request),
                        now,

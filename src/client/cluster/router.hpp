@@ -66,8 +66,7 @@ class router {
     connection_id connection = 0;
     broker_directory::broker_lane where;
     std::int16_t version = 0;
-    /// The request's type, as its index in any_request. The index of its response in any_response is one higher.
-    std::size_t type = 0;
+    const request_codec* codec = nullptr;
     api_key key{};
     pacer::question asked;
     steady_time at{};

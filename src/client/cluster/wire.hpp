@@ -8,6 +8,8 @@
 #include <functional>
 #include <limits>
 #include <string>
+#include <type_traits>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -64,9 +66,32 @@ struct responses_of<one_of<Request...>> {
 /// The responses in the order of their requests, after std::monostate for "none".
 using response_types = responses_of<request_types>::type;
 
-/// Compiled in wire.cpp.
-using any_request = variant_of<request_types>;
 using any_response = variant_of<response_types>;
+
+/// Encodes one type of request, and decodes its response.
+struct request_codec {
+  error (*encode)(const void* request, std::int16_t version, protocol::encoded_message& out);
+  /// Null for a remote_request, whose call keeps the response.
+  error (*decode)(const shared_bytes& body, std::int16_t version, any_response& out);
+};
+/// Instantiated in wire.cpp.
+template <class Request>
+[[nodiscard]] const request_codec& codec_of() noexcept;
+
+/// A request brings its codec, so that a program contains only the codecs of the requests that it creates.
+class any_request : public variant_of<request_types> {
+ public:
+  any_request() : codec_(&codec_of<protocol::metadata_request>()) {}
+  template <class Request>
+    requires(index_of<std::remove_cvref_t<Request>> < size)
+  any_request(Request&& request)
+      : variant_of<request_types>(std::forward<Request>(request)), codec_(&codec_of<std::remove_cvref_t<Request>>()) {}
+
+  [[nodiscard]] const request_codec& codec() const noexcept { return *codec_; }
+
+ private:
+  const request_codec* codec_;
+};
 
 /// The machine that sent a request and gets its reply.
 enum class owner : std::uint8_t { metadata, producer, transaction, fetcher, group, admin, attached, telemetry };

@@ -13,6 +13,7 @@
 
 #include "base/time.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/consume/consume_messages.hpp"
 #include "group/offsets.hpp"
 
 namespace kafka::client {
@@ -28,11 +29,7 @@ namespace kafka::client {
 class offset_lookups {
  public:
   using positions = group::offsets::positions;
-  struct result {
-    operation_id operation = 0;
-    positions what;
-    error failure;
-  };
+  using result = completed_lookup;
 
   explicit offset_lookups(group::offsets& offsets) : offsets_(offsets) {}
 

@@ -11,6 +11,7 @@
 #include "base/time.hpp"
 #include "client/cluster/metadata.hpp"
 #include "client/cluster/outage_reporter.hpp"
+#include "client/consume/consume_messages.hpp"
 
 namespace kafka::client {
 
@@ -18,11 +19,7 @@ namespace kafka::client {
 /// cluster has, including later ones. Pure.
 class whole_topics {
  public:
-  struct found {
-    topic_partition partition;
-    /// It came into being after follow(): all its records are new.
-    bool is_new = false;
-  };
+  using found = found_partition;
 
   /// Replaces the topics; none ends this.
   void follow(const std::vector<std::string>& names, metadata& cluster, steady_time now);

@@ -195,7 +195,7 @@ void consumer_reader::drop_unwanted() {
   if (!budget_->is_full()) return;
   const auto guard = lock();
   if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
-  for (fetch_machine::assigned& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
+  for (fetch_start& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
 }
 
 std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unhandled,

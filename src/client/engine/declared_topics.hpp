@@ -10,7 +10,7 @@
 
 #include "client/engine/declared_topic.hpp"
 #include "client/engine/topic_routes.hpp"
-#include "client/produce/produce_machine.hpp"
+#include "client/produce/produce_messages.hpp"
 
 namespace kafka::client {
 

@@ -229,8 +229,8 @@ bool fetched_queue::has_only_unwanted() {
          });
 }
 
-std::vector<fetch_machine::assigned> fetched_queue::drop_unwanted() {
-  std::vector<fetch_machine::assigned> out;
+std::vector<fetch_start> fetched_queue::drop_unwanted() {
+  std::vector<fetch_start> out;
   for (auto& [where, state] : partitions_) {
     if (partitions_.is_wanted(state) || !state.position) continue;
     const auto dropped = std::erase_if(sets_, [&](const fetched_set& one) {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/consume/fetch_machine.hpp"
+#include "client/consume/consume_messages.hpp"
 #include "client/engine/partition_table.hpp"
 #include "client/engine/unpacking.hpp"
 #include "protocol/records/record_chunk.hpp"
@@ -102,7 +102,7 @@ class fetched_queue {
   /// Whether only records of unwanted partitions wait, while others are wanted.
   [[nodiscard]] bool has_only_unwanted();
   /// Drops these records. Returns from where to fetch them again.
-  [[nodiscard]] std::vector<fetch_machine::assigned> drop_unwanted();
+  [[nodiscard]] std::vector<fetch_start> drop_unwanted();
 
  private:
   /// The first set to return records from. Outdated sets count too, so that they are dropped.

@@ -71,7 +71,7 @@ bool partition_table::begin_assignment() {
   return true;
 }
 
-fetch_machine::assigned partition_table::assign(const topic_partition& where, position from) {
+fetch_start partition_table::assign(const topic_partition& where, position from) {
   assigned_partition& made = start(where);
   if (from.what() == position::kind::absolute) made.position = from.value();
   made.leader_epoch = from.leader_epoch();
@@ -83,9 +83,9 @@ std::uint64_t partition_table::assign_topics(position from) {
   return whole_topics_ = next_version_++;
 }
 
-std::vector<fetch_machine::assigned> partition_table::add_found(const std::vector<whole_topics::found>& found,
-                                                                std::uint64_t assignment, partitions& paused_early) {
-  std::vector<fetch_machine::assigned> out;
+std::vector<fetch_start> partition_table::add_found(const std::vector<found_partition>& found, std::uint64_t assignment,
+                                                    partitions& paused_early) {
+  std::vector<fetch_start> out;
   if (assignment != whole_topics_) return out;
   const bool is_stored = whole_from_.is_stored() && !config_.group_id.empty();
   const bool is_time = whole_from_.what() == position::kind::timestamp;

@@ -15,10 +15,9 @@
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
 
-#include "client/consume/fetch_machine.hpp"
-#include "client/consume/group_session.hpp"
+#include "client/consume/assignment_change.hpp"
+#include "client/consume/consume_messages.hpp"
 #include "client/consume/skip_filter.hpp"
-#include "client/consume/whole_topics.hpp"
 #include "client/engine/partition_progress.hpp"
 #include "protocol/records/record_chunk.hpp"
 
@@ -91,12 +90,12 @@ class partition_table {
   /// The application assigns partitions from now on; there are none yet. False while topics are subscribed to.
   [[nodiscard]] bool begin_assignment();
   /// Adds a partition to that.
-  fetch_machine::assigned assign(const topic_partition& where, position from);
+  fetch_start assign(const topic_partition& where, position from);
   /// The application reads whole topics, whose partitions add_found() adds. Returns what identifies this assignment.
   [[nodiscard]] std::uint64_t assign_topics(position from);
   /// Does nothing if `assignment` is over. `paused_early`: which of them were paused before they were found.
-  [[nodiscard]] std::vector<fetch_machine::assigned> add_found(const std::vector<whole_topics::found>& found,
-                                                               std::uint64_t assignment, partitions& paused_early);
+  [[nodiscard]] std::vector<fetch_start> add_found(const std::vector<found_partition>& found, std::uint64_t assignment,
+                                                   partitions& paused_early);
   /// Adds a partition that the group has assigned.
   assigned_partition& add(const topic_partition& where, const group::stored_offset& stored, std::uint64_t ownership_id);
   /// The group assigns partitions from now on: those of these topics; without any, of all that match a pattern. False

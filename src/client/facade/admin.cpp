@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The frame of the blocking admin client. Its calls are next to their operations, in client/admin.
+// The frame of the blocking admin client. Its calls are next to their operations, in client/admin, except
+// those whose operations a consumer links without this file.
 #include <memory>
 #include <utility>
 
@@ -47,6 +48,36 @@ std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> opera
   if (!failure && over.failure) throw over.failure;
   if (failure) *failure = std::move(over.failure);
   return std::move(over.result);
+}
+
+std::vector<std::string> admin::list_topics(bool internal) {
+  return run(client::admin_calls::list_topics(internal));
+}
+std::vector<std::string> admin::list_topics(bool internal, error& failure) {
+  return run(client::admin_calls::list_topics(internal), &failure);
+}
+std::vector<topic_description> admin::describe_topics(const std::vector<std::string>& names) {
+  return run(client::admin_calls::describe_topics(names));
+}
+std::vector<topic_description> admin::describe_topics(const std::vector<std::string>& names, error& failure) {
+  return run(client::admin_calls::describe_topics(names), &failure);
+}
+cluster_description admin::describe_cluster() {
+  return run(client::admin_calls::describe_cluster());
+}
+cluster_description admin::describe_cluster(error& failure) {
+  return run(client::admin_calls::describe_cluster(), &failure);
+}
+
+std::vector<offset_result> admin::list_offsets(const std::vector<assignment>& queries, bool read_committed) {
+  return run(client::admin_calls::list_offsets(queries, read_committed));
+}
+std::vector<offset_result> admin::list_offsets(const std::vector<assignment>& queries, error& failure) {
+  return run(client::admin_calls::list_offsets(queries, false), &failure);
+}
+std::vector<offset_result> admin::list_offsets(const std::vector<assignment>& queries, bool read_committed,
+                                               error& failure) {
+  return run(client::admin_calls::list_offsets(queries, read_committed), &failure);
 }
 
 admin_metrics admin::metrics() const {

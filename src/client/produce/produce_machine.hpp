@@ -26,6 +26,7 @@
 #include "client/produce/partition_line.hpp"
 #include "client/produce/produce_flow.hpp"
 #include "client/produce/produce_limits.hpp"
+#include "client/produce/produce_messages.hpp"
 #include "client/produce/produce_verdict.hpp"
 #include "client/produce/producer_identity.hpp"
 
@@ -36,17 +37,6 @@ constexpr std::int16_t produce_by_id_version = 13;
 
 class router;
 class transaction;
-
-/// A batch with its final result: delivered or failed.
-struct completed_batch {
-  batch_ptr batch;
-  error failure;
-  /// -1 if the broker does not return it (acks 0, or a failure).
-  std::int64_t base_offset = -1;
-  /// -1 unless the broker stamped the records itself.
-  timestamp_ms log_append_time = -1;
-  steady_time completed_at{};
-};
 
 /// Takes batches from the accumulator, groups them into requests by the leaders of their partitions, and decides what
 /// each response means: delivered, to be retried, or failed. Pure except for the accumulator, which is shared with the

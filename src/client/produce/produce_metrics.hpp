@@ -13,7 +13,8 @@
 
 #include "base/time.hpp"
 #include "client/cluster/broker_conditions.hpp"
-#include "client/produce/produce_machine.hpp"
+#include "client/produce/accumulator.hpp"
+#include "client/produce/produce_messages.hpp"
 
 namespace kafka::client {
 

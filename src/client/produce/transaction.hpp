@@ -16,33 +16,11 @@
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/produce/produce_messages.hpp"
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/producer_identity.hpp"
 
 namespace kafka::client {
-
-/// The user's transaction calls.
-namespace transaction_call {
-struct init {};
-struct begin {};
-struct send_offsets {
-  std::vector<group_offset> offsets;
-  group_metadata group;
-};
-/// Ends the transaction. All records appended so far are in batches with ids below `before`.
-struct end {
-  bool commit = true;
-  std::uint64_t before = 0;
-};
-using any = std::variant<init, begin, send_offsets, end>;
-}  // namespace transaction_call
-
-struct completed_transaction_call {
-  operation_id operation = 0;
-  error failure;
-  /// The transaction is open afterwards, and can be committed.
-  bool leaves_open = false;
-};
 
 /// Manages the transactions of a producer: its requests to the coordinators, and their responses (KIP-98, KIP-360,
 /// KIP-447, KIP-890). Pure.

@@ -11,19 +11,13 @@
 
 namespace kafka::protocol {
 
-KAFKA_INSTANTIATE_CODEC(produce_request)
-KAFKA_INSTANTIATE_CODEC(produce_response)
-KAFKA_INSTANTIATE_CODEC(fetch_request)
-KAFKA_INSTANTIATE_CODEC(fetch_response)
-KAFKA_INSTANTIATE_CODEC(metadata_request)
-KAFKA_INSTANTIATE_CODEC(metadata_response)
-KAFKA_INSTANTIATE_CODEC(list_offsets_request)
-KAFKA_INSTANTIATE_CODEC(list_offsets_response)
-KAFKA_INSTANTIATE_CODEC(offset_commit_request)
-KAFKA_INSTANTIATE_CODEC(offset_commit_response)
-KAFKA_INSTANTIATE_CODEC(offset_fetch_request)
-KAFKA_INSTANTIATE_CODEC(offset_fetch_response)
-KAFKA_INSTANTIATE_CODEC(request_header)
-KAFKA_INSTANTIATE_CODEC(response_header)
+KAFKA_INSTANTIATE_FOR_CLIENT(produce_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(fetch_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(metadata_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(list_offsets_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(offset_commit_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(offset_fetch_request)
+KAFKA_INSTANTIATE_ENCODER(request_header)
+KAFKA_INSTANTIATE_DECODER(response_header)
 
 }  // namespace kafka::protocol

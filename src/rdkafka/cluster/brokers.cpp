@@ -7,6 +7,7 @@
 
 #include "base/text.hpp"
 #include "client/config/bootstrap_servers.hpp"
+#include "client/produce/accumulator.hpp"
 #include "net/connection_pool.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/connecting.hpp"

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "rdkafka/consume/consumer_monitor.hpp"
+#include "client/consume/fetch_machine.hpp"
+#include "client/consume/group_session.hpp"
 
 #include <chrono>
 #include <string_view>

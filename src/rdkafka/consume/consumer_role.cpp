@@ -7,6 +7,7 @@
 #include <set>
 #include <system_error>
 
+#include "client/consume/fetch_machine.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/cluster/core_rules.hpp"

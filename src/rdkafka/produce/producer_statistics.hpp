@@ -8,6 +8,7 @@
 #include <string>
 
 #include "client/engine/producer_engine.hpp"
+#include "client/produce/producer_identity.hpp"
 #include "rdkafka/handle/statistics.hpp"
 
 namespace kafka::rdkafka {

@@ -8,7 +8,6 @@
 #include <utility>
 #include <variant>
 
-#include "base/compact_variant_members.hpp"
 #include "support/catch.hpp"
 
 namespace kafka {

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a consumer's machines and its engine pass to each other.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include <kafka/consumer.hpp>
+#include <kafka/error.hpp>
+#include <kafka/types.hpp>
+
+#include "client/cluster/wire.hpp"
+#include "client/consume/fetch_budget.hpp"
+#include "group/offsets.hpp"
+#include "protocol/records/record_batch_reader.hpp"
+
+namespace kafka::client {
+
+/// A partition, and the version that its results carry from now on.
+struct fetch_start {
+  topic_partition partition;
+  position from;
+  std::uint64_t version = 0;
+  /// If the group has no stored offset, begin with the oldest record, whatever offset_reset says.
+  bool is_new = false;
+  /// The topic that the offset in `from` belongs to; zero: whichever has the name. If another one has the name by
+  /// now, that is reported as topic_recreated.
+  uuid topic_id = {};
+  /// There is no position to begin with: nothing is fetched until seek().
+  bool is_stopped = false;
+};
+
+/// See whole_topics.
+struct found_partition {
+  topic_partition partition;
+  /// It came into being after whole_topics::follow(): all its records are new.
+  bool is_new = false;
+};
+
+/// What the fetch machine reports about one partition. A result with an older version than the partition has now
+/// belongs to a position that seek or assign has replaced; it is dropped.
+struct fetched {
+  topic_partition partition;
+  std::uint64_t version = 0;
+  /// The id of the partition's topic; zero if ids are not known.
+  uuid topic_id = {};
+  /// Data batches in offset order, still compressed. Their CRCs are checked; aborted and control batches are removed.
+  std::vector<protocol::record_batch> batches;
+  /// Records below this offset, at the front of the first batch, are not wanted.
+  std::int64_t from_offset = 0;
+  /// Where the next fetch continues, and the leader epoch of the batch before that (-1: unknown).
+  std::int64_t next_offset = 0;
+  std::int32_t next_epoch = -1;
+  /// -1 if not known yet.
+  std::int64_t high_watermark = -1;
+  std::int64_t last_stable_offset = -1;
+  /// Charges the budget for the response with these batches; null if there are none. Release it when none of them waits
+  /// for a poll any more.
+  std::shared_ptr<fetch_charge> charge;
+  error failure;
+  /// from_offset is the offset that the group has stored, with this metadata. Empty for most results.
+  std::string stored_metadata = {};
+  /// The oldest offset that the partition has; -1 for results without a fetch.
+  std::int64_t log_start_offset = -1;
+  /// The replica that was read in the place of the leader; -1: none.
+  std::int32_t follower = -1;
+  /// from_offset is the offset that the group has stored.
+  bool is_stored = false;
+};
+
+/// The committed offsets that a call asked for.
+struct completed_lookup {
+  operation_id operation = 0;
+  group::offsets::positions what;
+  error failure;
+};
+
+}  // namespace kafka::client

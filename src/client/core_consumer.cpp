@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+// How the core runs a consumer's machines.
+#include <algorithm>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "base/assertion.hpp"
+#include "client/cluster/telemetry_meter.hpp"
+#include "client/consume/early_connections.hpp"
+#include "client/consume/fetch_machine.hpp"
+#include "client/consume/group_log.hpp"
+#include "client/consume/group_session.hpp"
+#include "client/consume/rebalance_timer.hpp"
+#include "client/consume/whole_topics.hpp"
+#include "client/core_parts.hpp"
+
+namespace kafka::client {
+
+class core::consumer_machines final : public consumer_part {
+ public:
+  consumer_machines(core& whole, const consumer_config& config, std::shared_ptr<fetch_budget> budget,
+                    std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules)
+      : core_(whole), fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules) {
+    if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
+  }
+
+  [[nodiscard]] const fetch_machine& fetcher() const noexcept { return fetcher_; }
+  [[nodiscard]] const group_session* group() const noexcept { return group_ ? &*group_ : nullptr; }
+
+  void take(event::partitions_assigned& event, steady_time now) override {
+    core_.on_user_call(now);
+    looked_at_ = 0;
+    core_.outages_.ask_again(now);
+    if (group_) group_->forget_positions();
+    whole_topics_.follow({}, core_.metadata_, now);
+    fetcher_.assign(event.partitions, core_.metadata_, now);
+  }
+
+  void take(event::whole_topics_assigned& event, steady_time now) override {
+    event::partitions_assigned none;
+    take(none, now);
+    whole_topics_.follow(event.topics, core_.metadata_, now);
+    whole_assignment_ = event.assignment;
+  }
+
+  void take(event::partitions_added& event, steady_time now) override {
+    looked_at_ = 0;
+    for (const fetch_machine::assigned& one : event.partitions) {
+      if (event.reset) fetcher_.set_reset(one.partition.topic, *event.reset);
+    }
+    fetcher_.add(event.partitions, core_.metadata_, now);
+  }
+
+  void take(event::partitions_given_up& event, steady_time now) override {
+    looked_at_ = 0;
+    fetcher_.remove(event.partitions);
+    if (!group_ || !event.asked_for) return;
+    if (!event.last.what.empty()) core_.take(event.last, now);
+    group_->give_up(std::move(event.partitions), event.until);
+  }
+
+  void take(event::revocation_confirmed& event, steady_time) override {
+    if (group_) group_->give_up(std::move(event.partitions), event.until);
+  }
+
+  void take(event::topics_subscribed& event, steady_time now) override {
+    core_.on_user_call(now);
+    looked_at_ = 0;
+    core_.outages_.observe(outage::subject::group, error(), now);  // so that a new refusal is reported again
+    core_.outages_.ask_again(now);
+    if (!group_) return;
+    if (event.topics.empty() && event.pattern.empty()) fetcher_.let_go();
+    if (event.pattern.empty()) return group_->subscribe(std::move(event.topics), core_.metadata_, now);
+    group_->subscribe_matching(event.pattern, core_.metadata_, now, std::move(event.matcher));
+  }
+
+  void take(event::user_polled&, steady_time now) override {
+    if (group_) group_->polled(now);
+  }
+
+  void take(event::position_sought& event, steady_time) override { fetcher_.seek(event.to); }
+
+  void take(event::partitions_paused& event, steady_time) override {
+    fetcher_.set_paused(event.partitions, event.paused);
+  }
+
+  void take(event::partition_stopped& event, steady_time) override { fetcher_.stop(event.partition, event.version); }
+
+  void take(event::group_left& event, steady_time now) override {
+    fetcher_.assign({}, core_.metadata_, now);
+    if (!event.last.what.empty()) core_.take(event.last, now);
+    if (group_) group_->leave(event.until);
+  }
+
+  void take(event::operation_cancelled& event, steady_time) override {
+    if (group_) group_->cancel(event.operation, [this](request_id id) { return core_.router_.take_back(id); });
+  }
+
+  void take(event::closed& event, steady_time now) override {
+    fetcher_.assign({}, core_.metadata_, now);
+    if (group_) group_->fail_all(event.why);
+  }
+
+  bool commit(event::commit_requested& event) override {
+    if (group_) group_->commit(event.operation, std::move(event.what), event.heard, event.deadline);
+    return group_.has_value();
+  }
+
+  bool look_up(event::stored_offsets_wanted& event) override {
+    if (group_) group_->look_up(event.operation, event.partitions, event.deadline);
+    return group_.has_value();
+  }
+
+  void on_reply(owner to, reply& answer, steady_time now) override {
+    if (to == owner::fetcher) return core_.learn(fetcher_.on_reply(answer, core_.metadata_, now), false);
+    if (group_) core_.learn(group_->on_reply(answer, now), false);
+  }
+
+  void step(std::vector<outgoing>& out, steady_time now) override {
+    if (group_ && !core_.closed_) step_group(out, now);
+    // Only then, because a request that closes a fetch session counts as reading: if a quota for that is used up, the
+    // broker would let everything behind it wait.
+    if (core_.leaving_group_ && (!group_ || group_->is_over())) fetcher_.end(now);
+    fetcher_.step(core_.metadata_, core_.next_request_, now, out);
+  }
+
+  void collect() override {
+    core_.out_.requests.swap(fetcher_.observed());
+    core_.out_.fetches.swap(fetcher_.results());
+    append_all(core_.out_.log, fetcher_.take_log());
+    if (auto found = whole_topics_.take_found(core_.metadata_.view()); !found.empty()) {
+      core_.out_.found.push_back({std::move(found), whole_assignment_});
+    }
+  }
+
+  void collect_group(steady_time now) override {
+    if (group_) {
+      const std::int32_t generation = group_->membership().generation();
+      const std::string& member_id = group_->membership().member_id();
+      core_.out_.rebalance_time = rebalance_timer_.update(group_->membership().current_state(), generation, now);
+      std::vector<assignment_change> changes = group_->take_news();
+      const std::string& group = group_->membership().settings().group_id;
+      if (std::exchange(reported_generation_, generation) != generation) {
+        if (generation >= 0) core_.out_.log.push_back(line_of_join(group, member_id, generation));
+        if (changes.empty()) core_.out_.group_changes.push_back({{}, generation, member_id, true});
+      }
+      for (assignment_change& news : changes) {
+        core_.out_.log.push_back(line_of(group, news));
+        core_.out_.group_changes.push_back({std::move(news), generation, member_id, false});
+      }
+      append_all(core_.out_.commits, group_->take_committed());
+      append_all(core_.out_.look_ups, group_->take_looked_up());
+    }
+    if (core_.leaving_group_ && (!group_ || group_->is_over()) && fetcher_.is_over()) {
+      core_.leaving_group_ = false;
+      core_.out_.left_group = true;
+      if (group_) core_.out_.uncommitted = group_->uncommitted();
+    }
+  }
+
+  void note_group_deadlines() override {
+    if (!group_) return;
+    group_due_ = group_->deadline();
+    group_may_stall_ = group_->may_stall();
+  }
+
+  void measure(telemetry_meter& meter) override {
+    if (!group_) return;
+    if (core_.out_.rebalance_time) meter.on_rebalance(*core_.out_.rebalance_time);
+    const group::membership& member = group_->membership();
+    meter.set_assigned_partitions(member.assigned().size());
+    // The terminating push still names the member that has left.
+    if (!member.member_id().empty()) core_.telemetry_source_.member_id = member.member_id();
+  }
+
+  void look_for_outages(steady_time now) override {
+    const error none;
+    const bool is_refused = group_ && group_->last_failure();
+    const error& stalled = group_ && !core_.outages_.has_reported(outage::subject::brokers) ? group_->stalled() : none;
+    const error& refusal = is_refused ? group_->last_failure() : stalled;
+    group_is_stalled_ = refusal && (group_is_stalled_ || !is_refused);
+    // What was reported as a stalled group stays that.
+    const bool is_silence = breaks_connection(refusal) && !group_is_stalled_;
+    // A single broker that fails is no problem while others know which one took over. A login that takes long has not
+    // failed yet.
+    const bool is_silent =
+        core_.metadata_.asked() != core_.metadata_.answered() && !core_.router_.directory().awaits_login();
+    const error& silence = is_silent ? core_.last_failure() : none;
+    core_.outages_.observe(outage::subject::brokers, is_silence ? refusal : silence, now);
+    core_.outages_.observe(outage::subject::group, is_silence ? none : refusal, now, group_is_stalled_);
+    if (std::exchange(looked_at_, core_.metadata_.view().version) != core_.metadata_.view().version) {
+      core_.outages_.observe(outage::subject::topics, missing_topics(), now);
+    }
+  }
+
+  void name_group_in(outage& one) const override {
+    const bool is_of_group = one.about == outage::subject::group || (group_ && one.why == group_->last_failure());
+    if (one.why && is_of_group) one.why = group_->named(one.why);
+  }
+
+  bool has_work() const override { return fetcher_.is_reading() || (group_ && group_->is_wanted()); }
+
+  steady_time may_stall_from() const override {
+    return group_may_stall_ ? steady_time::min() : fetcher_.may_stall_from();
+  }
+
+  void check_stalls(steady_time now, steady_time::duration step, std::vector<found_stall>& found) override {
+    fetcher_.check_stalls(core_.metadata_, core_.router_.directory(), now, step, found);
+    if (group_) group_->check_stall(core_.metadata_, core_.router_.directory(), now, step, found);
+  }
+
+  steady_time deadline() const override {
+    KAFKA_ASSERT(!group_ || (group_due_ == group_->deadline() && group_may_stall_ == group_->may_stall()),
+                 "the group changes only in steps with news for it");
+    return std::min(fetcher_.deadline(core_.metadata_), core_.closed_ ? never : group_due_);
+  }
+
+ private:
+  void step_group(std::vector<outgoing>& out, steady_time now) {
+    core_.group_has_news_ = core_.group_has_news_ || now >= group_due_;
+    if (!core_.group_has_news_) return;
+    if (const auto without_position = fetcher_.take_without_position(); !without_position.empty())
+      group_->look_up_positions(without_position, !whole_topics_.is_empty());
+    group_->step(core_.metadata_, core_.next_request_, now, out,
+                 [this](request_id id) { return core_.router_.take_back(id); });
+    if (const auto placed = group_->take_stored_positions(); !placed.empty()) {
+      fetcher_.set_positions(placed, now, [this](const topic_partition& where) {
+        return !whole_topics_.is_empty() && group_->was_added(where);
+      });
+    }
+    if (early_connections_.step(*group_, core_.metadata_, core_.router_.directory(), now, core_.out_))
+      fetcher_.look_ahead(group_->membership().assigned(), core_.metadata_, core_.next_request_, now, out);
+  }
+
+  [[nodiscard]] outage_reporter::findings missing_topics() const {
+    outage_reporter::findings out = fetcher_.missing(core_.metadata_.view());
+    whole_topics_.add_missing(core_.metadata_.view(), out);
+    if (!group_) return out;
+    for (const std::string& topic : group_->topics()) {
+      const topic_view* known = core_.metadata_.view().find(topic);
+      if (known && known->failure) out.emplace(topic, known->failure);
+    }
+    return out;
+  }
+
+  core& core_;
+  fetch_machine fetcher_;
+  std::optional<group_session> group_;
+  /// The group's deadline() and may_stall(), which change only with news.
+  steady_time group_due_ = never;
+  bool group_may_stall_ = false;
+  early_connections early_connections_;
+  whole_topics whole_topics_;
+  std::uint64_t whole_assignment_ = 0;
+  std::uint64_t looked_at_ = 0;  // the view's version at the last check; 0: what is read has changed since
+  bool group_is_stalled_ = false;
+  std::int32_t reported_generation_ = -1;
+  rebalance_timer rebalance_timer_;
+};
+
+void core::add_consumer(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
+                        std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules) {
+  telemetry_source_ = {.is = telemetry_source::role::consumer,
+                       .rack = config.client_rack,
+                       .group_id = config.group_id,
+                       .group_instance_id = config.group_instance_id};
+  consumer_ = std::make_unique<consumer_machines>(*this, config, std::move(budget), std::move(assignors), rules);
+  consumer_->note_group_deadlines();
+}
+
+std::uint64_t core::fetch_looks() const noexcept {
+  return consumer_ ? fetcher()->looks() : 0;
+}
+
+const fetch_machine* core::fetcher() const noexcept {
+  return consumer_ ? &static_cast<const consumer_machines&>(*consumer_).fetcher() : nullptr;
+}
+
+const group_session* core::group() const noexcept {
+  return consumer_ ? static_cast<const consumer_machines&>(*consumer_).group() : nullptr;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+// What goes into the core.
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <set>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include <kafka/config.hpp>
+#include <kafka/error.hpp>
+
+#include "base/compact_variant.hpp"
+#include "base/time.hpp"
+#include "client/cluster/wire.hpp"
+#include "client/consume/assignment_change.hpp"
+#include "client/consume/consume_messages.hpp"
+#include "client/consume/topic_pattern.hpp"
+#include "client/produce/produce_messages.hpp"
+
+namespace kafka::client {
+
+class admin_operation;
+
+/// Events from the user's side and from the driver. Those of connections are net::connection_event.
+namespace event {
+/// Time passed, or another thread has left work for a machine.
+struct tick {};
+/// New connections wait for their login, such as for a token, for this reason. No error: none waits any more.
+struct login_awaited {
+  error why;
+  /// Whether an attempt has failed. Otherwise it only takes its time.
+  bool has_failed = false;
+};
+/// Replaces the bootstrap servers; there may be none.
+struct bootstrap_changed {
+  std::vector<node> servers;
+  /// Asks for metadata at once, although nobody waits for them.
+  bool connects = false;
+};
+struct admin_call_started {
+  operation_id operation = 0;
+  std::shared_ptr<admin_operation> call;
+  steady_time deadline = never;
+};
+/// The caller no longer needs the result of a call or a flush. Requests of it that have not left are not sent.
+struct operation_cancelled {
+  operation_id operation = 0;
+};
+/// The same for a transaction call, which the core need not have seen. It is completed with `cancelled`, and with the
+/// outcome of the transaction so far.
+struct transaction_cancelled {
+  operation_id operation = 0;
+};
+/// A record of the open transaction failed before it was in a batch.
+struct record_rejected {
+  error why;
+};
+/// A caller waits until `until` for the topic to become known. The answer is a change of the cluster_view.
+struct topic_wanted {
+  std::string topic;
+  steady_time until = never;
+};
+/// Requests a notification when all records that were sent before have their results.
+struct flush_requested {
+  operation_id operation = 0;
+  /// When to report that the flush timed out.
+  steady_time deadline = never;
+  /// Batches from this id on were opened after the call.
+  std::uint64_t before = UINT64_MAX;
+};
+struct transaction_asked {
+  operation_id operation = 0;
+  transaction_call::any call;
+  steady_time deadline = never;
+  /// If a stop is requested by now, the call is cancelled before it can send anything.
+  std::stop_token stop = {};
+};
+struct partitions_assigned {
+  std::vector<fetch_start> partitions;
+};
+/// The consumer reads all partitions of these topics; see whole_topics. Replaces partitions_assigned.
+struct whole_topics_assigned {
+  std::vector<std::string> topics;
+  /// Identifies this assignment in action::find_partitions.
+  std::uint64_t assignment = 0;
+};
+struct position_sought {
+  fetch_start to;
+};
+/// The group assigned partitions to this member; see fetch_machine. The opposite is partitions_given_up.
+struct partitions_added {
+  std::vector<fetch_start> partitions;
+  /// For their topics, in the place of consumer_config::offset_reset.
+  std::optional<offset_reset> reset = {};
+};
+struct topics_subscribed {
+  std::set<std::string> topics;
+  /// If set: subscribes to all topics whose names match, instead.
+  std::string pattern = {};
+  /// If set, stands for the pattern unless the coordinator matches it.
+  topic_matcher matcher = {};
+};
+struct user_polled {};
+struct commit_requested {
+  operation_id operation = 0;
+  group::offsets::positions what;
+  steady_time deadline = never;
+  /// For group members: the ownership ids that the user knew when reading the records.
+  ownership_ids heard = {};
+};
+struct partitions_given_up {
+  std::vector<topic_partition> partitions;
+  /// The group waits for this event. It is informed once all pending offsets are stored, including `last`, or at
+  /// `until`.
+  bool asked_for = false;
+  commit_requested last = {};
+  steady_time until = never;
+};
+/// The same for a consumer that chooses by itself what it reads: nothing changes of what is fetched.
+struct revocation_confirmed {
+  std::vector<topic_partition> partitions;
+  steady_time until = never;
+};
+struct stored_offsets_wanted {
+  operation_id operation = 0;
+  std::set<topic_partition> partitions;
+  steady_time deadline = never;
+};
+/// The consumer ends. It closes its fetch sessions, and leaves its group once all pending offsets are stored, including
+/// `last`, or at `until`. Reported by actions::left_group, even without a group.
+struct group_left {
+  commit_requested last = {};
+  steady_time until = never;
+};
+struct partitions_paused {
+  std::vector<topic_partition> partitions;
+  bool paused = true;
+};
+/// A fetched batch could not be opened. The partition stops until the user seeks, or until it is assigned again.
+struct partition_stopped {
+  topic_partition partition;
+  std::uint64_t version = 0;
+};
+/// Asks for the id that the cluster has assigned to this client for telemetry; see actions::instance_ids.
+struct instance_id_wanted {
+  operation_id operation = 0;
+  steady_time deadline = never;
+};
+/// Everything unfinished fails with `why`, and connections are closed. Only ticks and last_push_wanted may follow.
+struct closed {
+  error why;
+};
+/// After `closed`: sends the terminating push of telemetry, if one is due, and nothing else. While
+/// core::is_pushing_last(), the driver carries out the network_actions and reports the events of connections.
+struct last_push_wanted {
+  steady_time until = never;
+};
+}  // namespace event
+
+using event_types =
+    one_of<event::tick, event::login_awaited, event::bootstrap_changed, event::admin_call_started,
+           event::operation_cancelled, event::topic_wanted, event::flush_requested, event::transaction_asked,
+           event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
+           event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
+           event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
+           event::revocation_confirmed, event::partition_stopped, event::transaction_cancelled, event::record_rejected,
+           event::instance_id_wanted, event::closed, event::last_push_wanted>;
+using any_event = variant_of<event_types>;
+
+}  // namespace kafka::client

@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+// How the core runs a producer's machines.
+#include <algorithm>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <variant>
+
+#include "client/cluster/telemetry_meter.hpp"
+#include "client/core_parts.hpp"
+#include "client/produce/accumulator.hpp"
+#include "client/produce/produce_machine.hpp"
+#include "client/produce/transaction.hpp"
+
+namespace kafka::client {
+
+class core::producer_machines final : public producer_part {
+ public:
+  producer_machines(core& whole, const producer_config& config, accumulator& records, buffer_pool& pool)
+      : core_(whole), records_(records) {
+    const bool has_id = !config.transactional_id.empty();
+    make_producer(config, pool, has_id && !config.transactions_optional);
+    if (has_id && !transaction_) make_transactional_ = [this, config, &pool] { make_producer(config, pool, true); };
+  }
+
+  [[nodiscard]] const produce_machine& producer() const noexcept { return *producer_; }
+
+  void take(event::flush_requested& event, steady_time) override {
+    const std::uint64_t before = records_.next_batch_id();
+    producer_->flush_before(before);
+    flushes_.push_back({event.operation, std::min(before, event.before), event.deadline});
+  }
+
+  void take(event::transaction_asked& event, steady_time now) override {
+    if (make_transactional_ && std::holds_alternative<transaction_call::init>(event.call))
+      std::exchange(make_transactional_, nullptr)();
+    if (!transaction_) {
+      const error why = make_transactional_ ? error(client_errc::invalid_state, "init_transactions was not called")
+                                            : lack_of_transactional_id();
+      return core_.out_.transaction_calls.push_back({event.operation, why});
+    }
+    if (auto* end = std::get_if<transaction_call::end>(&event.call)) {
+      end->before = records_.next_batch_id();
+      if (end->commit) producer_->flush_before(end->before);
+    }
+    const bool is_cancelled = event.stop.stop_requested();
+    // The other calls take effect as far as they would have after a later cancellation.
+    if (!is_cancelled || !std::holds_alternative<transaction_call::begin>(event.call)) {
+      transaction_->start(event.operation, std::move(event.call), event.deadline, now);
+    }
+    if (is_cancelled) transaction_->cancel(event.operation);
+  }
+
+  void take(event::transaction_cancelled& event, steady_time) override {
+    if (transaction_) return transaction_->cancel(event.operation);
+    core_.out_.transaction_calls.push_back(cancelled_call(event.operation));
+  }
+
+  void take(event::record_rejected& event, steady_time) override {
+    if (transaction_) transaction_->on_record_rejected(event.why);
+  }
+
+  void take(event::operation_cancelled& event, steady_time) override {
+    std::erase_if(flushes_, [&](const flush& one) { return one.operation == event.operation; });
+  }
+
+  void take(event::closed& event, steady_time now) override {
+    if (transaction_) transaction_->fail_all(event.why);
+    producer_->fail_all(event.why, now);
+  }
+
+  void on_reply(owner to, reply& answer, steady_time now) override {
+    if (to == owner::producer) return core_.learn(producer_->on_reply(answer, core_.metadata_, now), false);
+    if (transaction_) core_.learn(transaction_->on_reply(answer, now), false);
+  }
+
+  void step(std::vector<outgoing>& out, steady_time now) override {
+    producer_->step(core_.metadata_, core_.next_request_, now, out);
+    if (!transaction_) return;
+    if (transaction_->wants_purge()) producer_->purge(purge::queued, transaction_->purge_reason(), now);
+    transaction_->step({records_.oldest_batch_id(), producer_->idle()}, core_.next_request_, now, out);
+  }
+
+  void collect() override {
+    core_.out_.requests.swap(producer_->observed());
+    core_.out_.batches.swap(producer_->completed());
+    if (transaction_) {
+      if (auto why = transaction_->take_failure()) core_.out_.transaction_failure.push_back(std::move(*why));
+      append_all(core_.out_.transaction_calls, transaction_->take_completed());
+    }
+  }
+
+  void collect_flushes(steady_time now) override {
+    std::erase_if(flushes_, [&](const flush& one) {
+      const bool over = records_.oldest_batch_id() >= one.before;
+      if (!over && now < one.deadline) return false;
+      error late;
+      if (!over) late = {client_errc::timed_out, "records are still unacknowledged"};
+      core_.out_.flushes.push_back({one.operation, std::move(late)});
+      return true;
+    });
+  }
+
+  void measure(telemetry_meter& meter) const override {
+    for (const completed_batch& done : core_.out_.batches) {
+      const producer_batch& batch = *done.batch;
+      const auto records = static_cast<std::uint64_t>(batch.record_count());
+      meter.add(done.failure ? telemetry_meter::record_errors : telemetry_meter::records, records);
+      if (batch.attempts > 1) meter.add(telemetry_meter::record_retries, records * (batch.attempts - 1));
+      if (batch.first_sent_at == never) continue;
+      meter.add(telemetry_meter::queue_time, batch.first_sent_at - batch.opened_at);
+      meter.add(telemetry_meter::batch_size, batch.sealed_bytes.size());
+    }
+  }
+
+  bool has_records() const override { return producer_->has_records(); }
+
+  void check_stalls(steady_time now, steady_time::duration step, std::vector<found_stall>& found) override {
+    producer_->check_stalls(core_.router_.directory(), now, step, found);
+  }
+
+  steady_time deadline() const override {
+    steady_time first = producer_->deadline();
+    if (transaction_) first = std::min(first, transaction_->deadline());
+    for (const flush& one : flushes_) first = std::min(first, one.deadline);
+    return first;
+  }
+
+ private:
+  struct flush {
+    operation_id operation = 0;
+    std::uint64_t before = 0;
+    steady_time deadline = never;
+  };
+
+  void make_producer(const producer_config& config, buffer_pool& pool, bool transactional) {
+    if (transactional) transaction_.emplace(config, core_.config_.seed + 5, records_.rules());
+    producer_.emplace(config, records_, pool, transaction_ ? &*transaction_ : nullptr, core_.config_.seed + 3);
+    producer_->explain_with(core_.router_.directory().last_failure());
+    const auto take_back = [this](request_id id) { return core_.router_.take_back(id); };
+    producer_->take_back_with(take_back);
+    if (transaction_) {
+      transaction_->use(producer_->identity());
+      transaction_->take_back_with(take_back);
+    }
+    core_.metadata_.forget_after(config.metadata_max_idle);
+    core_.metadata_.collect_changes();
+  }
+
+  core& core_;
+  accumulator& records_;
+  std::optional<transaction> transaction_;
+  /// For producer_config::transactions_optional: replaces the producer, which must not have had a record.
+  std::function<void()> make_transactional_;
+  /// Never empty after construction.
+  std::optional<produce_machine> producer_;
+  std::vector<flush> flushes_;
+};
+
+void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {
+  telemetry_source_ = {
+      .is = telemetry_source::role::producer, .rack = config.client_rack, .transactional_id = config.transactional_id};
+  producer_ = std::make_unique<producer_machines>(*this, config, records, pool);
+}
+
+const producer_identity& core::identity() const noexcept {
+  return static_cast<const producer_machines&>(*producer_).producer().identity();
+}
+
+produce_status core::describe_producer() const {
+  return static_cast<const producer_machines&>(*producer_).producer().status(metadata_, router_);
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+// What neither a producer nor a consumer sends.
+#include "protocol/codec_definitions.hpp"
+#include "protocol/messages/acls.hpp"
+#include "protocol/messages/client_quotas.hpp"
+#include "protocol/messages/cluster_changes.hpp"
+#include "protocol/messages/cluster_states.hpp"
+#include "protocol/messages/configs.hpp"
+#include "protocol/messages/delete_records.hpp"
+#include "protocol/messages/describe_topic_partitions.hpp"
+#include "protocol/messages/group_descriptions.hpp"
+#include "protocol/messages/group_lists.hpp"
+#include "protocol/messages/group_offsets.hpp"
+#include "protocol/messages/partition_reassignments.hpp"
+#include "protocol/messages/scram_credentials.hpp"
+#include "protocol/messages/streams_group_describe.hpp"
+#include "protocol/messages/topic_changes.hpp"
+#include "protocol/messages/transaction_states.hpp"
+#include "protocol/messages/transactions.hpp"
+
+namespace kafka::protocol {
+
+KAFKA_INSTANTIATE_FOR_CLIENT(list_groups_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(create_topics_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(delete_topics_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(delete_records_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(write_txn_markers_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_acls_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(create_acls_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(delete_acls_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_configs_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(alter_configs_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_log_dirs_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(create_partitions_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(delete_groups_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(elect_leaders_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(incremental_alter_configs_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(alter_partition_reassignments_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(list_partition_reassignments_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(offset_delete_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_client_quotas_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(alter_client_quotas_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_user_scram_credentials_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(alter_user_scram_credentials_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_quorum_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(update_features_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_cluster_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_producers_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_transactions_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(list_transactions_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(describe_topic_partitions_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(share_group_describe_request)
+KAFKA_INSTANTIATE_FOR_CLIENT(streams_group_describe_request)
+
+}  // namespace kafka::protocol
