@@ -35,7 +35,7 @@ include(kafka_programs)
 add_subdirectory(src)
 # An archive that no shared library is linked from may do without position-independent code.
 if(DEFINED CMAKE_POSITION_INDEPENDENT_CODE AND NOT (CMAKE_POSITION_INDEPENDENT_CODE OR BUILD_SHARED_LIBS OR KAFKA_BOTH_LIBRARIES))
-  set_target_properties(asio_kafka_client asio_kafka_fast asio_kafka_cold asio_kafka_small asio_kafka_fake asio_kafka_registry
+  set_target_properties(asio_kafka_client ${KAFKA_CLIENT_PARTS} asio_kafka_fake asio_kafka_registry
     PROPERTIES POSITION_INDEPENDENT_CODE OFF)
 endif()
 include(kafka_json)

@@ -88,6 +88,7 @@ class AsioKafka(ConanFile):
     def package_info(self) -> None:
         client = self.cpp_info.components["client"]
         client.set_property("cmake_target_name", "asio_kafka::client")
+        client.set_property("cmake_target_aliases", ["asio_kafka::minimal"])
         client.set_property("pkg_config_name", "asio_kafka")
         client.libs = ["asio_kafka"]
         # The build has written what this compiler and system need into the pkg-config file.
@@ -99,7 +100,7 @@ class AsioKafka(ConanFile):
             client.system_libs.append("pthread")
 
         if self.options.system_libraries:
-            # find_package finds the installed CMake package, which checks the version of Boost.
+            # find_package finds the installed CMake package, which looks for Boost.
             self.cpp_info.set_property("cmake_find_mode", "none")
             client.builddirs = ["lib/cmake/asio_kafka"]
             if not self.options.shared:

@@ -35,8 +35,10 @@ function(kafka_library name output)
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_include_directories(${name} PUBLIC
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-  # The installed package adds Boost only if it finds one.
-  target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:${KAFKA_BOOST_TARGET}> Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
+  if(NOT name STREQUAL "asio_kafka_minimal")  # its headers need no Boost
+    target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:${KAFKA_BOOST_TARGET}>)  # the installed package adds one if it finds one
+  endif()
+  target_link_libraries(${name} PUBLIC Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
   target_compile_definitions(${name} PUBLIC ${KAFKA_PUBLIC_DEFINITIONS})
   if(KAFKA_PUBLIC_OPTIONS)
     target_compile_options(${name} PUBLIC "$<$<COMPILE_LANGUAGE:CXX>:${KAFKA_PUBLIC_OPTIONS}>")
@@ -87,25 +89,44 @@ endfunction()
 
 set(kafka_floors system base io protocol net group client)
 
-# The client has three parts. What every record or request passes is compiled for speed. Settings, logins and telemetry are in
-# every program, so they are compiled for size. The rest is compiled to be quick to build.
-foreach(part IN ITEMS asio_kafka_fast asio_kafka_cold asio_kafka_small)
-  add_library(${part} OBJECT)
+# What every record or request passes is compiled for speed. Settings, logins and telemetry are in every program, so they are compiled
+# for size. The rest is compiled to be quick to build. The parts named "more" are not in asio_kafka::minimal.
+# The fast objects come first, because the linker keeps the first copy of an inline function or template.
+set(KAFKA_CLIENT_PARTS asio_kafka_fast asio_kafka_more_fast asio_kafka_cold asio_kafka_more_cold asio_kafka_small)
+set(KAFKA_CLIENT_PARTS ${KAFKA_CLIENT_PARTS} PARENT_SCOPE)
+foreach(part IN LISTS KAFKA_CLIENT_PARTS)
+  add_library(${part} OBJECT EXCLUDE_FROM_ALL)
   kafka_library(${part} ${part})
   kafka_compile_together(${part})
   target_link_libraries(${part} PRIVATE ${KAFKA_LINK_TARGETS})
+  string(REGEX REPLACE ".*_" "" level ${part})
+  string(TOUPPER ${level} level)
+  target_compile_options(${part} PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_${level}_LEVEL}>)
 endforeach()
-target_compile_options(asio_kafka_fast PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_FAST_LEVEL}>)
-target_compile_options(asio_kafka_cold PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_COLD_LEVEL}>)
-target_compile_options(asio_kafka_small PRIVATE $<${KAFKA_OPTIMIZED}:${KAFKA_SMALL_LEVEL}>)
-# The fast objects come first, because the linker keeps the first copy of an inline function or template.
-set(kafka_client_objects $<TARGET_OBJECTS:asio_kafka_fast> $<TARGET_OBJECTS:asio_kafka_cold> $<TARGET_OBJECTS:asio_kafka_small>)
+list(TRANSFORM KAFKA_CLIENT_PARTS REPLACE ".+" "$<TARGET_OBJECTS:\\0>" OUTPUT_VARIABLE kafka_client_objects)
 
 add_library(asio_kafka_client ${kafka_client_objects})
 kafka_ensure_source(asio_kafka_client)
 add_library(asio_kafka::client ALIAS asio_kafka_client)
 kafka_library(asio_kafka_client asio_kafka)
 target_link_libraries(asio_kafka_client PRIVATE ${KAFKA_LINK_TARGETS})
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT KAFKA_INSTALL)
+  set_target_properties(asio_kafka_client PROPERTIES EXCLUDE_FROM_ALL ON)  # built where something links it
+endif()
+
+# The blocking producer and consumer. A second shared library would duplicate what must exist once, such as the error categories.
+# A project that installs this one builds all of it anyway.
+if(BUILD_SHARED_LIBS OR (KAFKA_INSTALL AND NOT PROJECT_IS_TOP_LEVEL))
+  add_library(asio_kafka::minimal ALIAS asio_kafka_client)
+else()
+  set(minimal_objects ${kafka_client_objects})
+  list(FILTER minimal_objects EXCLUDE REGEX _more_)
+  add_library(asio_kafka_minimal STATIC EXCLUDE_FROM_ALL ${minimal_objects})
+  kafka_ensure_source(asio_kafka_minimal)
+  add_library(asio_kafka::minimal ALIAS asio_kafka_minimal)
+  kafka_library(asio_kafka_minimal asio_kafka_minimal)
+  target_link_libraries(asio_kafka_minimal PRIVATE ${KAFKA_LINK_TARGETS})
+endif()
 
 # The libraries on top of the client: the embedded cluster and the schema registry client.
 set(kafka_additions fake registry)

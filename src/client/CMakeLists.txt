@@ -95,7 +95,7 @@ kafka_sources(asio_kafka_fast GROUP loops
   loops/kept_batch.cpp
   loops/poll_in_hand.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
-kafka_sources(asio_kafka_fast GROUP async
+kafka_sources(asio_kafka_more_fast GROUP async
   async/async_operation.cpp
   facade/async_admin.cpp
   facade/async_consumer.cpp
@@ -115,7 +115,7 @@ kafka_sources(asio_kafka_cold GROUP common
   engine/hooked_record.cpp
   engine/producer_engine_hooks.cpp
   runtime/traffic_meter.cpp)
-kafka_sources(asio_kafka_cold GROUP admin
+kafka_sources(asio_kafka_more_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
   admin/broker_operations.cpp
@@ -170,25 +170,25 @@ kafka_sources(asio_kafka_small GROUP drivers
   runtime/kerberos_tickets.cpp
   runtime/runtime_connections.cpp
   runtime/runtime_login.cpp
-  runtime/runtime_probe.cpp
   runtime/token_source.cpp)
-kafka_sources(asio_kafka_small GROUP diagnosis
+kafka_sources(asio_kafka_more_cold GROUP diagnosis
   diagnosis/diagnose.cpp
   diagnosis/diagnosis.cpp
-  diagnosis/route_advice.cpp)
-kafka_sources(asio_kafka_cold GROUP metric_list
+  diagnosis/route_advice.cpp
+  runtime/runtime_probe.cpp)
+kafka_sources(asio_kafka_more_cold GROUP metric_list
   facade/metric_list.cpp
   facade/prometheus_writer.cpp)
 
 # Share groups have their own objects, so that other programs do not link them.
-kafka_sources(asio_kafka_fast GROUP share
+kafka_sources(asio_kafka_more_fast GROUP share
   loops/share_loop.cpp
   loops/share_workers.cpp
   share/acquired_queue.cpp
   share/acquisition.cpp
   share/share_lease.cpp
   share/share_ledger.cpp)
-kafka_sources(asio_kafka_cold GROUP share
+kafka_sources(asio_kafka_more_cold GROUP share
   admin/share_offsets.cpp
   engine/share_engine.cpp
   facade/share_consumer.cpp
@@ -198,7 +198,7 @@ kafka_sources(asio_kafka_cold GROUP share
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)
-kafka_sources(asio_kafka_cold GROUP async_share
+kafka_sources(asio_kafka_more_cold GROUP async_share
   facade/async_share_consumer.cpp
   facade/async_share_dead_letters.cpp
   facade/async_share_loop.cpp)

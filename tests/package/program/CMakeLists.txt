@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # A user's project, three ways: HOW is find_package, FetchContent (ASIO_KAFKA: a folder) or git (ASIO_KAFKA: a repository).
-# With ALONE the program is left out. With OWN_BOOST it finds Boost first. own_asio.cpp belongs to ../own_asio.
+# With ALONE it links only that target. With OWN_BOOST it finds Boost first. own_asio.cpp belongs to ../own_asio.
 cmake_minimum_required(VERSION 3.25)
 project(program LANGUAGES CXX)
 
@@ -32,8 +32,9 @@ if(OWN_BOOST AND NOT Boost_FOUND)
   message(FATAL_ERROR "The project's Boost was forgotten")
 endif()
 
+add_executable(program program.cpp)
 if(ALONE)
+  target_link_libraries(program PRIVATE asio_kafka::${ALONE})
   return()
 endif()
-add_executable(program program.cpp)
-target_link_libraries(program PRIVATE asio_kafka::client asio_kafka::fake asio_kafka::registry)
+target_link_libraries(program PRIVATE asio_kafka::minimal asio_kafka::client asio_kafka::fake asio_kafka::registry)
