@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What idempotence promises, through the whole pure client in virtual time: whatever goes wrong, no record is lost,
 // doubled or overtaken, and the user is told the truth.
+#include "client/produce/producer_identity.hpp"
 #include "sim/watched_producer.hpp"
 
 namespace kafka::client {
