@@ -60,6 +60,19 @@ TEST_CASE_METHOD(sends_of_several, "a record that fails does not stop the others
   CHECK(await(send({to(0, huge), {.topic = ""}})).failure.outcome() == write_outcome::not_written);
 }
 
+TEST_CASE_METHOD(sends_of_several, "a record for a partition that does not exist does not fail those behind it") {
+  config.max_block = std::chrono::milliseconds(20);
+  config.log = [](log_level, std::string_view) {};
+  writer.emplace(context, config);
+  REQUIRE(run_until([&] { return writer->try_send(to(1)); }));  // the topic is known from here on
+  const call& mixed = await(send({to(99), to(0), to(98), to(0)}));
+  REQUIRE(mixed.results.size() == 4);
+  CHECK(mixed.results[0].error() == client_errc::invalid_argument);
+  CHECK(mixed.results[1].delivery().offset == 0);
+  CHECK(mixed.results[2].error() == client_errc::invalid_argument);
+  CHECK(mixed.results[3].delivery().offset == 1);
+}
+
 TEST_CASE_METHOD(sends_of_several, "a cancelled async_send has a result for each record, and drops those that wait") {
   REQUIRE_FALSE(await(send({to(0)})).code);
   call& sending = send({to(0), {.topic = "late"}, to(0)});

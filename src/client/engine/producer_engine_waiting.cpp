@@ -342,6 +342,11 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     metrics_.count_unbatched_failures(topic, 1);
     if (config_.log) drops_.add(topic, why);
     fail_records(only(std::move(record->done)), why);
+    if (why == client_errc::invalid_argument) {
+      // Only its partition is missing. The records behind it have not been tried, and may be due as well.
+      missing.erase(std::string(topic));
+      append_waiting(lock);
+    }
   }
   if (has_expired && !waiting_.empty()) runtime_->wake();
 }
