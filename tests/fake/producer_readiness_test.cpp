@@ -149,6 +149,25 @@ TEST_CASE_METHOD(readiness, "async_wait_ready waits until its topic is created, 
   }
 }
 
+TEST_CASE_METHOD(readiness, "a readiness request without a response does not delay the metadata of a send") {
+  async::producer writer(context, producing());
+  const auto send_to = [&](std::string_view topic) {
+    call& sending = new_call();
+    writer.async_send({.topic = topic}, sending.handler());
+    return await(sending).code;
+  };
+  REQUIRE_FALSE(send_to("t"));
+  cluster.control(api_key::metadata, [seen = lookups](fake_request& request) {
+    return ++*seen == 1 ? request.swallow() : request.pass();
+  });
+  call& waiting = new_call();
+  writer.async_wait_ready({"t"}, 1h, waiting.handler());
+  REQUIRE(run_until([&] { return *lookups > 0; }));
+  cluster.create_topic("late");
+  CHECK_FALSE(send_to("late"));
+  CHECK_FALSE(waiting.is_over);
+}
+
 TEST_CASE_METHOD(readiness, "async_wait_ready takes a timeout and an error, each of which is optional") {
   async::producer writer(context, producing());
   writer.async_wait_ready({"t"}, new_call().handler());

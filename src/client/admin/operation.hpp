@@ -61,6 +61,7 @@ class admin_operation {
   /// Time runs out while a request about these items is in flight.
   void on_timeout(const items& about, const error& why);
   [[nodiscard]] bool finished() const noexcept { return open_count_ == 0; }
+  [[nodiscard]] lane used_lane() const noexcept { return lane_; }
 
   /// What the user gets, as admin_call::take() wants it; see prepare(). `unfinished` is the outcome of items that have
   /// none when the call ends; otherwise it is no error.
@@ -147,6 +148,7 @@ class admin_operation {
   void ask_in_sequence() noexcept { in_sequence_ = true; }
   /// A request that its broker can never answer fails its own items, and not the call as a whole.
   void refuse_each() noexcept { refuses_each_ = true; }
+  void use_lane(lane on) noexcept { lane_ = on; }
   [[nodiscard]] std::int32_t timeout_ms() const noexcept { return timeout_ms_; }
 
  private:
@@ -177,6 +179,7 @@ class admin_operation {
   bool in_sequence_ = false;
   bool refuses_each_ = false;
   bool had_failure_ = false;
+  lane lane_ = lane::control;
 };
 
 /// A call that does this. Its result has the type that `Operation::result(const error& unfinished)` returns.

@@ -42,7 +42,7 @@ using operation_id = std::uint64_t;
 
 /// The client has one connection per broker and lane. A broker answers the requests of a connection one at a time, so a
 /// fetch that waits half a second for records would delay every produce request behind it.
-enum class lane : std::uint8_t { control, produce, fetch, group, telemetry };
+enum class lane : std::uint8_t { control, produce, fetch, group, telemetry, readiness };
 
 /// In outgoing::node: the broker that can be reached best.
 inline constexpr std::int32_t any_node = std::numeric_limits<std::int32_t>::min();
