@@ -16,7 +16,7 @@
 
 namespace kafka::client {
 
-class producer_batch;
+struct producer_batch;
 
 /// A batch with its final result: delivered or failed.
 struct completed_batch {
