@@ -88,7 +88,11 @@ class fetched_queue {
   [[nodiscard]] std::optional<fetched_set> pop(bool helping, bool has_records, bool skips,
                                                partition_table::positions& removals);
   void end_opening() noexcept { opening_ = 0; }
-  void put_back(fetched_set&& rest) { sets_.push_front(std::move(rest)); }
+  /// Another thread's begin_ahead() has not seen the set while it was out.
+  void put_back(fetched_set&& rest) {
+    unbegun_ = unbegun_ || rest.begun_ < rest.what_.batches.size();
+    sets_.push_front(std::move(rest));
+  }
 
   /// Other partitions may be wanted than before, whose batches can be opened ahead.
   void look_again() noexcept { unbegun_ = true; }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/engine/fetched_queue.hpp"
 
+#include "protocol/records/record_batch_writer.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {
@@ -57,6 +58,28 @@ TEST_CASE_METHOD(queue_of_member, "the removal of stored progress commits the la
   CHECK(removals.at(where).metadata == (has_later ? "of the application" : ""));
   table.end_removal(where);
   CHECK(pop().has_value());
+}
+
+TEST_CASE_METHOD(queue_of_member, "a set that a poll held while others were opened ahead is opened ahead afterwards") {
+  buffer_pool pool;
+  table.add(where, {0}, 1);
+  fetched result = result_at(0);
+  const std::string value(1000, 'v');
+  protocol::record_batch_writer writer(pool);
+  REQUIRE(writer.append(1000, "k", value));
+  protocol::sealed_batch sealed;
+  REQUIRE_FALSE(writer.seal({.codec = compression::lz4}, sealed));
+  protocol::record_batch_reader reader(sealed.bytes());
+  REQUIRE(reader.next() == protocol::batch_step::batch);
+  result.batches.push_back(reader.batch());
+  fetched_set held(std::move(result), table.find(where)->topic, true);
+
+  fetched_queue ahead(
+      table, std::make_shared<unpacker>(nullptr, std::make_shared<fetch_budget>(1U << 20U), 1U << 19U, nullptr));
+  CHECK(ahead.begin_ahead().empty());
+  ahead.put_back(std::move(held));
+  CHECK(ahead.begin_ahead().size() == 1);
+  CHECK(ahead.has_ready(true));
 }
 
 }  // namespace
