@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An application's own use of Asio, before and after main. It compiles with Boost 1.74 and later.
+// An application's own use of Asio. It compiles with Boost 1.74 and later.
 #include <pthread.h>
 
 #include <boost/asio/io_context.hpp>
@@ -11,11 +11,9 @@
 #include <chrono>
 #include <cstdio>
 
-namespace {
-
 namespace asio = boost::asio;
 
-void connect_to_itself() {
+void use_own_asio() {
   // If Asio had not created its own key, it would use this one.
   pthread_key_t key{};
   pthread_key_create(&key, nullptr);
@@ -32,10 +30,3 @@ void connect_to_itself() {
   context.run();
   std::printf("Boost %s completed %d operations\n", BOOST_LIB_VERSION, completed);
 }
-
-const struct around_main {
-  around_main() { connect_to_itself(); }
-  ~around_main() { connect_to_itself(); }
-} both_times;
-
-}  // namespace
