@@ -39,6 +39,8 @@ function(beside_asio name labels boost)
     "${boost}" ${ARGN})
   set_tests_properties(${test} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_RETURN_CODE 4)
 endfunction()
+add_library(package_own_asio OBJECT EXCLUDE_FROM_ALL program/own_asio.cpp)  # never built: it gives the linter a command
+target_link_libraries(package_own_asio PRIVATE asio_kafka_client)
 beside_asio(of_boost_1_74 package "${cache}/old-boost/usr/include" -include utility)  # its awaitable.hpp lacks that header
 beside_asio(of_the_newest_boost "package;slow" "${cache}/new-boost/include")
 beside_asio(with_other_settings "package;slow" "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL
