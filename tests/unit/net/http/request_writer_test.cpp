@@ -18,7 +18,8 @@ TEST_CASE("an HTTP request has its headers in the order of the calls, then the l
   out.authorization("Basic", "YTpi");
   out.user_agent();
   out.header("Connection", "close");
-  CHECK(std::move(out).finish("a=\xC3\xA4").reveal() ==
+  const secret request = std::move(out).finish("a=\xC3\xA4");
+  CHECK(request.reveal() ==
         "POST /token HTTP/1.1\r\nHost: server.example\r\nAuthorization: Basic YTpi\r\nUser-Agent: asio-kafka\r\n"
         "Connection: close\r\nContent-Length: 4\r\n\r\na=\xC3\xA4");
 }
@@ -26,5 +27,6 @@ TEST_CASE("an HTTP request has its headers in the order of the calls, then the l
 TEST_CASE("formatted HTTP headers get exactly one line end, and none if they are empty") {
   net::request_writer out("GET", "/", "server.example");
   for (const std::string_view lines : {"", "A: 1\r\nB: 2\r\n", "C: 3", ""}) out.formatted_headers(lines);
-  CHECK(std::move(out).finish().reveal() == "GET / HTTP/1.1\r\nHost: server.example\r\nA: 1\r\nB: 2\r\nC: 3\r\n\r\n");
+  const secret request = std::move(out).finish();
+  CHECK(request.reveal() == "GET / HTTP/1.1\r\nHost: server.example\r\nA: 1\r\nB: 2\r\nC: 3\r\n\r\n");
 }
