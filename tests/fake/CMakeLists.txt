@@ -66,8 +66,8 @@ if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCO
     DEFINITIONS KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()
 kafka_add_test(fake_producer_threads SOURCES async_order_test.cpp producer_callbacks_test.cpp producer_coverage_test.cpp)
-# Replaces zlib's deflate.
-if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
+# Replaces zlib's deflate, which works only with the shared library.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")
   kafka_add_test(fake_sealing SOURCES producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
     LIBS ${CMAKE_DL_LIBS})
 endif()
