@@ -192,7 +192,7 @@ class EachRule(unittest.TestCase):
     def faults(self, rule, path, text):
         with tempfile.TemporaryDirectory() as folder:
             root = Path(folder)
-            for floor in ("system", "base", "protocol", "net", "group", "client", "fake"):
+            for floor in ("system", "base", "protocol", "io", "net", "group", "client", "fake"):
                 (root / "src" / floor).mkdir(parents=True)
             (root / ".clang-format").write_text("BasedOnStyle: Google\n")
             (root / "src/base/CMakeLists.txt").write_text("target_sources(x PRIVATE listed.cpp unforgotten.cpp)\n")
