@@ -382,7 +382,11 @@ TEST_CASE_METHOD(callbacks_fixture, "a handler's seek stays committed when it th
   run(GENERATE("run", "run_batches", "run_parallel"), [&](std::int64_t offset) {
     if (offset != 10) return;
     reader->seek(only, position::at(10));
-    assigns ? reader->assign({{"other", 0}}) : reader->unsubscribe();
+    if (assigns) {
+      reader->assign({{"other", 0}});
+    } else {
+      reader->unsubscribe();
+    }
     reader->stop();
   });
   CHECK(committed() == 10);

@@ -85,7 +85,11 @@ TEST_CASE_METHOD(overloaded, "a loop whose handler hangs shows lag, a stall and 
   CAPTURE(loop);
   const bool has_group = loop != "run without a group";
   consumer reader(config(has_group ? "g" : ""));
-  has_group ? reader.subscribe({jobs.topic}) : reader.assign({{jobs.topic, 0, position::oldest()}});
+  if (has_group) {
+    reader.subscribe({jobs.topic});
+  } else {
+    reader.assign({{jobs.topic, 0, position::oldest()}});
+  }
   const std::jthread running([&](const std::stop_token& stop) {
     const auto handler = [this](const auto&) { hang.pass(); };
     if (loop == "run_parallel") return reader.run_parallel(8, handler, stop);
@@ -97,7 +101,11 @@ TEST_CASE_METHOD(overloaded, "a loop whose handler hangs shows lag, a stall and 
 TEST_CASE_METHOD(overloaded, "the stall of run ends when the handler returns, also after quick records") {
   const bool has_group = GENERATE(false, true);
   consumer reader(config(has_group ? "g" : ""));
-  has_group ? reader.subscribe({jobs.topic}) : reader.assign({{jobs.topic, 0, position::oldest()}});
+  if (has_group) {
+    reader.subscribe({jobs.topic});
+  } else {
+    reader.assign({{jobs.topic, 0, position::oldest()}});
+  }
   constexpr std::int64_t slow_offset = 8;
   std::chrono::steady_clock::time_point returned_at;
   reader.run([&](const record_view& record) {
