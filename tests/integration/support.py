@@ -95,6 +95,8 @@ class ClusterTest(unittest.TestCase):
     def create(self, topic, *configs, partitions=1):
         options = [word for each in configs for word in ("--config", each)]
         self.run_cli("topics", "create", topic, "--partitions", str(partitions), "--timeout", "60", *options)
+        # A broker lists itself as the leader before it accepts records. kcat, which is not idempotent, reorders its batches then.
+        self.run_cli("offsets", topic, "--timeout", "60")
         return topic
 
     def cli_records(self, topic, *arguments):
