@@ -33,6 +33,14 @@ TEST_CASE("a member that a new group admits after eight seconds of coordinator e
   REQUIRE(world.judge.verdict().empty());
 }
 
+TEST_CASE("a commit that a member's own JoinGroup overtakes does not move the group back") {
+  group_plan plan(86008890);
+  plan.draw_topic_changes();
+  group_world world(std::move(plan), group_kind::cooperative, consumer_rules_of(rule_set::librdkafka, 86008890));
+  world.run(60);
+  REQUIRE(world.judge.verdict().empty());
+}
+
 TEST_CASE("each partition has one owner if a new coordinator reuses the number of an incomplete generation") {
   group_world world(881405279, group_kind::cooperative);
   world.run(60);

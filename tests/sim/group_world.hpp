@@ -358,6 +358,12 @@ class group_world : public cluster_fixture {
     if (call.header().key == api_key::join_group) {
       const auto& request = *call.as<protocol::join_group_request>();
       const auto owned = group::read_subscription(request.member_id, {}, request.protocols.at(0).metadata).owned;
+      for (const auto& one : members) {
+        if (one->member_id() != request.member_id) continue;
+        for (std::int32_t index = 0; index < partitions; ++index) {
+          if (one->may_store({"t", index})) before_join_[request.member_id].emplace(one->assigned_in(), index);
+        }
+      }
       reported(request.member_id, {owned.begin(), owned.end()});
     } else if (call.header().key == api_key::consumer_group_heartbeat) {
       const auto& request = *call.as<protocol::consumer_group_heartbeat_request>();
@@ -375,6 +381,9 @@ class group_world : public cluster_fixture {
   void judge_commit(const protocol::offset_commit_request& request) {
     const std::int32_t epoch = request.generation_id_or_member_epoch;
     if (epoch < 0) judge.commits_as_nobody();
+    // JoinGroup has another connection, so it may overtake the one commit that is in flight. No other member gets the
+    // partitions within the generation of that commit.
+    const auto overtaken = std::exchange(before_join_[request.member_id], {});
     // The member has joined anew since: the group refuses this commit, which was on its way by then.
     const auto heard = memberships_.find(request.member_id);
     if (heard != memberships_.end() && epoch <= heard->second.ended) return;
@@ -390,7 +399,8 @@ class group_world : public cluster_fixture {
       for (const auto& topic : request.topics) {
         for (const auto& partition : topic.partitions) {
           const topic_partition where{"t", partition.partition_index};
-          const bool may_store = one->may_store(where) || owned_before.contains(where);
+          const bool may_store =
+              one->may_store(where) || owned_before.contains(where) || overtaken.contains({epoch, where.partition});
           judge.commits(one->name(), where, partition.committed_offset, may_store, one->asked_to_store());
         }
       }
@@ -524,6 +534,8 @@ class group_world : public cluster_fixture {
   };
   std::map<std::string, membership> memberships_;  // by member id
   std::set<std::pair<std::string, std::int32_t>> unconfirmed_;
+  /// By member id, until its next commit: the generations and partitions that it could commit when it last joined.
+  std::map<std::string, std::set<std::pair<std::int32_t, std::int32_t>>> before_join_;
   std::set<std::int32_t> added_;
   std::uint64_t made_ = 0;
   bool healed = false;
