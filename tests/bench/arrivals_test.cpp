@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/arrivals.hpp"
+#include "bench/program/single/arrivals.hpp"
 
 #include <chrono>
 #include <cmath>

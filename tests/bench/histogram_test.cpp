@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/histogram.hpp"
+#include "bench/program/histogram.hpp"
 
 #include <random>
 

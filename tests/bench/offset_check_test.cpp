@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/offset_check.hpp"
+#include "bench/program/single/offset_check.hpp"
 
 #include "support/catch.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/reading_goal.hpp"
+#include "bench/program/single/reading_goal.hpp"
 
 #include <thread>
 #include <vector>

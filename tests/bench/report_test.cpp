@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/report.hpp"
+#include "bench/program/single/report.hpp"
 
 #include <boost/json/parse.hpp>
 

@@ -42,7 +42,7 @@ _LAW = (
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
     (r"src/rdkafka/(config/|cluster/|system/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
-    (r"bench/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
+    (r"bench/program/single/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/text/name_filter", dict(ours=("base",), boost=(), system=())),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),
@@ -186,7 +186,7 @@ _CODE_WORDS = (
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
     (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),
-    (r"", r"src/protocol/|bench/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
+    (r"", r"src/protocol/|bench/program/single/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
     (r"", None, r"\bauto\*[\w ]+= std::(find\w*|\w+_(bound|element))\([\w.]+\.c?begin\(\)", "with MSVC, no iterator is a pointer"),
     (r"src/|include/", _ASSERTION, r"(?<!void )(?<!producer::)(?<!->)\b(assert|abort|terminate)\s*\(|\bstd::exit\b|\bexit\s*\(", "the user's process is not ours to end"),
     # Programs written for librdkafka expect some of its functions to print.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/steady_roles.hpp"
+#include "bench/program/single/steady_roles.hpp"
 
 #include <chrono>
 #include <cstring>
@@ -9,8 +9,8 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 
-#include "bench/arrivals.hpp"
-#include "bench/wall_clock.hpp"
+#include "bench/program/single/arrivals.hpp"
+#include "bench/program/single/wall_clock.hpp"
 
 namespace kafka::bench {
 namespace {

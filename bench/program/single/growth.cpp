@@ -8,9 +8,9 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
-#include "bench/stopwatch.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/stopwatch.hpp"
 
 namespace kafka::bench {
 namespace {

@@ -18,12 +18,12 @@
 #include <kafka/properties.hpp>
 #include <kafka/share_consumer.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
-#include "bench/offset_check.hpp"
-#include "bench/reading_goal.hpp"
-#include "bench/report.hpp"
-#include "bench/worker_threads.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/single/offset_check.hpp"
+#include "bench/program/single/reading_goal.hpp"
+#include "bench/program/single/report.hpp"
+#include "bench/program/single/worker_threads.hpp"
 
 namespace kafka::bench {
 namespace {

@@ -9,8 +9,8 @@
 
 #include <kafka/config.hpp>
 
-#include "bench/histogram.hpp"
-#include "bench/steady_report.hpp"
+#include "bench/program/histogram.hpp"
+#include "bench/program/single/steady_report.hpp"
 
 /// The producer and the group member of `kafka-bench steady`. Each handles a first record, warms up, and then measures.
 /// A value begins with the time at which its record was due: nanoseconds since the epoch, in the machine's byte order.

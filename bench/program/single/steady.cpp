@@ -14,9 +14,9 @@
 #include <kafka/admin.hpp>
 #include <kafka/properties.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
-#include "bench/steady_roles.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/single/steady_roles.hpp"
 
 namespace kafka::bench {
 namespace {

@@ -6,8 +6,8 @@
 
 #include <kafka/error.hpp>
 
-#include "bench/commands.hpp"
-#include "bench/stopwatch.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/stopwatch.hpp"
 
 namespace {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/stopwatch.hpp"
+#include "bench/program/stopwatch.hpp"
 
 #include <sys/resource.h>
 

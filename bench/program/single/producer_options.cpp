@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/producer_options.hpp"
+#include "bench/program/single/producer_options.hpp"
 
 #include <chrono>
 #include <cmath>

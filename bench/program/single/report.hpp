@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "bench/histogram.hpp"
-#include "bench/stopwatch.hpp"
+#include "bench/program/histogram.hpp"
+#include "bench/program/stopwatch.hpp"
 
 namespace kafka::bench {
 

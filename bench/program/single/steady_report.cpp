@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/steady_report.hpp"
+#include "bench/program/single/steady_report.hpp"
 
 #include <sys/resource.h>
 

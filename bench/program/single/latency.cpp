@@ -8,11 +8,11 @@
 
 #include <kafka/producer.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
-#include "bench/payload.hpp"
-#include "bench/producer_options.hpp"
-#include "bench/report.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/payload.hpp"
+#include "bench/program/single/producer_options.hpp"
+#include "bench/program/single/report.hpp"
 
 namespace kafka::bench {
 namespace {

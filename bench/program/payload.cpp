@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "bench/payload.hpp"
+#include "bench/program/payload.hpp"
 
 #include <algorithm>
 #include <array>

@@ -15,8 +15,8 @@
 
 #include <CLI/CLI.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
 #include "protocol/crc32c.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "protocol/records/record_batch_writer.hpp"

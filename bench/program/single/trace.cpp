@@ -11,9 +11,9 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 
-#include "bench/arguments.hpp"
-#include "bench/commands.hpp"
-#include "bench/wall_clock.hpp"
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/single/wall_clock.hpp"
 
 namespace kafka::bench {
 namespace {
