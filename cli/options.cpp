@@ -2,19 +2,15 @@
 #include "cli/options.hpp"
 
 #include <algorithm>
-#include <cmath>
-#include <cstdlib>
 #include <utility>
 
 #include <CLI/CLI.hpp>
 
+#include "cli/cluster_flags.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/help_format.hpp"
 #include "cli/legacy_words.hpp"
 #include "cli/other_tools.hpp"
-#include "cli/session/profiles.hpp"
-#include "cli/system/decimal.hpp"
-#include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -36,56 +32,10 @@ constexpr const char* program_examples =
     "The go-kafka command-line syntax is also supported:\n"
     "  kafka-cli -brokers a:9092,b:9092 -consume -topic orders -offset 1\n";
 
-constexpr const char* brokers_doc =
-    "Comma-separated bootstrap servers (host:port). Without this option, kafka-cli uses bootstrap.servers "
-    "from the configuration file, then KAFKA_BROKERS, then 127.0.0.1:9092.";
-
-constexpr const char* config_file_doc =
-    "Read client properties from this file, in Java or librdkafka format. Use this for passwords.";
-
-constexpr const char* profile_doc =
-    "Read client properties from a profile, which is the file ~/.config/kafka-cli/NAME.properties (default: "
-    "KAFKA_PROFILE)";
-
-constexpr const char* property_doc =
-    "Set a client property, such as -X acks=1, overriding the configuration file. Do not pass passwords "
-    "this way, because other users of this machine can see the command line.";
-
-constexpr const char* address_map_doc =
-    "Connect to a broker at another address than it advertises, as ADVERTISED=REACHABLE, such as "
-    "kafka:9092=localhost:19092 (repeatable). Sets broker.address.map.";
-
-constexpr const char* socks5_doc =
-    "Connect to brokers through the SOCKS5 proxy at this host:port, such as that of ssh -D. The proxy resolves "
-    "their names. Sets socks5.proxy.";
-
 constexpr const char* timeout_doc =
     "How long to wait for brokers, in seconds or with a unit, such as 500ms or 2m (default: 10). Without "
     "this option, produce and consume keep waiting during an outage. With it, they exit when brokers "
     "are unreachable, or too slow to respond, for this long.";
-
-/// Seconds, such as 0.5, or a number with its unit, such as 500ms.
-std::chrono::milliseconds timeout_of(const std::string& text) {
-  const std::optional<double> seconds = parse_decimal(text);
-  const auto duration = seconds ? std::chrono::milliseconds(std::llround(std::clamp(*seconds, 0.0, 1e9) * 1000))
-                                : parse_duration(text).value_or(std::chrono::milliseconds(0));
-  if (duration > std::chrono::milliseconds(0) && duration <= std::chrono::seconds(1'000'000)) return duration;
-  throw usage_error("--timeout: \"" + text +
-                    "\" is not a number of seconds, such as 0.5, or a duration, such as 500ms or 2m");
-}
-
-/// kcat's -c is a count, and rpk's a setting.
-void check_profile(const std::string& name) {
-  if (name.empty()) throw usage_error("-c: the profile name is empty");
-  const bool is_count = name.find_first_not_of("0123456789") == std::string::npos;
-  const std::size_t equals = name.find('=');
-  if (!is_count && equals == std::string::npos) return;
-  const std::vector<std::string> known = profile_names();
-  if (std::find(known.begin(), known.end(), name) != known.end()) return;
-  throw usage_error(
-      "-c: there is no profile " + name + "; " +
-      (is_count ? "-n " + name + " limits the number of records" : "to set a topic property, use --config"));
-}
 
 /// Parses a command line. Holds the options that all commands share, and the commands.
 class command_line {
@@ -118,20 +68,10 @@ command_line::command_line() {
   app_.fallthrough();
   app_.footer(program_examples);
   app_.set_version_flag("-V,--version", std::string("kafka-cli ") + KAFKA_CLI_VERSION, "Print the version and exit");
-  app_.add_option("-b,--brokers,--bootstrap-server", cluster_.brokers, brokers_doc);
-  app_.add_option("-X", cluster_.properties, property_doc)->allow_extra_args(false)->expected(1)->take_all();
-  CLI::Option* file = app_.add_option("-F,--command-config,--config-file", cluster_.properties_file, config_file_doc);
-  app_.add_option("-c,--profile", cluster_.profile, profile_doc)->excludes(file);
-  app_.add_option("--address-map", cluster_.address_map, address_map_doc)
-      ->allow_extra_args(false)
-      ->expected(1)
-      ->take_all();
-  app_.add_option_function<std::string>(
-      "--socks5", [this](const std::string& proxy) { cluster_.socks5_proxy = proxy; }, socks5_doc);
+  add_cluster_flags(app_, cluster_);
   app_.add_option("--timeout", timeout_, timeout_doc);
   app_.add_flag("-q,--quiet", quiet_, "Suppress progress, summaries and notices");
-  app_.add_option("--log", cluster_.log_level, "Print client log messages of this level and above to standard error")
-      ->check(CLI::IsMember({"debug", "info", "warning", "error"}));
+  add_log_flag(app_, cluster_);
   declare_commands(commands_);
 }
 
@@ -244,13 +184,7 @@ request command_line::chosen() const {
 }
 
 cluster_options command_line::cluster(client_kind makes) const {
-  cluster_options options = cluster_;
-  // An empty list would silently select another cluster.
-  if (app_.count("--brokers") > 0 && with_ports(options.brokers).empty())
-    throw usage_error("-b: \"" + options.brokers + "\" does not contain a broker address");
-  if (app_.count("--profile") > 0) check_profile(options.profile);
-  if (const char* profile = std::getenv("KAFKA_PROFILE")) options.default_profile = profile;
-  if (const char* brokers = std::getenv("KAFKA_BROKERS")) options.default_brokers = brokers;
+  cluster_options options = selected_cluster(app_, cluster_);
   options.timeout = timeout_of(timeout_);
   options.timeout_given = app_.count("--timeout") > 0;
   check_properties(options, makes == client_kind::producer, makes == client_kind::consumer);

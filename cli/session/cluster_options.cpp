@@ -47,7 +47,7 @@ log_handler handler_of(std::string_view wanted) {
 
 /// The caller holds the lock of the texts.
 void warn_once(const cluster_options& options, const std::string& text) {
-  if (options.texts->warnings.insert(text).second) notice("kafka-cli: warning: " + text);
+  if (options.texts->warnings.insert(text).second) notice(options.program + ": warning: " + text);
 }
 
 template <class Config>
@@ -201,18 +201,28 @@ bool is_known_key(std::string_view key) {
 }
 
 producer_config make_producer_config(const cluster_options& options) {
-  return make(options, producer_config{.client_id = "kafka-cli", .max_block = options.timeout});
+  return make(options, producer_config{.client_id = options.program, .max_block = options.timeout});
 }
 
 consumer_config make_consumer_config(const cluster_options& options) {
   // The user chose the start position. If it is outside the log, the command must not silently read elsewhere.
-  return make(options, consumer_config{.client_id = "kafka-cli", .offset_reset = consumer_config::reset::none});
+  return make(options, consumer_config{.client_id = options.program, .offset_reset = consumer_config::reset::none});
 }
 
 admin_config make_admin_config(const cluster_options& options) {
-  admin_config config{.client_id = "kafka-cli", .api_timeout = options.timeout};
+  admin_config config{.client_id = options.program, .api_timeout = options.timeout};
   config.connection.push_metrics = false;  // brokers would remember a new client instance for each command
   return make(options, std::move(config));
+}
+
+producer_config make_config(const cluster_options& options, producer_config defaults) {
+  return make(options, std::move(defaults));
+}
+consumer_config make_config(const cluster_options& options, consumer_config defaults) {
+  return make(options, std::move(defaults));
+}
+admin_config make_config(const cluster_options& options, admin_config defaults) {
+  return make(options, std::move(defaults));
 }
 
 }  // namespace kafka::cli

@@ -51,6 +51,8 @@ struct cluster_options {
   std::vector<std::string> address_map = {};
   /// Replaces socks5.proxy of the properties file; an empty text turns the proxy off.
   std::optional<std::string> socks5_proxy = {};
+  /// The name of the program, for warnings and as the default client.id.
+  std::string program = "kafka-cli";
 };
 
 /// The properties file that the command line or a variable names. Empty: none.
@@ -81,5 +83,9 @@ void apply_last(const cluster_options& options, consumer_config& config);
 [[nodiscard]] producer_config make_producer_config(const cluster_options& options);
 [[nodiscard]] consumer_config make_consumer_config(const cluster_options& options);
 [[nodiscard]] admin_config make_admin_config(const cluster_options& options);
+/// The same with other defaults, which the file and the command line override.
+[[nodiscard]] producer_config make_config(const cluster_options& options, producer_config defaults);
+[[nodiscard]] consumer_config make_config(const cluster_options& options, consumer_config defaults);
+[[nodiscard]] admin_config make_config(const cluster_options& options, admin_config defaults);
 
 }  // namespace kafka::cli

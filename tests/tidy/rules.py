@@ -98,7 +98,7 @@ def _include_fault(tree, name, law, quoted, target):
             is_open = folder == "system" and name.startswith("src/")
             return None if is_open or folder in law["ours"] else f"may not include {folder}/"
         own = name.split("/")[0]
-        if own in ("cli", "bench", "examples") and (folder == own or "/" not in target):
+        if own in ("cli", "bench", "examples") and (folder == own or "/" not in target or (own, folder) == ("bench", "cli")):
             return None
         return "names no folder of src/"
     if target.startswith("kafka/"):

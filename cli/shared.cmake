@@ -1,0 +1,40 @@
+# SPDX-License-Identifier: Apache-2.0
+# What kafka-cli shares with kafka-bench. Each includes this file, because either can be built alone.
+find_package(CLI11 REQUIRED)
+include_guard(GLOBAL)
+
+add_library(kafka_tool_parts STATIC)
+set(shared_sources
+  cluster_flags.cpp
+  help_format.cpp
+  session/cluster_options.cpp
+  session/profiles.cpp
+  text/escapes.cpp
+  text/help_text.cpp
+  text/iso_time.cpp
+  text/moment.cpp
+  text/notice.cpp)
+list(TRANSFORM shared_sources PREPEND "${CMAKE_CURRENT_LIST_DIR}/")
+kafka_sources(kafka_tool_parts GROUP options ${shared_sources})
+include(${CMAKE_CURRENT_LIST_DIR}/system/system.cmake)
+kafka_compile_together(kafka_tool_parts)
+target_include_directories(kafka_tool_parts PUBLIC "${PROJECT_SOURCE_DIR}")
+target_compile_options(kafka_tool_parts PRIVATE
+  $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
+target_compile_definitions(kafka_tool_parts PUBLIC KAFKA_CLI_VERSION="${PROJECT_VERSION}")
+target_link_libraries(kafka_tool_parts PUBLIC asio_kafka_client PRIVATE CLI11::CLI11)
+set_target_properties(kafka_tool_parts PROPERTIES CXX_EXTENSIONS OFF)
+
+# kafka_add_tool(kafka-cli kafka_cli_parts): a program of main.cpp and that library.
+function(kafka_add_tool name parts)
+  add_executable(${name} main.cpp)
+  target_compile_options(${name} PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
+  target_link_libraries(${name} PRIVATE ${parts})
+  kafka_link_statically(${name})
+  set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF)
+  if(MSVC)
+    target_sources(${name} PRIVATE "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/system/kafka-cli.manifest")
+  elseif(WIN32)
+    target_link_libraries(${name} PRIVATE kafka_cli_manifest)
+  endif()
+endfunction()
