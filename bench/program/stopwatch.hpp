@@ -4,6 +4,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include "bench/program/system/resources.hpp"
+
 namespace kafka::bench {
 
 /// The time of the first call, which main makes when it begins.
@@ -24,8 +26,5 @@ struct process_usage {
             later.cpu_system_seconds - earlier.cpu_system_seconds};
   }
 };
-
-/// The peak resident memory of the process, in KiB.
-[[nodiscard]] std::int64_t peak_rss_kib();
 
 }  // namespace kafka::bench

@@ -1,0 +1,7 @@
+# SPDX-License-Identifier: Apache-2.0
+# What a run measured: its file, its verdict and its reports.
+kafka_sources(kafka_bench_parts GROUP result
+  result/distribution.cpp
+  result/ledger.cpp
+  result/result.cpp
+  result/verdict.cpp)

@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/result/result.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+namespace kafka::bench {
+namespace {
+
+void merge_phase(phase& into, const phase& other, double own_weight) {
+  into.seconds = std::max(into.seconds, other.seconds);
+  into.due += other.due;
+  into.failed += other.failed;
+  into.until_acknowledged.merge(other.until_acknowledged);
+  into.until_read.merge(other.until_read);
+  into.acknowledged += other.acknowledged;
+  into.read += other.read;
+  for (std::size_t part = 0; part < into.waiting.size(); ++part) {
+    into.waiting[part] += other.waiting[part];
+    into.backlog[part] += other.backlog[part];
+  }
+  if (other.stall_seconds > into.stall_seconds) {
+    into.stall_seconds = other.stall_seconds;
+    into.stall_start = other.stall_start;
+  }
+  into.rebalances += other.rebalances;
+  for (const auto& [node, figures] : other.brokers) into.brokers[node].merge(figures);
+  into.cpu_seconds += other.cpu_seconds;
+  into.busiest_thread = std::max(into.busiest_thread, other.busiest_thread);
+  into.blocked = into.blocked * own_weight + other.blocked * (1 - own_weight);
+}
+
+void merge_accounts(accounts& into, const accounts& other) {
+  for (const auto count :
+       {&accounts::due, &accounts::acknowledged, &accounts::failed, &accounts::unsent, &accounts::read,
+        &accounts::repeated, &accounts::out_of_order, &accounts::truncated, &accounts::foreign}) {
+    into.*count += other.*count;
+  }
+}
+
+}  // namespace
+
+std::string_view to_string(phase_kind kind) noexcept {
+  constexpr std::array<std::string_view, 5> names{"warm-up", "search", "backlog", "catch-up", "measure"};
+  return names[static_cast<std::size_t>(kind)];
+}
+
+void broker_figures::merge(const broker_figures& other) {
+  if (address.empty()) address = other.address;
+  records += other.records;
+  bytes_sent += other.bytes_sent;
+  bytes_fetched += other.bytes_fetched;
+  requests_failed += other.requests_failed;
+  throttle_ms += other.throttle_ms;
+  produce_time.merge(other.produce_time);
+}
+
+void interval::merge(const interval& other) {
+  due += other.due;
+  acknowledged += other.acknowledged;
+  failed += other.failed;
+  unsent += other.unsent;
+  read += other.read;
+  until_acknowledged.merge(other.until_acknowledged);
+  until_read.merge(other.until_read);
+}
+
+const phase* run_result::main_phase() const noexcept {
+  const auto measured =
+      std::find_if(phases.rbegin(), phases.rend(), [](const phase& each) { return each.kind == phase_kind::measure; });
+  if (measured != phases.rend()) return &*measured;
+  return phases.empty() ? nullptr : &phases.back();
+}
+
+void run_result::join_intervals() {
+  std::vector<interval> joined((timeline.size() + 1) / 2);
+  for (std::size_t index = 0; index < timeline.size(); ++index) {
+    joined[index / 2].merge(timeline[index]);
+    joined[index / 2].seconds += timeline[index].seconds;
+  }
+  timeline = std::move(joined);
+  interval_seconds *= 2;
+}
+
+void run_result::merge(run_result other) {
+  for (const std::uint32_t index : other.indexes) {
+    if (std::ranges::binary_search(indexes, index))
+      throw std::invalid_argument("it contains process " + std::to_string(index) + " a second time");
+  }
+  while (interval_seconds < other.interval_seconds) join_intervals();
+  while (other.interval_seconds < interval_seconds) other.join_intervals();
+  if (id != other.id || processes != other.processes || interval_seconds != other.interval_seconds)
+    throw std::invalid_argument("it belongs to another run");
+
+  const double own_weight =
+      static_cast<double>(indexes.size()) / static_cast<double>(indexes.size() + other.indexes.size());
+  for (std::size_t index = 0; index < other.phases.size(); ++index) {
+    if (index < phases.size()) {
+      merge_phase(phases[index], other.phases[index], own_weight);
+    } else {
+      phases.push_back(std::move(other.phases[index]));
+    }
+  }
+  timeline.resize(std::max(timeline.size(), other.timeline.size()));
+  for (std::size_t index = 0; index < other.timeline.size(); ++index) {
+    timeline[index].merge(other.timeline[index]);
+    timeline[index].seconds = std::max(timeline[index].seconds, other.timeline[index].seconds);
+  }
+
+  merge_accounts(records, other.records);
+  const std::uint64_t twice = std::min(ledger.merge(other.ledger), records.read);
+  records.read -= twice;
+  records.repeated += twice;
+  for (const auto& [name, seen] : other.errors) {
+    errors.try_emplace(name, error_count{.first = seen.first}).first->second.count += seen.count;
+  }
+  read_too_early += other.read_too_early;
+  peak_memory_bytes = std::max(peak_memory_bytes, other.peak_memory_bytes);
+  interrupted = interrupted || other.interrupted;
+  if (failure.empty()) failure = std::move(other.failure);
+
+  indexes.insert(indexes.end(), other.indexes.begin(), other.indexes.end());
+  std::ranges::sort(indexes);
+  if (!is_complete()) return;
+  ledger.settle(groups, records);
+  ledger = {};
+}
+
+}  // namespace kafka::bench

@@ -1,0 +1,262 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/result/verdict.hpp"
+
+#include <algorithm>
+#include <cstdio>
+
+#include "bench/program/units.hpp"
+
+namespace kafka::bench {
+namespace {
+
+using sentences = std::vector<std::string>;
+
+double real(std::uint64_t count) {
+  return static_cast<double>(count);
+}
+
+std::string records_text(std::uint64_t count) {
+  return count_text(count) + (count == 1 ? " record" : " records");
+}
+
+std::string percent_text(double share) {
+  return count_text(static_cast<std::uint64_t>(std::clamp(share, 0.0, 1e6) * 100 + 0.5)) + "%";
+}
+
+/// Whether a queue is clearly longer in the last fifth of a phase than it was in an earlier one. The first fifth does
+/// not count, because a constant latency fills the queue then.
+bool grows(const phase::trend& queue, double records_per_second, double seconds) {
+  const auto fifth = [&queue](std::size_t index) { return (queue[2 * index] + queue[2 * index + 1]) / 2; };
+  const double allowed = records_per_second * std::clamp(seconds * 0.015, 0.05, 1.0) + 2;
+  return fifth(4) - std::min({fifth(1), fifth(2), fifth(3)}) > allowed;
+}
+
+/// A process of several sends only its share.
+double offered_rate(const phase& of) {
+  return of.seconds > 0 ? real(of.due) / of.seconds : 0;
+}
+
+std::uint64_t never_acknowledged(const phase& of) {
+  return of.due - std::min(of.due, of.until_acknowledged.count);
+}
+
+bool producers_fell_behind(const phase& of) {
+  return never_acknowledged(of) > of.failed || (of.rate > 0 && grows(of.waiting, offered_rate(of), of.seconds));
+}
+
+bool consumers_fell_behind(const run_result& run, const phase& of) {
+  return run.has_reading() && of.kind != phase_kind::backlog &&
+         grows(of.backlog, offered_rate(of) * run.groups, of.seconds);
+}
+
+std::optional<double> limited_latency(const run_result& run, const phase& of, const latency_limit& limit) {
+  return limit.until_acknowledged || run.groups == 0 ? seconds_until_acknowledged(of, limit.share)
+                                                     : seconds_until_read(run, of, limit.share);
+}
+
+bool exceeds(const run_result& run, const phase& of, const latency_limit& limit) {
+  if (!limit.until_acknowledged && run.groups != 0 && !run.is_complete()) return false;
+  const std::optional<double> seconds = limited_latency(run, of, limit);
+  return !seconds || *seconds > limit.seconds;
+}
+
+std::string broker_name(std::int32_t node, const broker_figures& figures) {
+  return "Broker " + std::to_string(node) + (figures.address.empty() ? "" : " (" + figures.address + ")");
+}
+
+void explain_brokers(const phase& of, sentences& to) {
+  std::vector<double> medians;
+  for (const auto& [node, figures] : of.brokers) {
+    if (const auto median = figures.produce_time.seconds_at(0.5)) medians.push_back(*median);
+  }
+  std::ranges::sort(medians);
+  const double usual = medians.empty() ? 0 : medians[(medians.size() - 1) / 2];
+  for (const auto& [node, figures] : of.brokers) {
+    const std::string name = broker_name(node, figures);
+    const double median = figures.produce_time.seconds_at(0.5).value_or(0);
+    if (figures.throttle_ms != 0) {
+      to.push_back(name + " enforced a quota: it throttled the clients for " +
+                   time_text(real(figures.throttle_ms) / 1e3) + " in total.");
+    } else if (median > 3 * usual && median > usual + 0.02) {
+      to.push_back(name + " was slow: its median time per Produce request was " + time_text(median) +
+                   ", and that of the others " + time_text(usual) + ".");
+    }
+    if (figures.requests_failed != 0)
+      to.push_back(name + " did not respond to " + count_text(figures.requests_failed) + " requests.");
+  }
+}
+
+/// What held the phase back, or disturbed it.
+void explain(const run_result& run, const phase& of, sentences& to) {
+  const bool behind = producers_fell_behind(of);
+  const bool at_limit = behind || of.rate == 0;
+  if (of.busiest_thread >= 0.85) {
+    to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
+                 " of a core. More producers, members, threads or processes may reach a higher rate.");
+  } else if (of.rate == 0 && of.blocked < 0.1 && of.due != 0) {
+    to.emplace_back("The producers hardly waited for the brokers, so the generator's own CPU was probably the limit.");
+  } else if (at_limit && of.due != 0) {
+    to.push_back("The producers waited for the brokers or the network: " +
+                 count_text(static_cast<std::uint64_t>(std::max(of.waiting.back(), 0.0))) +
+                 " records had no acknowledgement near the end, and the generator's busiest thread used " +
+                 percent_text(of.busiest_thread) + " of a core.");
+  }
+  if (consumers_fell_behind(run, of)) {
+    to.push_back("The consumers fell behind: they read " + number_text(read_rate(of) / run.groups) +
+                 " records/s per group, and their backlog grew to " + number_text(of.backlog.back()) + " records.");
+  }
+  if (of.stall_seconds >= 1) {
+    to.push_back("No record was acknowledged for " + time_text(of.stall_seconds) + ", from second " +
+                 number_text(of.stall_start) + " on.");
+  }
+  explain_brokers(of, to);
+  if (of.rebalances != 0) to.push_back("Members got a new assignment " + count_text(of.rebalances) + " times.");
+  for (const latency_limit& limit : run.limits) {
+    if (!exceeds(run, of, limit)) continue;
+    const std::optional<double> seconds = limited_latency(run, of, limit);
+    to.push_back("Limit exceeded: " + limit_name(run, limit) + " was " + (seconds ? time_text(*seconds) : "infinite") +
+                 ", and may be " + time_text(limit.seconds) + ".");
+  }
+}
+
+void explain_accounts(const run_result& run, sentences& to) {
+  const accounts& all = run.records;
+  const auto note = [&to](std::uint64_t count, const char* what) {
+    if (count != 0) to.push_back(std::string(what) + ": " + records_text(count) + ".");
+  };
+  note(all.lost, "Lost after the acknowledgement");
+  note(all.truncated, "Read, and then lost in a truncation of the log");
+  note(all.failed, "Failed");
+  // A search gives up each rate that is too high.
+  if (!run.searched) note(all.unsent, "Due, but never sent");
+  note(all.unread, "Unread at the end");
+  note(all.repeated, "Read again");
+  note(all.out_of_order, "Out of order");
+  note(all.foreign, "Skipped, because something else wrote them");
+  if (!all.exact)
+    to.emplace_back("There were so many gaps that the numbers of lost and repeated records are estimates.");
+  if (run.read_too_early != 0) {
+    to.push_back("The clocks of the machines differ, so the times until read are wrong: " +
+                 records_text(run.read_too_early) + " seemed to be read before they were due.");
+  }
+  for (const auto& [name, seen] : run.errors)
+    to.push_back("Error (" + count_text(seen.count) + " times): " + seen.first);
+}
+
+/// The lowest rate of a search that was not acceptable.
+const phase* lowest_rejected(const run_result& run) {
+  const phase* lowest = nullptr;
+  for (const phase& each : run.phases) {
+    if (each.kind == phase_kind::warm_up || is_acceptable(run, each)) continue;
+    if (!lowest || each.rate < lowest->rate) lowest = &each;
+  }
+  return lowest;
+}
+
+std::string headline_of_search(const run_result& run, const phase& last) {
+  if (last.kind == phase_kind::measure && is_acceptable(run, last)) {
+    return "The highest sustainable rate" + std::string(run.limits.empty() ? "" : " within the limits") + " is " +
+           rate_text(run, last.rate) + ".";
+  }
+  double best = 0;
+  for (const phase& each : run.phases) {
+    if (each.kind == phase_kind::search && is_acceptable(run, each)) best = std::max(best, each.rate);
+  }
+  if (best == 0)
+    return "The search found no sustainable rate" + std::string(run.limits.empty() ? "." : " within the limits.");
+  return "The search confirmed no rate. The highest that held for a short step was " + rate_text(run, best) + ".";
+}
+
+std::string headline_of(const run_result& run, const phase& of, bool sustained) {
+  if (run.searched) return headline_of_search(run, of);
+  const std::string reached = rate_text(run, acknowledged_rate(of));
+  const std::string when = of.kind == phase_kind::measure ? "" : " in the phase " + std::string(to_string(of.kind));
+  if (of.rate == 0)
+    return "Flat out, the brokers acknowledged " + reached + when + (sustained ? "." : ", but that was not sustained.");
+  const std::string wanted = run.is_complete() ? "The rate of " + rate_text(run, of.rate)
+                                               : "This share of the rate, " + rate_text(run, offered_rate(of)) + ",";
+  if (!sustained) return wanted + " was not sustained" + when + ": the brokers acknowledged " + reached + ".";
+  return wanted + " was sustained" + when + (of.stall_seconds >= 1 ? " on average, but with a stall." : ".");
+}
+
+}  // namespace
+
+std::optional<double> seconds_until_acknowledged(const phase& of, double share) {
+  return of.until_acknowledged.seconds_at(share, of.due);
+}
+
+std::optional<double> seconds_until_read(const run_result& run, const phase& of, double share) {
+  return of.until_read.seconds_at(share, run.is_complete() ? of.due * run.groups : 0);
+}
+
+std::string latency_text(std::optional<double> seconds) {
+  return seconds ? time_text(*seconds) : "never";
+}
+
+double acknowledged_rate(const phase& of) {
+  return of.seconds > 0 ? real(of.acknowledged) / of.seconds : 0;
+}
+
+double read_rate(const phase& of) {
+  return of.seconds > 0 ? real(of.read) / of.seconds : 0;
+}
+
+std::string rate_text(const run_result& run, double records_per_second) {
+  return number_text(records_per_second) + " records/s (" + bytes_text(records_per_second * real(run.record_bytes)) +
+         "/s)";
+}
+
+std::string limit_name(const run_result& run, const latency_limit& limit) {
+  std::array<char, 32> name{"max"};
+  if (limit.share < 1) std::snprintf(name.data(), name.size(), "p%.10g", limit.share * 100);
+  return name.data() + std::string(limit.until_acknowledged || run.groups == 0 ? " until acknowledged" : " until read");
+}
+
+bool is_sustained(const run_result& run, const phase& of) {
+  if (never_acknowledged(of) != 0 || producers_fell_behind(of) || consumers_fell_behind(run, of)) return false;
+  return !run.has_reading() || of.until_read.count >= of.due * run.groups;
+}
+
+bool is_acceptable(const run_result& run, const phase& of) {
+  return is_sustained(run, of) &&
+         std::ranges::none_of(run.limits, [&](const latency_limit& each) { return exceeds(run, of, each); });
+}
+
+verdict judge(const run_result& run) {
+  verdict found;
+  if (run.interrupted) found.findings.emplace_back("The run was interrupted.");
+  if (!run.failure.empty()) found.findings.push_back("The run ended early: " + run.failure);
+  if (!run.is_complete()) {
+    found.findings.push_back("These are the figures of " + count_text(run.indexes.size()) + " of " +
+                             count_text(run.processes) + " processes. Merge all with kafka-bench report.");
+  }
+  const phase* const main = run.main_phase();
+  if (!main) {
+    found.headline = "Nothing was measured.";
+    return found;
+  }
+  found.sustained = is_sustained(run, *main);
+  found.headline = headline_of(run, *main, found.sustained);
+  const bool acceptable = is_acceptable(run, *main);
+  explain(run, *main, found.findings);
+  if (const phase* rejected = run.searched ? lowest_rejected(run) : nullptr; rejected && rejected != main) {
+    sentences above;
+    explain(run, *rejected, above);
+    for (const std::string& each : above)
+      found.findings.push_back("At " + number_text(rejected->rate) + " records/s: " + each);
+  }
+  // A requested rate that was sustained counts in full, although the phase ends with records in flight.
+  const double reached = main->rate > 0 && found.sustained ? main->rate : acknowledged_rate(*main);
+  const bool too_slow = run.is_complete() && reached < run.rate_min;
+  if (too_slow) {
+    found.findings.push_back("Limit missed: the rate was " + rate_text(run, reached) + ", and must be " +
+                             rate_text(run, run.rate_min) + ".");
+  }
+  explain_accounts(run, found.findings);
+  const accounts& all = run.records;
+  found.passed = main->kind == phase_kind::measure && acceptable && !too_slow && !run.interrupted &&
+                 run.failure.empty() && all.failed + all.lost + all.truncated + all.unread == 0;
+  return found;
+}
+
+}  // namespace kafka::bench

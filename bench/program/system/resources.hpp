@@ -1,0 +1,26 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the process uses and may use.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+namespace kafka::bench {
+
+struct cpu_time {
+  double user_seconds = 0;
+  double system_seconds = 0;
+};
+
+/// Of all threads, since the process started.
+[[nodiscard]] cpu_time process_cpu_time();
+/// User and system time of the calling thread.
+[[nodiscard]] double thread_cpu_seconds();
+
+/// The peak resident memory of the process, in KiB.
+[[nodiscard]] std::int64_t peak_rss_kib();
+
+/// Raises the limit for open files and sockets as far as the system allows, and returns it. Nothing if there is none.
+std::optional<std::uint64_t> raise_descriptor_limit();
+
+}  // namespace kafka::bench
