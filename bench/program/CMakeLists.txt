@@ -4,12 +4,17 @@ include("${PROJECT_SOURCE_DIR}/cli/shared.cmake")
 # Everything but main, so that the tests can link it. Sees public headers only, except for codec.cpp.
 add_library(kafka_bench_parts STATIC)
 kafka_sources(kafka_bench_parts GROUP common
+  files.cpp
   payload.cpp
   stop_signals.cpp
   stopwatch.cpp
   units.cpp)
 # CLI11 takes each unit that includes it ten seconds.
 kafka_sources(kafka_bench_parts GROUP commands
+  report_command.cpp
+  result_outputs.cpp
+  run_command.cpp
+  workload_options.cpp
   single/consume.cpp
   single/growth.cpp
   single/latency.cpp
@@ -28,6 +33,7 @@ else()
   kafka_sources(kafka_bench_parts GROUP system system/resources_posix.cpp)
 endif()
 include(page/page.cmake)
+include(load/load.cmake)
 include(result/result.cmake)
 include(single/codec.cmake)
 kafka_compile_together(kafka_bench_parts)

@@ -10,6 +10,8 @@ int consume(int argc, char** argv);
 int growth(int argc, char** argv);
 int produce(int argc, char** argv);
 int latency(int argc, char** argv);
+int report_results(int argc, char** argv);
+int run(int argc, char** argv);
 int steady(int argc, char** argv);
 int trace(int argc, char** argv);
 

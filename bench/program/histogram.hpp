@@ -37,6 +37,14 @@ class basic_histogram {
     return max_;
   }
 
+  /// Calls `visit(highest, count)` for each bucket in use, in ascending order. `highest` is at most the maximum.
+  template <class Visit>
+  void for_each(const Visit& visit) const {
+    for (std::size_t bucket = 0; bucket < counts_.size(); ++bucket) {
+      if (counts_[bucket] != 0) visit(std::min(end_of(bucket), max_), counts_[bucket]);
+    }
+  }
+
  private:
   // Each value below 2 * half has its own bucket. Above that, each power of two has `half` buckets.
   static constexpr unsigned exact_bits = ExactBits;

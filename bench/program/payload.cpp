@@ -75,4 +75,17 @@ payload::payload(std::string_view kind, std::size_t size, std::uint64_t records_
     json ? append_json(bytes_, size, random) : append_random(bytes_, size, random);
 }
 
+payload payload::with_zeros(double zero_share, std::size_t size, std::size_t count) {
+  payload values("random", size, count == 0 ? values_most : 1);
+  values.count_ = std::max(values.count_, count);
+  values.bytes_.clear();
+  generator random(42);
+  const auto zeros = static_cast<std::size_t>(zero_share * static_cast<double>(size));
+  for (std::size_t index = 0; index < values.count_; ++index) {
+    append_random(values.bytes_, size - zeros, random);
+    values.bytes_.append(zeros, '\0');
+  }
+  return values;
+}
+
 }  // namespace kafka::bench

@@ -50,6 +50,14 @@ std::vector<number_range> number_set::ranges() const {
   return all;
 }
 
+void accounts::add(const accounts& other) {
+  for (const auto count :
+       {&accounts::due, &accounts::acknowledged, &accounts::failed, &accounts::unsent, &accounts::read,
+        &accounts::repeated, &accounts::out_of_order, &accounts::truncated, &accounts::foreign}) {
+    this->*count += other.*count;
+  }
+}
+
 std::uint64_t ledger::merge(const ledger& other) {
   const auto add_all = [](number_set& to, const number_set& from) {
     std::uint64_t known = 0;

@@ -89,6 +89,9 @@ struct accounts {
   /// False if a number_set was full. `lost` and `repeated` are estimates then.
   bool exact = true;
 
+  /// Adds the counts, except for `lost` and `unread`, which only a whole ledger can tell.
+  void add(const accounts& other);
+
   friend bool operator==(const accounts&, const accounts&) = default;
 };
 

@@ -4,4 +4,6 @@ kafka_sources(kafka_bench_parts GROUP result
   result/distribution.cpp
   result/ledger.cpp
   result/result.cpp
+  result/result_file.cpp
+  result/summary.cpp
   result/verdict.cpp)

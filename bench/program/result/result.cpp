@@ -9,12 +9,7 @@ namespace {
 
 void merge_phase(phase& into, const phase& other, double own_weight) {
   into.seconds = std::max(into.seconds, other.seconds);
-  into.due += other.due;
-  into.failed += other.failed;
-  into.until_acknowledged.merge(other.until_acknowledged);
-  into.until_read.merge(other.until_read);
-  into.acknowledged += other.acknowledged;
-  into.read += other.read;
+  into.add_counts(other);
   for (std::size_t part = 0; part < into.waiting.size(); ++part) {
     into.waiting[part] += other.waiting[part];
     into.backlog[part] += other.backlog[part];
@@ -23,19 +18,9 @@ void merge_phase(phase& into, const phase& other, double own_weight) {
     into.stall_seconds = other.stall_seconds;
     into.stall_start = other.stall_start;
   }
-  into.rebalances += other.rebalances;
-  for (const auto& [node, figures] : other.brokers) into.brokers[node].merge(figures);
   into.cpu_seconds += other.cpu_seconds;
   into.busiest_thread = std::max(into.busiest_thread, other.busiest_thread);
   into.blocked = into.blocked * own_weight + other.blocked * (1 - own_weight);
-}
-
-void merge_accounts(accounts& into, const accounts& other) {
-  for (const auto count :
-       {&accounts::due, &accounts::acknowledged, &accounts::failed, &accounts::unsent, &accounts::read,
-        &accounts::repeated, &accounts::out_of_order, &accounts::truncated, &accounts::foreign}) {
-    into.*count += other.*count;
-  }
 }
 
 }  // namespace
@@ -55,6 +40,17 @@ void broker_figures::merge(const broker_figures& other) {
   produce_time.merge(other.produce_time);
 }
 
+void phase::add_counts(const phase& other) {
+  due += other.due;
+  failed += other.failed;
+  until_acknowledged.merge(other.until_acknowledged);
+  until_read.merge(other.until_read);
+  acknowledged += other.acknowledged;
+  read += other.read;
+  rebalances += other.rebalances;
+  for (const auto& [node, figures] : other.brokers) brokers[node].merge(figures);
+}
+
 void interval::merge(const interval& other) {
   due += other.due;
   acknowledged += other.acknowledged;
@@ -72,6 +68,12 @@ const phase* run_result::main_phase() const noexcept {
   return phases.empty() ? nullptr : &phases.back();
 }
 
+void run_result::add_errors(const std::map<std::string, error_count>& more) {
+  for (const auto& [name, seen] : more) {
+    errors.try_emplace(name, error_count{.first = seen.first}).first->second.count += seen.count;
+  }
+}
+
 void run_result::join_intervals() {
   std::vector<interval> joined((timeline.size() + 1) / 2);
   for (std::size_t index = 0; index < timeline.size(); ++index) {
@@ -87,9 +89,9 @@ void run_result::merge(run_result other) {
     if (std::ranges::binary_search(indexes, index))
       throw std::invalid_argument("it contains process " + std::to_string(index) + " a second time");
   }
-  while (interval_seconds < other.interval_seconds) join_intervals();
-  while (other.interval_seconds < interval_seconds) other.join_intervals();
-  if (id != other.id || processes != other.processes || interval_seconds != other.interval_seconds)
+  while (interval_seconds * 1.5 < other.interval_seconds) join_intervals();
+  while (other.interval_seconds * 1.5 < interval_seconds) other.join_intervals();
+  if (id != other.id || processes != other.processes || groups != other.groups)
     throw std::invalid_argument("it belongs to another run");
 
   const double own_weight =
@@ -107,13 +109,11 @@ void run_result::merge(run_result other) {
     timeline[index].seconds = std::max(timeline[index].seconds, other.timeline[index].seconds);
   }
 
-  merge_accounts(records, other.records);
+  records.add(other.records);
   const std::uint64_t twice = std::min(ledger.merge(other.ledger), records.read);
   records.read -= twice;
   records.repeated += twice;
-  for (const auto& [name, seen] : other.errors) {
-    errors.try_emplace(name, error_count{.first = seen.first}).first->second.count += seen.count;
-  }
+  add_errors(other.errors);
   read_too_early += other.read_too_early;
   peak_memory_bytes = std::max(peak_memory_bytes, other.peak_memory_bytes);
   interrupted = interrupted || other.interrupted;

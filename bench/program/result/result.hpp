@@ -83,6 +83,9 @@ struct phase {
   double busiest_thread = 0;
   /// The share of the time for which the average producer waited for buffer space, and so for the brokers.
   double blocked = 0;
+
+  /// Adds the counts of records and rebalances, the latencies and the brokers.
+  void add_counts(const phase& other);
 };
 
 /// What happened in one interval of the timeline.
@@ -166,6 +169,7 @@ struct run_result {
   /// The phase that the result is about: the last measurement, else the last phase. Null if there is none.
   [[nodiscard]] const phase* main_phase() const noexcept;
 
+  void add_errors(const std::map<std::string, error_count>& more);
   /// Halves the length of the timeline.
   void join_intervals();
   /// Adds the result of other processes of the same run. Throws std::invalid_argument if they do not fit together.

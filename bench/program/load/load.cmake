@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+# The load test of `kafka-bench run`.
+include(kafka_yaml)
+kafka_sources(kafka_bench_parts GROUP generator
+  load/generator.cpp
+  load/member.cpp
+  load/schedule.cpp
+  load/sender.cpp
+  load/worker.cpp)
+kafka_sources(kafka_bench_parts GROUP load_test
+  load/client_settings.cpp
+  load/load_test.cpp
+  load/omb_files.cpp
+  load/rate_search.cpp
+  load/recorder.cpp
+  load/run_topics.cpp
+  load/team.cpp
+  load/workload.cpp
+  load/yaml_file.cpp)
+target_link_libraries(kafka_bench_parts PRIVATE kafka_yaml)

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include "bench/program/load/recorder.hpp"
+#include "bench/program/load/run_topics.hpp"
+#include "bench/program/load/team.hpp"
+
+namespace kafka::bench {
+
+/// They are called on the thread that runs the test.
+struct load_listener {
+  /// A step of the run, for people.
+  std::function<void(const std::string& line)> on_notice = [](const std::string& /*line*/) {};
+  /// Before anything is created: the start of the names of the run's own topics and groups.
+  std::function<void(const std::string& prefix)> on_names = [](const std::string& /*prefix*/) {};
+  std::function<void(const progress& ended)> on_interval = {};
+};
+
+/// One process's part of a run, from creating the topics to deleting them.
+class load_test {
+ public:
+  /// Checks the workload, the settings and the cluster, and creates nothing. Throws cli::usage_error, kafka::error and
+  /// std::runtime_error. `stop` ends the run within a few seconds, with the figures so far.
+  load_test(const workload& load, const client_settings& clients, load_listener listener, std::stop_token stop);
+
+  /// Throws if the load could not start. Call clean_up() in any case.
+  [[nodiscard]] run_result run();
+  /// Returns a sentence for each kind of thing that could not be deleted.
+  [[nodiscard]] std::vector<std::string> clean_up();
+
+ private:
+  void meet();
+  void prepare();
+  void start_phase(phase_kind kind, std::int64_t start, std::optional<double> seconds, double rate);
+  void run_fixed(std::int64_t start);
+  std::int64_t run_backlog(std::int64_t start, double rate);
+  void run_search(std::int64_t start);
+  /// Returns the phase, or null if the run cannot go on.
+  const phase* try_rate(phase_kind kind, std::int64_t start, double seconds, double rate);
+  void end_sending();
+  void end_reading();
+
+  /// Records until `done` returns true, which it then returns too. Gives up at the deadline, or when the run is to end.
+  bool wait_until(std::int64_t deadline, const std::function<bool()>& done = {});
+  /// The same for the end of a run, which is also worth a short wait after an interruption.
+  bool linger(double seconds, const std::function<bool()>& done);
+  /// The same before the load starts. Throws with the text of `missing` unless that becomes empty.
+  void set_up(const std::function<std::string()>& missing);
+  void pass_time(std::int64_t deadline);
+  [[nodiscard]] bool must_end() const noexcept { return result_.interrupted || !result_.failure.empty(); }
+
+  const workload& load_;
+  load_listener listener_;
+  std::stop_token stop_;
+  payload values_;
+  plan plan_;
+  run_result result_;
+  run_topics topics_;
+  std::optional<team> team_;
+  /// Whether the others count on this process.
+  bool is_in_team_ = false;
+  bool stop_announced_ = false;
+  bool members_closed_ = false;
+  std::int64_t next_sample_ = 0;
+  std::optional<generator> generator_;
+  std::optional<recorder> recorder_;
+};
+
+/// The values of a workload. Throws cli::usage_error if its file is unusable.
+[[nodiscard]] payload make_payload(const workload& load);
+
+}  // namespace kafka::bench

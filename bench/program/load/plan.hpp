@@ -1,0 +1,33 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "bench/program/load/client_settings.hpp"
+#include "bench/program/load/schedule.hpp"
+#include "bench/program/load/workload.hpp"
+#include "bench/program/payload.hpp"
+
+namespace kafka::bench {
+
+struct run_topic {
+  std::string name = {};
+  std::uint32_t partitions = 0;
+  std::vector<std::string> groups = {};
+};
+
+/// What all clients of a run share. Only the schedule changes once they exist.
+struct plan {
+  const workload& load;
+  const client_settings& clients;
+  const payload& values;
+  /// stamp::run
+  std::uint32_t tag = 0;
+  std::vector<run_topic> topics = {};
+  bench::schedule schedule = {};
+};
+
+}  // namespace kafka::bench

@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/load/run_topics.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cstdio>
+#include <thread>
+#include <utility>
+
+#include "bench/program/system/resources.hpp"
+#include "bench/program/units.hpp"
+#include "cli/session/failures.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::bench {
+namespace {
+
+/// Controllers reject a request that changes more than 10,000 things at once.
+constexpr std::size_t partitions_per_request = 2000;
+
+/// The first contact fails quickly. Later calls may have much to do, or meet a cluster under load.
+admin_config patient_admin(const client_settings& clients) {
+  admin_config config = clients.admin;
+  config.api_timeout = std::max<std::chrono::milliseconds>(config.api_timeout, std::chrono::minutes(1));
+  config.connection.bootstrap_connect_timeout = {};
+  config.connection.connect_timeout = clients.producer.connection.connect_timeout;
+  return config;
+}
+
+/// The value of a topic setting as a number: the workload's, else the broker's. Nothing if neither is known.
+std::optional<double> topic_setting(const workload& load, const config_description& broker, std::string_view topic_key,
+                                    std::string_view broker_key) {
+  for (const auto& [key, value] : load.topic_configs) {
+    if (key == topic_key) return parse_count(value);
+  }
+  for (const config_entry& each : broker.entries) {
+    if (each.name == broker_key && each.value) return parse_count(*each.value);
+  }
+  return std::nullopt;
+}
+
+/// Calls `remove` with a part of the names at a time, until the cluster does not respond. Returns the first error.
+template <class Remove>
+error remove_in_parts(std::vector<std::string>& names, std::size_t part, broker_errc gone, const Remove& remove) {
+  error first;
+  std::vector<std::string> left;
+  for (std::size_t begin = 0; begin < names.size(); begin += part) {
+    const std::vector<std::string> some(
+        names.begin() + static_cast<std::ptrdiff_t>(begin),
+        names.begin() + static_cast<std::ptrdiff_t>(std::min(begin + part, names.size())));
+    error failure = first == client_errc::timed_out ? first : error();
+    const auto results = failure ? decltype(remove(some, failure))() : remove(some, failure);
+    for (std::size_t index = 0; index < some.size(); ++index) {
+      const error& why = index < results.size() ? results[index].failure : failure;
+      if (!why || why == gone) continue;
+      left.push_back(some[index]);
+      if (!first) first = why;
+    }
+  }
+  names = std::move(left);
+  return first;
+}
+
+std::string not_deleted(const char* kind, const std::vector<std::string>& names, const error& why) {
+  return "could not delete the " + std::string(kind) + " " + names.front() +
+         (names.size() > 1 ? " and " + count_text(names.size() - 1) + " more" : "") + ": " + why.what();
+}
+
+}  // namespace
+
+run_topics::run_topics(const workload& load, const client_settings& clients, std::stop_token stop)
+    : load_(load),
+      stop_(std::move(stop)),
+      asking_(patient_admin(clients)),
+      changing_(patient_admin(clients)),
+      on_stop_(stop_, [this] { stop_asking(); }) {
+  admin first(clients.admin);
+  const std::stop_callback interrupt(stop_, [&first] { (void)first.close({}); });
+  check_cluster(first, clients);
+}
+
+void run_topics::check_cluster(admin& cluster, const client_settings& clients) {
+  const std::vector<node> nodes = cluster.describe_cluster().brokers;
+  if (nodes.empty()) throw error(client_errc::no_brokers);
+  brokers_ = nodes.size();
+  if (load_.existing_topics.empty()) {
+    check_new_topics(cluster, clients, nodes.front().id);
+  } else {
+    check_existing_topics(cluster);
+  }
+  // A client connects to the leaders of its partitions, and a member to its coordinator too. Metadata may need another.
+  const std::uint64_t leaders =
+      std::min<std::uint64_t>(brokers_, load_.existing_topics.empty() ? load_.partitions : brokers_);
+  const std::uint64_t sockets = load_.own_producers() * (leaders + 1) + load_.own_members() * (leaders + 2) + 64;
+  if (const auto limit = raise_descriptor_limit(); limit && sockets > *limit) {
+    throw cli::usage_error("the clients need about " + count_text(sockets) +
+                           " connections, but the limit for open files is " + count_text(*limit) +
+                           ": raise it (ulimit -Hn), or use more processes");
+  }
+}
+
+void run_topics::check_existing_topics(admin& cluster) {
+  workload sized = load_;
+  for (const topic_description& each : cluster.describe_topics(load_.existing_topics)) {
+    if (each.failure) throw error(each.failure);
+    if (each.internal) throw cli::usage_error("--topic: " + each.name + " is an internal topic");
+    existing_partitions_.push_back(static_cast<std::uint32_t>(each.partitions.size()));
+  }
+  sized.partitions = std::ranges::max(existing_partitions_);
+  check(sized);
+}
+
+void run_topics::check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker) {
+  if (load_.replication > brokers_) {
+    throw cli::usage_error("the replication factor is " + count_text(load_.replication) + ", but the cluster has " +
+                           count_text(brokers_) + (brokers_ == 1 ? " broker" : " brokers") + ": set --replication");
+  }
+  error denied;  // without the permission, the run itself shows what does not fit
+  auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
+  described.resize(1);
+  const double replication = load_.replication != 0
+                                 ? static_cast<double>(load_.replication)
+                                 : topic_setting(load_, described[0], "", "default.replication.factor").value_or(1e9);
+  const auto in_sync = topic_setting(load_, described[0], "min.insync.replicas", "min.insync.replicas");
+  if (clients.producer.acks == acks::all && in_sync > replication) {
+    throw cli::usage_error("min.insync.replicas is " + number_text(*in_sync) + ", but the replication factor is " +
+                           number_text(replication) +
+                           ": set --replication or --topic-config min.insync.replicas=" + number_text(replication));
+  }
+  const auto largest = topic_setting(load_, described[0], "max.message.bytes", "message.max.bytes");
+  if (largest && clients.producer.compression == compression::none && static_cast<double>(load_.size) + 68 > *largest) {
+    throw cli::usage_error("a record of " + count_text(load_.size) + " bytes with its batch exceeds the limit of " +
+                           number_text(*largest) + ": set --topic-config max.message.bytes");
+  }
+  if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition(prefix(0) + "-check")}, true));
+}
+
+std::string run_topics::prefix(std::uint32_t tag) const {
+  std::array<char, 9> digits{};
+  std::snprintf(digits.data(), digits.size(), "%08x", static_cast<unsigned>(tag));
+  return "kafka-bench-" + (load_.run_name.empty() ? "" : load_.run_name + "-") + digits.data();
+}
+
+std::vector<run_topic> run_topics::names(std::uint32_t tag) const {
+  std::vector<run_topic> all(load_.topic_count());
+  for (std::size_t index = 0; index < all.size(); ++index) {
+    const std::string own = prefix(tag) + "-" + std::to_string(index);
+    const bool is_new = load_.existing_topics.empty();
+    all[index].name = is_new ? own : load_.existing_topics[index];
+    all[index].partitions = is_new ? static_cast<std::uint32_t>(load_.partitions) : existing_partitions_[index];
+    for (std::uint64_t group = 0; group < load_.groups; ++group)
+      all[index].groups.push_back(own + "-" + std::to_string(group));
+  }
+  return all;
+}
+
+new_topic run_topics::definition(const std::string& name) const {
+  return {
+      .name = name,
+      .partitions = static_cast<std::int32_t>(load_.partitions),
+      .replication_factor = load_.replication == 0 ? std::int16_t{-1} : static_cast<std::int16_t>(load_.replication),
+      .configs = load_.topic_configs};
+}
+
+void run_topics::create_meeting_topic(const std::string& name) {
+  // It has to outlast the failure of a broker, whatever the workload's topics do.
+  const new_topic wanted{.name = name,
+                         .partitions = 1,
+                         .replication_factor = static_cast<std::int16_t>(std::min<std::size_t>(brokers_, 3))};
+  const error failure = changing_.create_topics({wanted}).at(0).failure;
+  if (failure == broker_errc::topic_already_exists) {
+    throw cli::usage_error("the topic " + name + " exists, so a run of this name is in progress or was killed: " +
+                           "choose another --run-name, or delete the topic");
+  }
+  if (failure) throw error(failure);
+  created_topics_.push_back(name);
+}
+
+bool run_topics::exists(const std::string& topic) {
+  const error failure = asking_.describe_topics({topic}).at(0).failure;
+  if (failure && !(failure == broker_errc::unknown_topic_or_partition)) throw error(failure);
+  return !failure;
+}
+
+void run_topics::create(const std::vector<run_topic>& topics) {
+  for (const run_topic& topic : topics)
+    created_groups_.insert(created_groups_.end(), topic.groups.begin(), topic.groups.end());
+  if (!load_.existing_topics.empty()) {
+    const end_offsets starts = ends(topics);
+    for (std::size_t index = 0; index < topics.size(); ++index) {
+      std::vector<group_offset> offsets;
+      for (const std::int64_t each : starts[index])
+        offsets.push_back({{topics[index].name, static_cast<std::int32_t>(offsets.size())}, each});
+      for (const std::string& group : topics[index].groups)
+        cli::throw_failure(changing_.alter_group_offsets(group, offsets));
+    }
+    return;
+  }
+  for (auto next = topics.begin(); next != topics.end() && !stop_.stop_requested();) {
+    std::vector<new_topic> some;
+    do {
+      some.push_back(definition(next->name));
+      if (!load_.keep_topics) created_topics_.push_back(next->name);
+    } while (++next != topics.end() && (some.size() + 1) * load_.partitions <= partitions_per_request);
+    cli::throw_failure(changing_.create_topics(some));
+  }
+  // A leader is in the metadata shortly before it accepts records.
+  (void)ends(topics);
+}
+
+end_offsets run_topics::ends(const std::vector<run_topic>& topics) {
+  std::vector<assignment> queries;
+  for (const run_topic& topic : topics) {
+    for (std::uint32_t partition = 0; partition < topic.partitions; ++partition)
+      queries.push_back({topic.name, static_cast<std::int32_t>(partition), position::newest()});
+  }
+  const std::vector<offset_result> results = asking_.list_offsets(queries);
+  cli::throw_failure(results);
+  end_offsets found;
+  auto next = results.begin();
+  for (const run_topic& topic : topics) {
+    for (found.emplace_back(); found.back().size() < topic.partitions; ++next) found.back().push_back(next->offset);
+  }
+  return found;
+}
+
+std::string run_topics::unsettled_group(const std::vector<run_topic>& topics) {
+  std::vector<std::string> groups;
+  for (const run_topic& topic : topics) groups.insert(groups.end(), topic.groups.begin(), topic.groups.end());
+  if (groups.empty()) return {};
+  const std::vector<group_description> described = asking_.describe_groups(groups);
+  for (std::size_t index = 0; index < described.size(); ++index) {
+    const group_description& group = described[index];
+    if (group.failure == broker_errc::group_authorization_failed) throw error(group.failure);
+    if (group.failure) return group.failure.what();
+    std::size_t assigned = 0;
+    for (const described_member& each : group.members) assigned += each.assignment.size();
+    const std::uint32_t partitions = topics[index / load_.groups].partitions;
+    if (group.state == group_state::stable && group.members.size() == load_.members && assigned >= partitions) continue;
+    return "the group " + group.group_id + " has " + count_text(group.members.size()) + " of " +
+           count_text(load_.members) + " members, with " + count_text(assigned) + " of " + count_text(partitions) +
+           " partitions";
+  }
+  return {};
+}
+
+void run_topics::stop_asking() {
+  (void)asking_.close({});
+}
+
+std::vector<std::string> run_topics::remove() {
+  std::vector<std::string> remaining;
+  const std::size_t part = std::max<std::size_t>(partitions_per_request / load_.partitions, 2);
+  const error topics =
+      remove_in_parts(created_topics_, part, broker_errc::unknown_topic_or_partition,
+                      [this](const auto& some, error& failure) { return changing_.delete_topics(some, failure); });
+  if (topics) remaining.push_back(not_deleted("topic", created_topics_, topics));
+
+  // A member that could not leave its group stays in it until its session has expired.
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::minutes(1);
+  error groups = topics == client_errc::timed_out ? topics : error();
+  while (!(groups == client_errc::timed_out)) {
+    groups =
+        remove_in_parts(created_groups_, partitions_per_request, broker_errc::group_id_not_found,
+                        [this](const auto& some, error& failure) { return changing_.delete_groups(some, failure); });
+    if (!(groups == broker_errc::non_empty_group) || std::chrono::steady_clock::now() > deadline) break;
+    std::this_thread::sleep_for(std::chrono::milliseconds(250));
+  }
+  if (!created_groups_.empty()) remaining.push_back(not_deleted("group", created_groups_, groups));
+  return remaining;
+}
+
+}  // namespace kafka::bench

@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <vector>
+
+#include <kafka/admin.hpp>
+
+#include "bench/program/load/generator.hpp"
+
+namespace kafka::bench {
+
+/// Creates, inspects and deletes the topics and groups of a run. Their names contain the run's random tag, so they are
+/// nobody else's. Calls throw kafka::error.
+class run_topics {
+ public:
+  /// Connects, and checks the workload against the cluster without changing it. Throws cli::usage_error if it cannot
+  /// run there. `stop` ends the calls that only ask, with client_errc::closed.
+  run_topics(const workload& load, const client_settings& clients, std::stop_token stop);
+
+  [[nodiscard]] std::size_t brokers() const noexcept { return brokers_; }
+  /// The start of all names of the run with this tag.
+  [[nodiscard]] std::string prefix(std::uint32_t tag) const;
+  [[nodiscard]] std::vector<run_topic> names(std::uint32_t tag) const;
+
+  /// Creates the topic through which several processes meet. Fails if it exists.
+  void create_meeting_topic(const std::string& name);
+  [[nodiscard]] bool exists(const std::string& topic);
+  /// Creates the topics, and makes the groups start at their ends.
+  void create(const std::vector<run_topic>& topics);
+
+  /// Thread-safe. Throws if any partition has no leader in time.
+  [[nodiscard]] end_offsets ends(const std::vector<run_topic>& topics);
+  /// What keeps the groups from being complete and stable; empty if nothing does.
+  [[nodiscard]] std::string unsettled_group(const std::vector<run_topic>& topics);
+  /// Ends the calls that only ask, now and later. Thread-safe.
+  void stop_asking();
+
+  /// Deletes what this object has created. Returns a sentence for each kind of thing that remains.
+  [[nodiscard]] std::vector<std::string> remove();
+
+ private:
+  [[nodiscard]] new_topic definition(const std::string& name) const;
+  void check_cluster(admin& cluster, const client_settings& clients);
+  void check_existing_topics(admin& cluster);
+  void check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker);
+
+  const workload& load_;
+  std::stop_token stop_;
+  std::size_t brokers_ = 0;
+  std::vector<std::uint32_t> existing_partitions_;
+  std::vector<std::string> created_topics_;
+  std::vector<std::string> created_groups_;
+  admin asking_;
+  /// Never interrupted: a topic whose creation is still under way could not be deleted.
+  admin changing_;
+  std::stop_callback<std::function<void()>> on_stop_;
+};
+
+}  // namespace kafka::bench

@@ -1,0 +1,231 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/load/sender.hpp"
+
+#include <algorithm>
+#include <boost/asio/post.hpp>
+#include <utility>
+
+#include <kafka/partitioner.hpp>
+
+namespace kafka::bench {
+namespace {
+
+// message::opaque has the phase in its high bits, and the low bits of the due time, which repeat after 52 days.
+constexpr unsigned time_bits = 52;
+constexpr std::uint64_t time_mask = (std::uint64_t{1} << time_bits) - 1;
+
+/// After this much, the other clients of the thread get their turn.
+constexpr std::size_t bytes_per_turn = 256U << 10U;
+/// What a batch and each record in it need besides the values, at most.
+constexpr std::size_t batch_overhead = 61;
+constexpr std::size_t record_overhead = 14;
+constexpr std::int64_t retry_time = 100'000'000;
+
+}  // namespace
+
+sender::sender(const plan& shared, worker& owner, std::uint64_t number)
+    : shared_(shared),
+      owner_(owner),
+      number_(number),
+      stride_(shared.topics.size() * shared.load.producers),
+      topic_(shared.topics[number / shared.load.producers]),
+      next_(number),
+      values_(shared.values, number * 997),
+      key_(shared.load.keys / stride_ * number),
+      random_(number),
+      sticky_partition_(
+          static_cast<std::uint32_t>(number % shared.load.producers * topic_.partitions / shared.load.producers)),
+      numbers_(topic_.partitions),
+      timer_(owner.context()),
+      producer_(owner.context(), make_config()) {
+  for (std::size_t index = 0; index < span_max; ++index) {
+    record_parts& parts = parts_[index];
+    parts.pieces[0] = parts.head;
+    messages_[index] = {.topic = topic_.name, .value_pieces = parts.pieces};
+    if (shared.load.keys != 0) messages_[index].key = parts.key;
+  }
+}
+
+producer_config sender::make_config() {
+  producer_config config = shared_.clients.producer;
+  owner_.observe(config.connection);
+  config.on_delivery = [this](const delivery_batch& batch) { on_delivery(batch); };
+  config.observer = [this](const produce_observation& batch) {
+    if (!batch.failure) owner_.current_phase().brokers[batch.node_id].records += batch.records;
+  };
+  return config;
+}
+
+void sender::send_due() {
+  if (closed_) return;
+  withdraw_stale();
+  for (std::size_t bytes = 0; bytes < bytes_per_turn; bytes += prepared_ * shared_.values.size()) {
+    if (accepted_ == prepared_ && !prepare_due()) return;
+    if (!offer()) return;
+  }
+  if (std::exchange(posted_, true)) return;
+  boost::asio::post(owner_.context(), [this] {
+    posted_ = false;
+    send_due();
+  });
+}
+
+bool sender::prepare_due() {
+  accepted_ = prepared_ = 0;
+  const std::size_t most = std::clamp<std::size_t>(bytes_per_turn / shared_.values.size(), 1, span_max);
+  for (;; ++phase_, next_ = number_) {
+    const auto [now, index, phase] = shared_.schedule.read(phase_);
+    if (!phase) return false;
+    is_flat_out_ = phase->rate == 0;
+    const std::uint64_t all = phase->end == pacing::open ? UINT64_MAX : phase->due_by(phase->end);
+    if (phase->abandoned) {
+      if (next_ < all) owner_.figures().totals.unsent += (all - next_ + stride_ - 1) / stride_;
+      owner_.publish();
+      continue;
+    }
+    if (now < phase->start) return send_at(phase->start), false;
+    if (is_flat_out_) {
+      while (now < phase->end && prepared_ < most) prepare(now);
+    } else {
+      for (const std::uint64_t due = phase->due_by(now); next_ < due && prepared_ < most; next_ += stride_)
+        prepare(std::min(phase->due_time(next_), now));
+    }
+    if (prepared_ != 0) return true;
+    if (now >= phase->end || (!is_flat_out_ && next_ >= all)) continue;
+    return send_at(std::max(phase->due_time(next_), phase->tick_after(now))), false;
+  }
+}
+
+void sender::prepare(std::int64_t due) {
+  message& next = messages_[prepared_];
+  record_parts& parts = parts_[prepared_++];
+  std::uint32_t partition = 0;
+  if (const std::uint64_t keys = shared_.load.keys; keys != 0) {
+    std::uint64_t key = (shared_.load.random_keys ? random_() : key_++) % keys;
+    for (char& digit : parts.key) digit = "0123456789abcdef"[std::exchange(key, key >> 4U) & 15U];
+    partition = static_cast<std::uint32_t>(murmur2_partition(next.key, static_cast<std::int32_t>(topic_.partitions)));
+  } else {
+    partition = partition_without_key(due);
+  }
+  stamp{.run = shared_.tag,
+        .producer = static_cast<std::uint16_t>(number_ % shared_.load.producers),
+        .phase = static_cast<std::uint16_t>(phase_),
+        .number = numbers_[partition]++,
+        .due = due}
+      .write(parts.head.data());
+  parts.pieces[1] = values_.next().substr(stamp::bytes);
+  next.partition = static_cast<std::int32_t>(partition);
+  next.opaque = std::uint64_t{phase_} << time_bits | (static_cast<std::uint64_t>(due) & time_mask);
+}
+
+/// Fills one batch, and then goes on to the next partition.
+std::uint32_t sender::partition_without_key(std::int64_t due) {
+  const std::size_t bytes = shared_.values.size() + record_overhead;
+  if (sticky_room_ < bytes + batch_overhead || due >= sticky_until_) {
+    const producer_config& config = shared_.clients.producer;
+    if (++sticky_partition_ == topic_.partitions) sticky_partition_ = 0;
+    sticky_room_ = std::max(config.batch_bytes_max, bytes);
+    sticky_until_ = due + std::max(std::chrono::nanoseconds(config.linger).count(), pacing::tick);
+  }
+  sticky_room_ -= bytes;
+  return sticky_partition_;
+}
+
+void sender::withdraw_stale() {
+  if (accepted_ == prepared_) return;
+  const auto [now, index, phase] = shared_.schedule.read(phase_);
+  if (!phase->abandoned && !(is_flat_out_ && now >= phase->end)) return;
+  for (; prepared_ != accepted_; --prepared_) {
+    --numbers_[static_cast<std::size_t>(*messages_[prepared_ - 1].partition)];
+    if (!is_flat_out_) next_ -= stride_;
+  }
+}
+
+bool sender::offer() {
+  std::size_t count = 0;
+  try {
+    count = producer_.try_send(std::span(messages_).subspan(accepted_, prepared_ - accepted_));
+  } catch (const error& failure) {
+    owner_.note(failure);
+    send_at(load_time() + retry_time);
+    return false;
+  }
+  accepted_ += count;
+  if (count != 0 && is_flat_out_) {
+    owner_.figures().phases[phase_].due += count;
+    owner_.figures().totals.due_flat_out += count;
+    owner_.publish();
+  }
+  if (count != 0 || blocked_since_) return count != 0;
+  blocked_since_ = load_time();
+  producer_.async_room(room_failure_, [this](boost::system::error_code failed) {
+    owner_.figures().blocked_seconds += seconds_between(*std::exchange(blocked_since_, {}), load_time());
+    if (closed_) return;
+    if (!failed) return send_due();
+    owner_.note(room_failure_);
+    send_at(load_time() + retry_time);
+  });
+  return false;
+}
+
+void sender::send_at(std::int64_t time) {
+  timer_.expires_at(steady_time_of(time));
+  timer_.async_wait([this](boost::system::error_code replaced) {
+    if (!replaced) send_due();
+  });
+}
+
+void sender::on_delivery(const delivery_batch& batch) {
+  tally& figures = owner_.figures();
+  if (batch) {
+    const auto [now, current, phase] = shared_.schedule.current();
+    std::uint64_t counted_phase = UINT64_MAX;
+    histogram* latencies = nullptr;
+    for (const std::uint64_t opaque : batch.opaques()) {
+      if (opaque >> time_bits != counted_phase) {
+        counted_phase = opaque >> time_bits;
+        latencies = &owner_.latencies_of(counted_phase).until_acknowledged;
+      }
+      latencies->add(static_cast<std::int64_t>((static_cast<std::uint64_t>(now) - opaque) & time_mask));
+    }
+    if (phase && now < phase->end) figures.phases[current].acknowledged += batch.count();
+    figures.totals.acknowledged += batch.count();
+  } else {
+    number_set& failed = failed_[static_cast<std::uint32_t>(batch.partition())];
+    for (const record_view& record : batch.content()) failed.add(stamp::read(record.value().data()).number);
+    for (const std::uint64_t opaque : batch.opaques()) ++figures.phases[opaque >> time_bits].failed;
+    figures.totals.failed += batch.count();
+    owner_.note(
+        closed_ ? error(client_errc::timed_out, "no acknowledgement had arrived when the run ended") : batch.error(),
+        batch.count());
+  }
+  owner_.publish();
+}
+
+void sender::close(std::function<void()> done) {
+  send_due();
+  closed_ = true;
+  timer_.cancel();
+  producer_.async_close(std::chrono::milliseconds(0), [done = std::move(done)](boost::system::error_code) { done(); });
+}
+
+void sender::report() {
+  if (blocked_since_) {
+    const std::int64_t now = load_time();
+    owner_.figures().blocked_seconds += seconds_between(*std::exchange(blocked_since_, now), now);
+  }
+  owner_.note_throttling(producer_.metrics().brokers, throttled_);
+}
+
+void sender::write_into(ledger& book) const {
+  stream_id id{.topic = static_cast<std::uint32_t>(number_ / shared_.load.producers),
+               .producer = static_cast<std::uint32_t>(number_ % shared_.load.producers)};
+  for (; id.partition < topic_.partitions; ++id.partition) {
+    if (numbers_[id.partition] == 0) continue;
+    stream_entry& stream = book.streams[id];
+    stream.sent = numbers_[id.partition];
+    if (const auto failed = failed_.find(id.partition); failed != failed_.end()) stream.failed = failed->second;
+  }
+}
+
+}  // namespace kafka::bench

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/load/yaml_file.hpp"
+
+#if KAFKA_BENCH_YAML
+#include <yaml-cpp/yaml.h>
+#endif
+
+#include "bench/program/files.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::bench {
+
+#if KAFKA_BENCH_YAML
+
+std::vector<yaml_entry> read_yaml_file(const std::string& path) {
+  std::vector<yaml_entry> entries;
+  try {
+    const YAML::Node top = YAML::Load(read_whole_file(path, 1U << 20U));
+    if (!top.IsMap()) throw cli::usage_error(path + ": line 1: expected lines of the form \"key: value\"");
+    for (const auto& each : top) {
+      yaml_entry entry{.key = each.first.Scalar(), .line = static_cast<std::size_t>(each.first.Mark().line + 1)};
+      if (each.second.IsScalar() || each.second.IsNull()) entry.value = each.second.Scalar();
+      entries.push_back(std::move(entry));
+    }
+  } catch (const YAML::Exception& failure) {
+    throw cli::usage_error(path + ": line " + std::to_string(failure.mark.line + 1) + ": " + failure.msg);
+  }
+  return entries;
+}
+
+#else
+
+std::vector<yaml_entry> read_yaml_file(const std::string& path) {
+  throw cli::usage_error(path + ": this kafka-bench was built without yaml-cpp (KAFKA_WITH_YAML)");
+}
+
+#endif
+
+}  // namespace kafka::bench

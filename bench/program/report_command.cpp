@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+// `kafka-bench report`: merges the results of a run's processes, and compares runs.
+#include <algorithm>
+#include <filesystem>
+#include <stdexcept>
+
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/files.hpp"
+#include "bench/program/result/result_file.hpp"
+#include "bench/program/result/verdict.hpp"
+#include "bench/program/result_outputs.hpp"
+#include "cli/help_format.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::bench {
+namespace {
+
+constexpr std::size_t compared_max = 8;
+
+struct loaded_run {
+  run_result result;
+  std::string file;
+  bool was_merged = false;
+};
+
+std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
+  std::vector<loaded_run> runs;
+  for (const std::string& file : files) {
+    try {
+      run_result next = parse_result(read_whole_file(file, 1U << 30U));
+      const auto same = std::ranges::find(runs, next.id, [](const loaded_run& each) { return each.result.id; });
+      if (same == runs.end()) {
+        runs.push_back({std::move(next), std::filesystem::path(file).filename().string()});
+      } else {
+        same->result.merge(std::move(next));
+        same->was_merged = true;
+      }
+    } catch (const std::invalid_argument& wrong) {
+      throw cli::usage_error(file + ": " + wrong.what());
+    }
+  }
+  return runs;
+}
+
+}  // namespace
+
+int report_results(int argc, char** argv) {
+  std::vector<std::string> files;
+  result_outputs outputs;
+  CLI::App app("Show results of kafka-bench run. Files of the same run are merged, and different runs are compared.",
+               "kafka-bench report");
+  app.formatter(std::make_shared<cli::help_format>());
+  app.footer(
+      "Examples:\n"
+      "  kafka-bench report before.json after.json --html comparison.html\n"
+      "  kafka-bench report part-*.json -o merged.json\n"
+      "The exit code is 1 if a run whose files were merged has not passed, or lacks a process.\n");
+  app.add_option("FILE", files, "A result that --output wrote")->required();
+  outputs.add_options(app);
+  if (const auto code = parse(app, argc, argv)) return *code;
+
+  std::vector<loaded_run> loaded = load_runs(files);
+  if (loaded.size() > compared_max) {
+    throw cli::usage_error("the files contain " + std::to_string(loaded.size()) + " runs, but the limit is " +
+                           std::to_string(compared_max));
+  }
+  if (loaded.size() > 1 && !outputs.json_file.empty())
+    throw cli::usage_error("--output holds one run, but the files contain " + std::to_string(loaded.size()));
+  outputs.check();
+
+  int code = 0;
+  std::vector<run_result> runs;
+  for (loaded_run& each : loaded) {
+    if (!each.result.is_complete() || (each.was_merged && !judge(each.result).passed)) code = 1;
+    // Runs of the same workload have the same title.
+    if (loaded.size() > 1 && !outputs.prints_json)
+      each.result.title = each.file + (each.result.title.empty() ? "" : ": " + each.result.title);
+    runs.push_back(std::move(each.result));
+  }
+  outputs.write(runs);
+  return code;
+}
+
+}  // namespace kafka::bench
