@@ -2,8 +2,8 @@
 if(NOT TARGET kafka-bench)
   return()
 endif()
-kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp payload_test.cpp
-  reading_goal_test.cpp report_test.cpp LIBS kafka_bench_parts kafka_boost_json)
+kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp page_test.cpp
+  payload_test.cpp reading_goal_test.cpp report_test.cpp LIBS kafka_bench_parts kafka_boost_json)
 
 # kafka-bench from the outside, on the fake cluster; a test for each class, so that they run side by side.
 if(TARGET kafka-cli)

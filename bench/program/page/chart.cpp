@@ -75,7 +75,7 @@ axis latency_axis(double least, double most) {
   axis made{.low = round_number(first), .high = round_number(last), .logarithmic = true};
   for (int rank = first; rank <= last; rank += stride) {
     const double seconds = round_number(rank);
-    made.ticks.emplace_back(seconds, rank < 0 ? time_text(seconds) : short_number(seconds) + " s");
+    made.ticks.emplace_back(seconds, seconds < 1e5 ? time_text(seconds) : short_number(seconds) + " s");
   }
   return made;
 }
@@ -214,7 +214,8 @@ std::string drawn(const chart& what) {
   if (!in) return {};
   std::string plot = R"(<svg role="img" aria-label=")" + escaped(what.title) + "\">" + background(what, *in) + '\n';
   for (const series& line : what.lines) plot += curve(line, *in);
-  return card(what.title, what.note,
+  const char* const hint = in->has_never ? " Never: the percentile is among the records that did not arrive." : "";
+  return card(what.title, what.note + hint,
               legend(what) + text_element("p", what.y_unit, "unit") + element("div", plot + "</svg>", "plot"));
 }
 

@@ -47,14 +47,16 @@ h1 + .origin { margin-top: -8px }
 dt + dd { font-size: 25px; font-weight: 600; line-height: 1.3 }
 
 .scroll { overflow-x: auto; margin-top: 8px }
-table { width: 100%; border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums; overflow-wrap: normal }
+table { width: 100%; border-spacing: 0; font-size: 14px; font-variant-numeric: tabular-nums; overflow-wrap: normal }
 th, td { padding: 4px 8px; text-align: right }
 th { color: var(--soft); font-size: 13px; font-weight: 600; vertical-align: bottom }
 td { border-top: 1px solid var(--rule); white-space: nowrap; vertical-align: top }
 tr > :first-child { text-align: left; white-space: normal; position: sticky; left: 0; background: var(--card) }
-th.run { min-width: 6.5em; overflow-wrap: anywhere }
+tr > .whole { white-space: nowrap }
+th.run { width: 15em; min-width: 8em; overflow-wrap: anywhere }
+.settings th.run { width: auto }
 .words { text-align: left; white-space: normal; overflow-wrap: anywhere; min-width: 13em }
-.settings td, .settings th { text-align: left; white-space: normal; overflow-wrap: anywhere; min-width: 8em }
+.settings td, .settings th { text-align: left; white-space: normal; overflow-wrap: anywhere; min-width: 10em }
 .settings td:first-child { width: 30%; color: var(--soft) }
 .settings td.differs { background: var(--differs); color: var(--ink); font-weight: 600 }
 
@@ -93,6 +95,7 @@ path.cross { stroke-width: 2.5 }
   dt + dd { font-size: 22px }
   .plot { padding-left: 48px }
   .plot > svg { height: 180px }
+  text { font-size: 11px }
 }
 @media print {
   :root { --page: #fff }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <iterator>
 
 #include "bench/program/page/chart.hpp"
 #include "bench/program/page/markup.hpp"
@@ -20,21 +21,28 @@ struct figure {
   std::string name;
   const char* alone;
   const char* compared = nullptr;
+  /// False if the title of a comparison names it instead of the legend.
+  bool is_listed = true;
 };
 
 void add_line(chart& to, run_list runs, std::size_t index, const figure& what, std::vector<point> points) {
+  if (points.empty()) return;
   if (runs.size() == 1) {
     to.lines.push_back({what.name, what.alone, std::move(points)});
   } else if (what.compared) {
     to.lines.push_back({run_label(runs, index), colour(index)});
     to.lines.push_back({"", colour(index) + ' ' + what.compared, std::move(points)});
-    to.lines.push_back({what.name, std::string("plain ") + what.compared});
+    if (what.is_listed) to.lines.push_back({what.name, std::string("plain ") + what.compared});
   }
 }
 
 /// In the legend, the runs come before the kinds of line.
 std::string finished(chart& what) {
-  std::ranges::stable_partition(what.lines, [](const series& each) { return !each.classes.starts_with("plain"); });
+  const auto is_plain = [](const series& each) { return each.classes.starts_with("plain"); };
+  std::vector<series> plain;
+  std::ranges::copy_if(what.lines, std::back_inserter(plain), is_plain);
+  std::erase_if(what.lines, is_plain);
+  what.lines.insert(what.lines.end(), plain.begin(), plain.end());
   return drawn(what);
 }
 
@@ -114,7 +122,7 @@ class time_charts {
 
   [[nodiscard]] std::string latency(bool until_read) const {
     const std::string outcome = until_read ? "read" : "acknowledged";
-    chart made = latency_chart(blank_, "Latency until " + outcome,
+    chart made = latency_chart(blank_, (runs_.size() == 1 ? "Latency until " : "p99 latency until ") + outcome,
                                "Of the records that were " + outcome + " in each interval. In a gap, there were none.");
     for (std::size_t index = 0; index < runs_.size(); ++index) {
       if (until_read && !runs_[index].has_reading()) continue;
@@ -124,7 +132,7 @@ class time_charts {
                  }));
       };
       add({"max", "c3 thin"}, 1);
-      add({"p99", "c0", ""}, 0.99);
+      add({"p99", "c0", "", false}, 0.99);
       add({"p50", "c2 dashed"}, 0.5);
     }
     return finished(made);
@@ -135,7 +143,7 @@ class time_charts {
     made.title = "Backlog";
     made.note = "Records wait for the brokers from the time at which they are due until their acknowledgement.";
     if (std::ranges::any_of(runs_, &run_result::has_reading))
-      made.note += " Then they wait, and count, once per group.";
+      made.note += " The backlog of the consumers is the sum over the groups.";
     made.y_unit = "records";
     made.y_top_min = 4;
     for (std::size_t index = 0; index < runs_.size(); ++index) {
@@ -185,9 +193,9 @@ std::string charts_over_time(run_list runs) {
 }
 
 std::string percentile_chart(run_list runs) {
-  chart made = latency_chart(
-      {.x_unit = "percentile (%)", .x_labels = {"0", "90", "99", "99.9", "99.99", "99.999"}}, "Latency by percentile",
-      "Of all records that were due in the reported phase, from the time at which they were due.");
+  chart made = latency_chart({.x_unit = "percentile (%)", .x_labels = {"0", "90", "99", "99.9", "99.99", "99.999"}},
+                             "Latency by percentile",
+                             "Of all records that were due in the measurement, or else in the last phase.");
   // x is the number of nines. The axis ends with the maximum, where the records allow no finer percentile.
   double most = 100;
   for (const run_result& run : runs) {
@@ -235,7 +243,7 @@ std::string search_chart(run_list runs) {
                        is_acceptable(run, each) ? mark::dot : mark::cross});
     }
     if (steps.empty()) continue;
-    std::ranges::stable_sort(steps, {}, &point::x);
+    std::ranges::sort(steps, {}, &point::x);
     const double right = steps.back().x;
     // The runs may have limits for different percentiles, so each line has a name of its own.
     const std::string prefix = runs.size() == 1 ? "" : run_label(runs, index) + ": ";

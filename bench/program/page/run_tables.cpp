@@ -109,7 +109,7 @@ std::string latency_table(const run_result& run) {
     rows.push_back({{std::string(name)}, latency_cell(run, *main, share, false)});
     if (run.has_reading()) rows.back().push_back(latency_cell(run, *main, share, true));
   }
-  return card("Latency", phase_note(*main) + " It counts from the time at which a record was due.",
+  return card("Latency", phase_note(*main) + " Latency counts from the time at which a record was due.",
               table(heading, rows));
 }
 
@@ -124,7 +124,7 @@ std::string phase_table(const run_result& run, const std::string& suffix) {
     if (!is_acceptable(run, each)) outcome = {is_sustained(run, each) ? "over a limit" : "not sustained", "bad"};
     // The other phases are not meant to meet the limits.
     if (each.kind != phase_kind::search && each.kind != phase_kind::measure) outcome = {no_value};
-    rows.push_back({{std::string(to_string(each.kind))},
+    rows.push_back({{std::string(to_string(each.kind)), "whole"},
                     {requested_text(each)},
                     outcome,
                     {number_text(acknowledged_rate(each))},
@@ -198,10 +198,12 @@ std::string comparison_table(std::span<const run_result> runs) {
 std::string accounts_table(std::span<const run_result> runs) {
   enum class shown : std::uint8_t { always, with_groups, with_reading, unless_zero };
   run_columns made{runs};
-  const auto add = [&made](const char* name, std::uint64_t accounts::* member, shown when, bool is_trouble) {
+  const auto add = [&](const char* name, std::uint64_t accounts::* member, shown when, bool is_trouble) {
+    const auto is_zero = [member](const run_result& run) { return run.records.*member == 0; };
+    if (when == shown::unless_zero && std::ranges::all_of(runs, is_zero)) return;
     made.add(name, [&](const run_result& run) -> cell {
       const std::uint64_t count = run.records.*member;
-      if (when == shown::unless_zero ? count == 0 : when != shown::always && run.groups == 0) return {no_value};
+      if ((when == shown::with_groups || when == shown::with_reading) && run.groups == 0) return {no_value};
       if (when == shown::with_reading && !run.is_complete()) return {"unknown"};
       // A search gives up each rate that is too high.
       const bool is_expected = !is_trouble || (member == &accounts::unsent && run.searched);
