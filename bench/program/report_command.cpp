@@ -7,6 +7,7 @@
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
 #include "bench/program/files.hpp"
+#include "bench/program/page/page.hpp"
 #include "bench/program/result/result_file.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/result_outputs.hpp"
@@ -15,8 +16,6 @@
 
 namespace kafka::bench {
 namespace {
-
-constexpr std::size_t compared_max = 8;
 
 struct loaded_run {
   run_result result;
@@ -61,9 +60,9 @@ int report_results(int argc, char** argv) {
   if (const auto code = parse(app, argc, argv)) return *code;
 
   std::vector<loaded_run> loaded = load_runs(files);
-  if (loaded.size() > compared_max) {
+  if (loaded.size() > compared_runs_max) {
     throw cli::usage_error("the files contain " + std::to_string(loaded.size()) + " runs, but the limit is " +
-                           std::to_string(compared_max));
+                           std::to_string(compared_runs_max));
   }
   if (loaded.size() > 1 && !outputs.json_file.empty())
     throw cli::usage_error("--output holds one run, but the files contain " + std::to_string(loaded.size()));

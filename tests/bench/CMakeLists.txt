@@ -4,6 +4,14 @@ if(NOT TARGET kafka-bench)
 endif()
 kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp page_test.cpp
   payload_test.cpp reading_goal_test.cpp report_test.cpp LIBS kafka_bench_parts kafka_boost_json)
+kafka_add_test(bench_run SOURCES distribution_test.cpp ledger_test.cpp load_test_test.cpp omb_files_test.cpp
+  rate_search_test.cpp result_file_test.cpp schedule_test.cpp units_test.cpp verdict_test.cpp
+  LIBS kafka_bench_parts kafka_yaml)
+# Its figure depends on the time that it gets.
+if(NOT KAFKA_EMULATED)
+  add_test(NAME bench_run/a_search_finds_the_bandwidth COMMAND bench_run "[bandwidth]")
+  set_tests_properties(bench_run/a_search_finds_the_bandwidth PROPERTIES LABELS "bench;slow" RUN_SERIAL ON TIMEOUT 300)
+endif()
 
 # kafka-bench from the outside, on the fake cluster; a test for each class, so that they run side by side.
 if(TARGET kafka-cli)
@@ -11,6 +19,12 @@ if(TARGET kafka-cli)
   foreach(class IN ITEMS Produce Latency Consume Steady Endings)
     add_test(NAME fake_bench/${class}
       COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/bench_test.py" $<TARGET_FILE:kafka-bench>
+        $<TARGET_FILE:kafka-cli> ${class})
+    set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
+  endforeach()
+  foreach(class IN ITEMS Run Refusals Processes Report)
+    add_test(NAME fake_bench/${class}
+      COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/run_test.py" $<TARGET_FILE:kafka-bench>
         $<TARGET_FILE:kafka-cli> ${class})
     set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
   endforeach()

@@ -258,10 +258,10 @@ std::int64_t load_test::run_backlog(std::int64_t start, double rate) {
   wait_until(start);
   generator_->pause_members(true);
   start = approach("the backlog did not grow", [&] { return wanted - backlog(); });
+  if (!must_end()) start_phase(phase_kind::catch_up, start, std::nullopt, rate);
+  wait_until(start);
   generator_->pause_members(false);
   if (must_end()) return start;
-
-  start_phase(phase_kind::catch_up, start, std::nullopt, rate);
   // Some records are always on their way. Those that retention has deleted are never read, but they are no backlog.
   const double in_transit = std::min(std::max(1000.0, rate * static_cast<double>(load_.groups) * 0.1), wanted / 10);
   const double level = std::max(in_transit, wanted * (1 - load_.backlog_drain_share));

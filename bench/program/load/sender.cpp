@@ -151,6 +151,8 @@ bool sender::offer() {
     return false;
   }
   accepted_ += count;
+  if (const auto [now, current, phase] = shared_.schedule.current(); phase && now < phase->end)
+    owner_.figures().phases[current].accepted += count;
   if (count != 0 && is_flat_out_) {
     owner_.figures().phases[phase_].due += count;
     owner_.figures().totals.due_flat_out += count;

@@ -45,6 +45,7 @@ void phase::add_counts(const phase& other) {
   failed += other.failed;
   until_acknowledged.merge(other.until_acknowledged);
   until_read.merge(other.until_read);
+  accepted += other.accepted;
   acknowledged += other.acknowledged;
   read += other.read;
   rebalances += other.rebalances;

@@ -64,7 +64,9 @@ struct phase {
   /// Counts a record once per group.
   distribution until_read = {};
 
-  /// What happened during the phase, whenever the records were due.
+  /// What happened during the phase, whenever the records were due. `read` counts neither repeated records nor foreign
+  /// ones, here and in the timeline.
+  std::uint64_t accepted = 0;  ///< by the producers, into their buffers
   std::uint64_t acknowledged = 0;
   std::uint64_t read = 0;
   /// Records that were due and had no outcome yet.

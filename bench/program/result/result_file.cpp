@@ -47,6 +47,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("failed", of.failed);
   key("until_acknowledged", of.until_acknowledged);
   key("until_read", of.until_read);
+  key("accepted", of.accepted);
   key("acknowledged", of.acknowledged);
   key("read", of.read);
   key("waiting", of.waiting);
@@ -355,6 +356,7 @@ run_result parse_result(std::string_view text) {
          "ascending indexes below the number of processes");
   expect(run.interval_seconds >= 0.001 && run.timeline.size() <= run_result::intervals_max && run.groups <= 10'000,
          "interval_seconds, timeline and groups within their limits");
+  for (const latency_limit& each : run.limits) expect(each.share > 0 && each.share <= 1, "shares up to 1 in limits");
   return run;
 }
 

@@ -15,8 +15,8 @@ double real(std::uint64_t count) {
   return static_cast<double>(count);
 }
 
-std::string records_text(std::uint64_t count) {
-  return count_text(count) + (count == 1 ? " record" : " records");
+std::string counted(std::uint64_t count, const char* noun) {
+  return count_text(count) + " " + noun + (count == 1 ? "" : "s");
 }
 
 std::string percent_text(double share) {
@@ -82,22 +82,25 @@ void explain_brokers(const phase& of, sentences& to) {
                    ", and that of the others " + time_text(usual) + ".");
     }
     if (figures.requests_failed != 0)
-      to.push_back(name + " did not respond to " + count_text(figures.requests_failed) + " requests.");
+      to.push_back(name + " did not respond to " + counted(figures.requests_failed, "request") + ".");
   }
 }
 
 /// What held the phase back, or disturbed it.
 void explain(const run_result& run, const phase& of, sentences& to) {
-  const bool behind = producers_fell_behind(of);
-  const bool at_limit = behind || of.rate == 0;
+  const bool at_limit = of.rate == 0 || producers_fell_behind(of);
+  const double waiting = std::max(of.waiting.back(), 0.0);
+  // Producers take records for as long as their buffers have room.
+  const bool generator_was_late = of.blocked < 0.1 && (of.rate == 0 || real(of.due) - real(of.accepted) > waiting / 2);
   if (of.busiest_thread >= 0.85) {
     to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");
-  } else if (of.rate == 0 && of.blocked < 0.1 && of.due != 0) {
-    to.emplace_back("The producers hardly waited for the brokers, so the generator's own CPU was probably the limit.");
+  } else if (at_limit && of.accepted != 0 && generator_was_late) {
+    to.push_back(
+        "The producers' buffers had room, so the generator's own CPU was probably the limit. Its busiest thread got " +
+        percent_text(of.busiest_thread) + " of a core.");
   } else if (at_limit && of.due != 0) {
-    to.push_back("The producers waited for the brokers or the network: " +
-                 count_text(static_cast<std::uint64_t>(std::max(of.waiting.back(), 0.0))) +
+    to.push_back("The producers waited for the brokers or the network: " + number_text(waiting) +
                  " records had no acknowledgement near the end, and the generator's busiest thread used " +
                  percent_text(of.busiest_thread) + " of a core.");
   }
@@ -110,7 +113,7 @@ void explain(const run_result& run, const phase& of, sentences& to) {
                  number_text(of.stall_start) + " on.");
   }
   explain_brokers(of, to);
-  if (of.rebalances != 0) to.push_back("Members got a new assignment " + count_text(of.rebalances) + " times.");
+  if (of.rebalances != 0) to.push_back("Members got a new assignment " + counted(of.rebalances, "time") + ".");
   for (const latency_limit& limit : run.limits) {
     if (!exceeds(run, of, limit)) continue;
     const std::optional<double> seconds = limited_latency(run, of, limit);
@@ -122,7 +125,7 @@ void explain(const run_result& run, const phase& of, sentences& to) {
 void explain_accounts(const run_result& run, sentences& to) {
   const accounts& all = run.records;
   const auto note = [&to](std::uint64_t count, const char* what) {
-    if (count != 0) to.push_back(std::string(what) + ": " + records_text(count) + ".");
+    if (count != 0) to.push_back(std::string(what) + ": " + counted(count, "record") + ".");
   };
   note(all.lost, "Lost after the acknowledgement");
   note(all.truncated, "Read, and then lost in a truncation of the log");
@@ -137,10 +140,10 @@ void explain_accounts(const run_result& run, sentences& to) {
     to.emplace_back("There were so many gaps that the numbers of lost and repeated records are estimates.");
   if (run.read_too_early != 0) {
     to.push_back("The clocks of the machines differ, so the times until read are wrong: " +
-                 records_text(run.read_too_early) + " seemed to be read before they were due.");
+                 counted(run.read_too_early, "record") + " seemed to be read before they were due.");
   }
   for (const auto& [name, seen] : run.errors)
-    to.push_back("Error (" + count_text(seen.count) + " times): " + seen.first);
+    to.push_back("Error (" + counted(seen.count, "time") + "): " + seen.first);
 }
 
 /// The lowest rate of a search that was not acceptable.
@@ -213,6 +216,7 @@ std::string limit_name(const run_result& run, const latency_limit& limit) {
 }
 
 bool is_sustained(const run_result& run, const phase& of) {
+  if (of.due == 0 && (of.rate == 0 || run.is_complete())) return false;
   if (never_acknowledged(of) != 0 || producers_fell_behind(of) || consumers_fell_behind(run, of)) return false;
   return !run.has_reading() || of.until_read.count >= of.due * run.groups;
 }
@@ -233,6 +237,7 @@ verdict judge(const run_result& run) {
   const phase* const main = run.main_phase();
   if (!main) {
     found.headline = "Nothing was measured.";
+    explain_accounts(run, found.findings);
     return found;
   }
   found.sustained = is_sustained(run, *main);

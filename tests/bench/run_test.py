@@ -1,0 +1,200 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kafka-bench run and report from the outside, on the embedded cluster.
+
+Usage: run_test.py KAFKA_BENCH KAFKA_CLI [unittest's own arguments]
+"""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from ports import unused_port  # noqa: E402
+
+BENCH, CLI = "kafka-bench", "kafka-cli"
+PATIENCE = 90
+SHORT = ("--rate", "200", "--duration", "0.5", "--warm-up", "0", "--size", "100")
+ENDLESS = ("--rate", "200", "--duration", "1h", "--warm-up", "0", "--interval", "200ms")
+
+
+class RunTest(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.environment = {name: value for name, value in os.environ.items() if not name.startswith("KAFKA_")}
+        self.start_cluster()
+
+    def start_cluster(self, *options):
+        cluster = self.start(CLI, "fake", "--port", "0", *options)
+        self.environment["KAFKA_BROKERS"] = cluster.stdout.readline().strip()
+
+    def start(self, *command, **variables):
+        process = self.enterContext(subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                                                     text=True, cwd=self.folder, env=self.environment | variables))
+        self.addCleanup(process.kill)
+        return process
+
+    def finish(self, process, *codes):
+        """On a busy machine, a short run may not be sustained. So by default both 0 and 1 are expected."""
+        out, err = process.communicate(timeout=PATIENCE)
+        self.assertIn(process.returncode, codes or (0, 1), (process.args, out, err))
+        return out, err
+
+    def bench(self, *arguments, code=None):
+        return self.finish(self.start(BENCH, *arguments), *([] if code is None else [code]))
+
+    def cli(self, *arguments):
+        return self.finish(self.start(CLI, *arguments, "--timeout", "60"), 0)[0]
+
+    def names(self, kind):
+        return [line.split()[0] for line in self.cli(kind, "list").splitlines() if not line.startswith("group")]
+
+    def in_topic(self, topic):
+        return sum(each["newest"] for each in json.loads(self.cli("topics", "describe", topic, "--json"))["partitions"])
+
+    @staticmethod
+    def await_load(process):
+        next(line for line in process.stderr if " measure " in line)
+
+
+class Run(RunTest):
+    def test_a_run_writes_its_outputs_and_removes_only_its_own_topics_and_groups(self):
+        self.cli("produce", "kafka-bench-theirs", "-v", "one")
+        self.cli("consume", "kafka-bench-theirs", "-g", "theirs", "-o", "beginning", "-n", "1")
+        running = self.start(BENCH, "run", *SHORT, "--topics", "2", "--groups", "2", "-X", "group.id=theirs", "-i", "200ms",
+                             "--title", "<b>", "-o", "result.json", "--html", "report.html")
+        out, err = self.finish(running)
+        result = json.loads((self.folder / "result.json").read_text())
+        self.assertEqual(running.returncode, 0 if result["summary"]["passed"] else 1)
+        self.assertEqual([result["records"][key] for key in ("due", "acknowledged", "read", "lost")], [100, 100, 200, 0])
+        self.assertIn(result["summary"]["headline"], out)
+        self.assertIn(" measure ", err)
+        self.assertIn("&#60;b&#62;", (self.folder / "report.html").read_text())
+        self.assertEqual((self.names("topics"), self.names("groups")), (["kafka-bench-theirs"], ["theirs"]))
+        self.assertEqual(self.in_topic("kafka-bench-theirs"), 1)
+
+    def test_a_named_topic_gets_the_records_and_stays(self):
+        self.cli("topics", "create", "mine", "--partitions", "3")
+        self.bench("run", *SHORT, "--topic", "mine")
+        self.assertEqual((self.in_topic("mine"), self.names("groups")), (100, []))
+
+    def test_kept_topics_have_the_requested_shape_and_a_rate_in_bytes_counts_values(self):
+        out, _ = self.bench("run", "--rate", "100KiB/s", "-s", "1KiB", "-d", "500ms", "--warm-up", "0", "-p", "5", "--keep-topics",
+                            "--topic-config", "retention.ms=123456789", "--json")
+        topic = json.loads(out)["id"] + "-0"
+        self.assertEqual(self.in_topic(topic), 50)
+        self.assertEqual(len(json.loads(self.cli("topics", "describe", topic, "--json"))["partitions"]), 5)
+        self.assertIn("123456789", self.cli("configs", "show", "--topic", topic))
+
+    def test_ctrl_c_gives_the_result_so_far_and_removes_everything(self):
+        for load in (ENDLESS, ("--step", "1h", "--warm-up", "0"), ("--rate", "max", "--warm-up", "1h", "-X", "buffer.memory=2000000",
+                                                                  "--topic-config", "retention.bytes=1000000", "-i", "100ms")):
+            with self.subTest(load):
+                running = self.start(BENCH, "run", *load, "--json")
+                next(line for line in running.stderr if " s " in line or " ms " in line)
+                running.send_signal(signal.SIGINT)
+                result = json.loads(self.finish(running, 130)[0])
+                self.assertTrue(result["interrupted"] and result["records"]["due"] > 0)
+                self.assertEqual((self.names("topics"), self.names("groups")), ([], []))
+
+    def test_a_missed_limit_sets_the_exit_code(self):
+        self.assertIn("Limit exceeded: p99 until read", self.bench("run", *SHORT, "--limit", "p99=1us", code=1)[0])
+        self.assertIn("Limit missed", self.bench("run", *SHORT, "--min-rate", "1M", code=1)[0])
+
+    def test_a_search_under_a_limit_that_nothing_meets_finds_no_rate(self):
+        out, _ = self.bench("run", "--step", "100ms", "--warm-up", "0", "--limit", "ack-p50=1us", code=1)
+        self.assertIn("found no sustainable rate within the limits", out)
+
+    def test_the_embedded_cluster_needs_no_broker(self):
+        self.environment["KAFKA_BROKERS"] = f"127.0.0.1:{unused_port()}"
+        self.assertIn("100 read", self.bench("run", *SHORT, "--embedded")[0])
+
+    def test_a_password_comes_from_the_file_and_reaches_no_output(self):
+        self.start_cluster("--protocol", "SASL_PLAINTEXT", "--user", "load=sesame", "--client-files", str(self.folder))
+        out, err = self.bench("run", *SHORT, "-F", "client.properties", "-o", "result.json", "--html", "report.html", "--log", "debug")
+        self.assertIn("100 read", out)
+        for text in (out, err, (self.folder / "result.json").read_text(), (self.folder / "report.html").read_text()):
+            self.assertNotIn("sesame", text)
+
+
+class Refusals(RunTest):
+    def test_an_impossible_workload_names_its_limit_and_creates_nothing(self):
+        for arguments, says in (
+                ("--size 10", "at least 24"), ("--size 1x", "--size: \"1x\" is not a size"), ("--rate 0", "--rate"),
+                ("--topics 100k", "the limit is 20,000"), ("--replication 3", "the cluster has 1 broker"),
+                ("--topic-config min.insync.replicas=2", "the replication factor is 1"), ("--size 2MiB", "max.request.size"),
+                ("--topic-config max.message.bytes=500", "exceeds the limit of 500"), ("--backlog 1GB", "set --rate"),
+                ("--limit p99=50", "p99=50ms"), ("--processes 2 --rate 1 --run-name a", "--index"),
+                ("--processes 2 --index 0 --rate 1 --run-name a", "each process needs a producer"),
+                ("--payload missing", "missing"), ("-o missing/result.json", "cannot write"), ("-X transactional.id=t", "transactions"),
+                ("-X acks=1 -X enable.idempotence=true", "acks"), ("-X lingr.ms=1", "lingr.ms"), ("-t a -p 3", "excludes")):
+            with self.subTest(arguments):
+                self.assertIn(says, self.bench("run", *arguments.split(), code=2)[1])
+        self.assertIn("UNKNOWN_TOPIC", self.bench("run", "--topic", "absent", code=1)[1])
+        self.assertIn("nonsense", self.bench("run", "--topic-config", "retention.ms=nonsense", code=1)[1])
+        self.assertEqual(self.names("topics"), [])
+
+    def test_a_dead_address_is_named(self):
+        dead = f"127.0.0.1:{unused_port()}"
+        self.assertIn(dead, self.bench("run", "-b", dead, code=1)[1])
+        self.assertIn("1,024 B", self.bench("run", "-b", dead, "--dry-run", code=0)[0])
+
+
+class Processes(RunTest):
+    SHARED = ("run", "--run-name", "shared", "--processes", "3", "--producers", "4", "--members", "3", "-X", "heartbeat.interval.ms=200")
+
+    def start_all(self, *arguments):
+        return [self.start(BENCH, *self.SHARED, *arguments, "-o", f"{index}.json", JOB_COMPLETION_INDEX=str(index)) for index in (2, 1, 0)]
+
+    def test_the_merged_counts_of_three_processes_equal_the_topics(self):
+        for each in self.start_all(*SHORT, "--keep-topics"):
+            self.assertIn("1 of 3 processes", self.finish(each)[0])
+        self.assertIn("2 of 3 processes", self.bench("report", "0.json", "2.json", code=1)[0])
+        merged = json.loads(self.bench("report", "2.json", "0.json", "1.json", "--json")[0])
+        self.assertEqual(self.names("topics"), [merged["id"] + "-0"])
+        self.assertEqual(self.in_topic(merged["id"] + "-0"), 100)
+        self.assertEqual({key: count for key, count in merged["records"].items() if count},
+                         {"due": 100, "acknowledged": 100, "read": 100, "exact": True})
+
+    def test_ctrl_c_in_one_process_ends_all_and_a_stray_one_disturbs_none(self):
+        running = self.start_all(*ENDLESS)
+        self.await_load(running[1])
+        self.assertIn("already has, or had, a process 1", self.bench(*self.SHARED, *SHORT, "--index", "1", code=2)[1])
+        self.assertIn("exists", self.bench(*self.SHARED, *SHORT, "--index", "0", code=2)[1])
+        self.assertEqual([each.poll() for each in running], [None] * 3)
+        running[1].send_signal(signal.SIGINT)
+        for each, code in zip(running, (1, 130, 1)):
+            self.assertIn("interrupted", self.finish(each, code)[0])
+        self.assertEqual((self.names("topics"), self.names("groups")), ([], []))
+
+    def test_processes_with_different_workloads_do_not_start(self):
+        running = [self.start(BENCH, *self.SHARED, "--index", str(index), "--rate", str(100 + index)) for index in (0, 1)]
+        self.assertIn("has another workload", "".join(self.finish(each, 1, 2)[1] for each in running))
+        self.assertEqual(self.names("topics"), [])
+
+    def test_a_missing_process_is_named(self):
+        _, err = self.bench(*self.SHARED, *SHORT, "--index", "0", "--setup-timeout", "10", code=1)
+        self.assertIn("process 1 and 1 more has not joined", err)
+        self.assertEqual(self.names("topics"), [])
+
+
+class Report(RunTest):
+    def test_two_runs_are_compared_with_the_settings_that_differ(self):
+        first, _ = self.bench("run", *SHORT, "-o", "a.json")
+        self.bench("run", *SHORT, "-o", "b.json", "-X", "linger.ms=17")
+        self.assertEqual(self.bench("report", "a.json", code=0)[0], first)
+        out, _ = self.bench("report", "a.json", "b.json", "--html", "both.html", code=0)
+        self.assertRegex(out, r"producer: linger.ms +5 +17")
+        self.assertNotIn("record size", out)
+        self.assertIn("b.json", (self.folder / "both.html").read_text())
+        self.assertIn("a second time", self.bench("report", "a.json", "a.json", code=2)[1])
+        self.assertIn("both.html: not JSON", self.bench("report", "both.html", code=2)[1])
+
+
+if __name__ == "__main__":
+    BENCH, CLI = (os.path.abspath(sys.argv.pop(1)) for _ in range(2))
+    unittest.main()

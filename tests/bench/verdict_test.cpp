@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "bench/program/result/verdict.hpp"
+
+#include "bench/program/result/summary.hpp"
+#include "support/catch.hpp"
+
+namespace kafka::bench {
+namespace {
+
+using Catch::Matchers::Contains;
+
+/// 1,000 records per second for 10 s, acknowledged after 5 ms and read after 8 ms.
+run_result steady_result() {
+  run_result run{.record_bytes = 1000, .groups = 1};
+  phase measured{
+      .seconds = 10, .rate = 1000, .due = 10'000, .accepted = 10'000, .acknowledged = 10'000, .read = 10'000};
+  measured.until_acknowledged.add(5'000'000, 10'000);
+  measured.until_read.add(8'000'000, 10'000);
+  measured.waiting.fill(5);
+  for (const std::int32_t node : {1, 2, 3}) measured.brokers[node].produce_time.add(2'000'000, 100);
+  run.phases.push_back(measured);
+  return run;
+}
+
+/// By 5% of the rate.
+void make_grow(phase::trend& queue) {
+  for (std::size_t tenth = 0; tenth < queue.size(); ++tenth) queue[tenth] = 50.0 * static_cast<double>(tenth);
+}
+
+TEST_CASE("a rate is sustained, without findings, however long its constant queues are") {
+  run_result run = steady_result();
+  run.phases[0].waiting.fill(1500);
+  run.phases[0].waiting[0] = 500;
+  const verdict found = judge(run);
+  CHECK(found.passed);
+  CHECK(found.headline == "The rate of 1,000 records/s (1 MB/s) was sustained.");
+  CHECK(found.findings.empty());
+}
+
+TEST_CASE("a rate whose queue grows is not sustained, and the verdict says what was seen") {
+  run_result run = steady_result();
+  phase& measured = run.phases[0];
+  make_grow(measured.waiting);
+  std::string expected = "waited for the brokers";
+  SECTION("the brokers") {}
+  SECTION("a busy thread") {
+    measured.busiest_thread = 0.97;
+    expected = "The generator was short of CPU: its busiest thread used 97%";
+  }
+  SECTION("a thread that got no core") {
+    measured.accepted -= 400;
+    expected = "generator's own CPU";
+  }
+  SECTION("a quota") {
+    measured.brokers[2].throttle_ms = 4000;
+    expected = "Broker 2 enforced a quota";
+  }
+  SECTION("one broker") {
+    measured.brokers[3].produce_time.add(300'000'000, 200);
+    expected = "Broker 3 was slow";
+  }
+  SECTION("the consumers") {
+    std::swap(measured.waiting, measured.backlog);
+    expected = "The consumers fell behind";
+  }
+  CHECK(!judge(run).passed);
+  CHECK_THAT(summary_text(run), Contains("was not sustained") && Contains(expected));
+}
+
+TEST_CASE("records that never got through make the rate unsustained and the highest percentiles infinite") {
+  run_result run = steady_result();
+  run.phases[0].due += 50;
+  CHECK(!judge(run).sustained);
+  CHECK(seconds_until_read(run, run.phases[0], 0.99) == 0.008);
+  CHECK(!seconds_until_read(run, run.phases[0], 0.999));
+  CHECK_THAT(summary_text(run), Contains("never"));
+}
+
+TEST_CASE("a sustained run fails if it misses a limit, loses a record or is cut short") {
+  run_result run = steady_result();
+  run.limits = {{.seconds = 0.006, .until_acknowledged = true}, {.share = 1, .seconds = 0.008}};
+  run.rate_min = 1000;
+  REQUIRE(judge(run).passed);
+  std::string expected;
+  SECTION("latency") {
+    run.limits[0].until_acknowledged = false;
+    expected = "p99 until read was 8 ms, and may be 6 ms";
+  }
+  SECTION("rate") {
+    run.rate_min = 1001;
+    expected = "must be 1,001 records/s";
+  }
+  SECTION("a loss during the warm-up") {
+    run.records.lost = 1;
+    expected = "Lost after the acknowledgement: 1 record.";
+  }
+  SECTION("an error with control characters") {
+    run.failure = "\x1b[2J";
+    expected = "ended early: \\x1b[2J";
+  }
+  CHECK(!judge(run).passed);
+  CHECK_THAT(summary_text(run), Contains(expected));
+}
+
+}  // namespace
+}  // namespace kafka::bench
