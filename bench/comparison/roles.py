@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The producer and the consumer of `kafka-bench steady` and of its counterparts, as processes on an embedded cluster."""
 
+import functools
 import json
 import os
 import re
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -16,11 +18,18 @@ from .results import BASELINE, LIBRARY, OURS
 
 TOPIC = "steady"
 PARTITIONS = 12
+SIZE = 300  # of a value, by default
 
 
 def our_library(folder: Path) -> Path:
     """Where the build that has its programs in `folder` has its librdkafka.so.1."""
     return folder.resolve().parent / "rdkafka" / "librdkafka.so.1"
+
+
+@functools.cache
+def has_payload_option(bench: Path) -> bool:
+    """An older build may be the baseline."""
+    return "--payload" in subprocess.run([bench, "steady", "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
 class Role:
@@ -66,6 +75,11 @@ class Stage:
         environment, library = dict(os.environ), None
         if self.client in (OURS, BASELINE):
             command = [str(self.bench), "steady", "--events", "--json"]
+            if role == "producer" and has_payload_option(self.bench):
+                # One value, as in the peers. A pool of values would count as the client's memory.
+                value = self.cleanup.enter_context(tempfile.NamedTemporaryFile(buffering=0))
+                value.write(b"x" * SIZE)
+                command += ["--payload", value.name]
         elif self.client == "franz-go":
             command = [str(peers_folder() / "franz_bench"), "steady"]
         else:

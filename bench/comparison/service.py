@@ -172,7 +172,9 @@ def measure_pause(settings: Settings, client: str) -> Figures:
         here.start("producer", rate=200, warm_up=0, seconds=PATIENCE)
         first.line("first_record")
         time.sleep(WARM_UP)
-        return {"pause_ms": member(seconds=0.5).figures()["latency_us"]["max"] / 1000}
+        read = member(seconds=0.5).figures()
+    # Unlike the peers, kafka-bench leaves records out of the latency that were due before it started.
+    return {"pause_ms": max(read["latency_us"]["max"] / 1000, read.get("oldest_skipped_ms", 0))}
 
 
 def pause(settings: Settings) -> Iterator[Summary]:

@@ -14,6 +14,16 @@
 
 enum { sample_every = 1000, samples_most = 1 << 20, key_size = 8, key_count = 4096 };
 
+/* Unlike getrusage's, this peak does not include the memory of the parent process. */
+static long peak_rss_kib(void) {
+  char line[256];
+  long kib = 0;
+  FILE* status = fopen("/proc/self/status", "r");
+  while (status && fgets(line, sizeof line, status)) sscanf(line, "VmHWM: %ld", &kib);
+  if (status) fclose(status);
+  return kib;
+}
+
 static struct {
   const char *brokers, *topic, *payload;
   const char* group;
@@ -236,7 +246,7 @@ static void print_consumed(const struct rusage* before, const struct rusage* aft
          "\"cpu_seconds_per_million_records\":%.5f,\"peak_rss_kib\":%ld,\"first_record_ms\":%.3f,\"checksum\":%llu,"
          "\"version\":\"%s\"}\n",
          consumed.records, consumed.bytes, elapsed, records / elapsed, (double)consumed.bytes / 1e6 / elapsed, user, system,
-         (user + system) / records * 1e6, after->ru_maxrss, (double)(consumed.first_at - begin) / 1e6,
+         (user + system) / records * 1e6, peak_rss_kib(), (double)(consumed.first_at - begin) / 1e6,
          (unsigned long long)consumed.checksum, rd_kafka_version_str());
   fflush(stdout);
 }
@@ -252,7 +262,7 @@ static void print(const struct rusage* before, const struct rusage* after, doubl
          "\"latency_us\":{\"p50\":%.1f,\"p95\":%.1f,\"p99\":%.1f,\"p999\":%.1f,\"max\":%.1f},\"version\":\"%s\"}\n",
          options.latency ? "latency" : "produce", acknowledged, failed, acknowledged * options.size, elapsed,
          records / elapsed, records * (double)options.size / 1e6 / elapsed, user, system,
-         records > 0 ? (user + system) / records * 1e6 : 0, after->ru_maxrss, percentile(0.5), percentile(0.95),
+         records > 0 ? (user + system) / records * 1e6 : 0, peak_rss_kib(), percentile(0.5), percentile(0.95),
          percentile(0.99), percentile(0.999), percentile(1), rd_kafka_version_str());
   fflush(stdout);
 }

@@ -15,22 +15,26 @@ kafka_sources(kafka_bench_parts GROUP commands
   result_outputs.cpp
   run_command.cpp
   workload_options.cpp
+  single/cluster_choice.cpp
   single/consume.cpp
   single/growth.cpp
   single/latency.cpp
   single/produce.cpp
   single/producer_options.cpp
+  single/quantities.cpp
   single/reading_goal.cpp
   single/report.cpp
   single/steady.cpp
+  single/steady_consumer.cpp
+  single/steady_link.cpp
+  single/steady_producer.cpp
   single/steady_report.cpp
-  single/steady_roles.cpp
   single/trace.cpp)
 if(WIN32)
-  kafka_sources(kafka_bench_parts GROUP system system/resources_windows.cpp)
+  kafka_sources(kafka_bench_parts GROUP system system/process_windows.cpp system/resources_windows.cpp)
   target_link_libraries(kafka_bench_parts PRIVATE psapi)
 else()
-  kafka_sources(kafka_bench_parts GROUP system system/resources_posix.cpp)
+  kafka_sources(kafka_bench_parts GROUP system system/process_posix.cpp system/resources_posix.cpp)
 endif()
 include(page/page.cmake)
 include(load/load.cmake)

@@ -2,7 +2,8 @@
 #pragma once
 
 /// The benchmarks of kafka-bench. Each takes the arguments after its own name (argv[0] is that name), prints its
-/// results to standard output and returns the exit code: 0 success, 1 failure, 2 usage error.
+/// results to standard output and returns the exit code: 0 success, 1 failure, 2 usage error, or 128
+/// plus the number of the signal that ended it. It may throw instead: cli::usage_error means 2.
 namespace kafka::bench {
 
 int codec(int argc, char** argv);

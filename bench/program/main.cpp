@@ -2,12 +2,17 @@
 #include <array>
 #include <cstdio>
 #include <exception>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include <kafka/error.hpp>
 
 #include "bench/program/commands.hpp"
 #include "bench/program/stopwatch.hpp"
+#include "cli/system/console.hpp"
+#include "cli/text/escapes.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace {
 
@@ -33,28 +38,50 @@ int usage(std::FILE* out, int code) {
   std::fprintf(out, "usage: kafka-bench COMMAND [OPTIONS]   (see kafka-bench COMMAND --help for the options)\n\n");
   for (const command& each : commands)
     std::fprintf(out, "  %-10.*s %s\n", static_cast<int>(each.name.size()), each.name.data(), each.what);
+  std::fprintf(out, "\n  -V, --version  print the version\n");
   return code;
+}
+
+int complain(std::string_view name, std::string_view what, int code) {
+  kafka::cli::write_message(std::string(name) + ": " + kafka::cli::visible(what) + '\n');
+  return code;
+}
+
+int run_command(const command& wanted, std::vector<std::string>& arguments) {
+  const std::string name = "kafka-bench " + arguments.front();
+  std::vector<char*> words;
+  words.reserve(arguments.size() + 1);
+  for (std::string& each : arguments) words.push_back(each.data());
+  words.push_back(nullptr);
+  try {
+    return wanted.run(static_cast<int>(arguments.size()), words.data());
+  } catch (const kafka::cli::usage_error& wrong) {
+    return complain(name, wrong.what(), 2);
+  } catch (const kafka::error& failure) {
+    return complain(name, failure.what(), failure == kafka::client_errc::invalid_config ? 2 : 1);
+  } catch (const std::exception& failure) {
+    return complain(name, failure.what(), 1);
+  }
+}
+
+int main_of(std::vector<std::string> arguments) {
+  if (arguments.empty()) return usage(stderr, 2);
+  const std::string& wanted = arguments.front();
+  if (wanted == "--help" || wanted == "-h") return usage(stdout, 0);
+  if (wanted == "--version" || wanted == "-V") return std::puts("kafka-bench " KAFKA_CLI_VERSION) < 0 ? 1 : 0;
+  for (const command& each : commands) {
+    if (each.name == wanted) return run_command(each, arguments);
+  }
+  return usage(stderr, complain("kafka-bench", "unknown benchmark " + wanted, 2));
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   (void)kafka::bench::process_start();
-  if (argc < 2) return usage(stderr, 2);
-  const std::string_view wanted = argv[1];
-  if (wanted == "--help" || wanted == "-h") return usage(stdout, 0);
-  for (const command& each : commands) {
-    if (each.name != wanted) continue;
-    try {
-      return each.run(argc - 1, argv + 1);
-    } catch (const kafka::error& failure) {
-      std::fprintf(stderr, "kafka-bench %s: %s\n", argv[1], failure.what());
-      return failure == kafka::client_errc::invalid_config ? 2 : 1;
-    } catch (const std::exception& failure) {
-      std::fprintf(stderr, "kafka-bench %s: %s\n", argv[1], failure.what());
-      return 1;
-    }
+  try {
+    return main_of(kafka::cli::start_process(argc, argv));
+  } catch (const std::exception& failure) {
+    return complain("kafka-bench", failure.what(), 1);
   }
-  std::fprintf(stderr, "kafka-bench: unknown benchmark %s\n", argv[1]);
-  return usage(stderr, 2);
 }

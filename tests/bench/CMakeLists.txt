@@ -3,7 +3,7 @@ if(NOT TARGET kafka-bench)
   return()
 endif()
 kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp page_test.cpp
-  payload_test.cpp reading_goal_test.cpp report_test.cpp LIBS kafka_bench_parts kafka_boost_json)
+  payload_test.cpp reading_goal_test.cpp report_test.cpp steady_tally_test.cpp LIBS kafka_bench_parts kafka_boost_json)
 kafka_add_test(bench_run SOURCES distribution_test.cpp ledger_test.cpp load_test_test.cpp omb_files_test.cpp
   rate_search_test.cpp result_file_test.cpp schedule_test.cpp units_test.cpp verdict_test.cpp
   LIBS kafka_bench_parts kafka_yaml)
@@ -14,9 +14,10 @@ if(NOT KAFKA_EMULATED)
 endif()
 
 # kafka-bench from the outside, on the fake cluster; a test for each class, so that they run side by side.
-if(TARGET kafka-cli)
+# They need Linux, so builds with a selection of suites leave them out.
+if(TARGET kafka-cli AND NOT KAFKA_TEST_SUITES)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
-  foreach(class IN ITEMS Produce Latency Consume Steady Endings)
+  foreach(class IN ITEMS Produce Latency Consume Steady Settings Signals Endings)
     add_test(NAME fake_bench/${class}
       COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/bench_test.py" $<TARGET_FILE:kafka-bench>
         $<TARGET_FILE:kafka-cli> ${class})

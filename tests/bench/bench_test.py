@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""kafka-bench produce, latency, consume and steady from the outside, on the fake cluster.
+"""kafka-bench produce, latency, consume, steady, trace and growth from the outside, on the fake cluster.
 
 Usage: bench_test.py KAFKA_BENCH KAFKA_CLI [unittest's own arguments]
 """
@@ -73,6 +73,37 @@ class BenchTest(unittest.TestCase):
         process.wait()
         process.stdout.close()
 
+    def started(self, *arguments, brokers=None):
+        """In a process group of its own, which `put_away` ends at the latest."""
+        process = subprocess.Popen([BENCH, *arguments, "-b", brokers or self.fake.brokers], stdout=subprocess.PIPE,
+                                   stderr=subprocess.DEVNULL, text=True, start_new_session=True)
+        self.addCleanup(self.put_away, process)
+        return process
+
+    def await_line(self, process, beginning, times=1):
+        for _ in range(times):
+            self.assertTrue(any(line.startswith(beginning) for line in process.stdout), beginning)
+
+    def results(self, process, code):
+        """The lines of JSON that the process prints until it ends."""
+        self.assertEqual(process.wait(30), code)
+        return [json.loads(line) for line in process.stdout if line.startswith("{")]
+
+    def await_commit(self, fake, group, offset):
+        lag = [CLI, "groups", "lag", group, "--json", "-b", fake.brokers]
+        until = time.monotonic() + PATIENCE
+        while f'"committed":{offset},' not in subprocess.run(lag, capture_output=True, text=True, timeout=PATIENCE, check=False).stdout:
+            self.assertLess(time.monotonic(), until)
+
+    def own_fake(self, *options):
+        fake = Fake(*options)
+        self.addCleanup(fake.end)
+        return fake
+
+    def cli(self, *arguments):
+        return subprocess.run([CLI, *arguments, "-b", self.fake.brokers], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL,
+                              timeout=PATIENCE, check=True).stdout
+
     def figures(self, *arguments, **more):
         out, _ = self.run_bench(*arguments, "--json", **more)
         self.assertEqual(out.count("\n"), 1, out)
@@ -83,7 +114,7 @@ class BenchTest(unittest.TestCase):
         own = OWN_FIELDS[line["benchmark"]]
         if line["records"] == 0:
             own = own - {"first_record_ms"}
-        self.assertEqual(set(line) - {"error"}, FIELDS | own)
+        self.assertEqual(set(line) - {"error", "interrupted"}, FIELDS | own)
         if "latency_us" in own:
             self.assertEqual(set(line["latency_us"]), {"p50", "p95", "p99", "p999", "max"})
         if line["records"] > 0:
@@ -141,6 +172,18 @@ class Produce(BenchTest):
         read = subprocess.run([CLI, "consume", topic, "-e", "-f", "%s,", "-b", self.fake.brokers], stdout=subprocess.PIPE,
                               timeout=PATIENCE, check=True).stdout
         self.assertEqual(read, b"one,two,six,one,")
+
+    def test_each_record_has_the_same_weight_in_the_latency(self):
+        # All records are in one batch. The first of many spans waited longer than the middle one.
+        # A busy machine can delay the response so much that the difference is below the histogram's resolution.
+        command = ("produce", "-t", self.topic(), "-n", "50k", "-s", "1", "--span", "1", "--linger-ms", "1m")
+        runs = (self.figures(*command)["latency_us"] for _ in range(20))
+        self.assertTrue(any(each["p50"] < each["max"] for each in runs))
+
+    def test_the_peak_memory_is_not_that_of_the_parent_process(self):
+        ballast = b"x" * (200 << 20)
+        line = self.figures("produce", "-t", self.topic(), "-n", "10")
+        self.assertLess(line["peak_rss_kib"] * 1024, len(ballast))
 
     def test_the_table_is_for_people(self):
         out, told = self.run_bench("produce", "-t", self.topic(), "-n", "1000")
@@ -265,6 +308,11 @@ class Consume(BenchTest):
         self.assertIn("--timeout", line["error"])
         self.assertIn("3 of 5 records failed", told)
 
+    def test_waiting_for_records_that_do_not_exist_is_no_part_of_the_time(self):
+        topic, began = self.filled(["a", "b"]), time.monotonic()
+        line = self.figures("consume", "-t", topic, "-n", "5", "--timeout", "2", code=1)
+        self.assertLessEqual(line["seconds"], time.monotonic() - began - 2)
+
     def test_the_table_is_for_people(self):
         out, told = self.run_bench("consume", "-t", self.filled(["a", "b"]))
         self.assertRegex(out, r"(?m)^records read +2$")
@@ -309,7 +357,8 @@ class Steady(BenchTest):
         self.assertEqual(sum(ends), roles["producer"]["records"] + 1)  # the first record is not measured
         self.assertGreater(roles["producer"]["requests_per_second"], 0)
         for line in roles.values():
-            self.assertAlmostEqual(line["cpu_us_per_record"] * line["records"], line["cpu_ms"] * 1000, places=3)
+            if line["records_while_measuring"]:
+                self.assertAlmostEqual(line["cpu_us_per_record"] * line["records_while_measuring"], line["cpu_ms"] * 1000, places=3)
             self.assertGreater(line["rss_kib"], 1000)
             latencies = [line["latency_us"][name] for name in ("p50", "p90", "p99", "max")]
             self.assertGreater(latencies[0], 0)
@@ -337,6 +386,102 @@ class Steady(BenchTest):
         line = self.roles("-t", "held", "--role", "producer", "--rate", "200", "--size", "400000", "-X", "buffer.memory=1000000",
                           "-X", "batch.size=100000", brokers=far.brokers)["producer"]
         self.assertGreater(line["latency_us"]["p90"], 400_000)
+
+    def test_records_that_are_read_after_the_measured_time_count(self):
+        roles = self.roles("-t", "late", "--burst", "100", brokers=self.own_fake("--service-time", "Fetch=700ms").brokers)
+        self.assertGreater(roles["producer"]["records"], 500)
+        self.assertEqual((roles["consumer"]["records"], roles["consumer"]["missing"]), (roles["producer"]["records"], 0))
+
+    def test_a_separate_consumer_waits_for_the_records_that_were_due(self):
+        topic = self.topic(3)
+        consumer = self.started("steady", "-t", topic, "--role", "consumer", "--warm-up", "0", "--seconds", "1us", "--events", "--json",
+                                "-X", "max.poll.records=1")
+        self.await_line(consumer, "assigned")
+        consumer.send_signal(signal.SIGSTOP)
+        sent = self.roles("-t", topic, "--role", "producer")["producer"]
+        consumer.send_signal(signal.SIGCONT)
+        read, = self.results(consumer, 0)
+        self.assertEqual(read["records"], sent["records"] + 1)
+        self.assertGreater(read["latency_us"]["max"], 290_000)
+
+    def test_records_that_never_arrive_are_reported(self):
+        for timeout in ("1", "5", "25"):  # it also limits the start, which a busy machine delays
+            fake = self.own_fake()
+            process = self.started("steady", "-t", "t", "--warm-up", "0", "--seconds", "1h", "--rate", "200", "--size", "100kB", "--timeout",
+                                   timeout, "-X", "buffer.memory=1000000", "batch.size=100000", "--events", "--json", brokers=fake.brokers)
+            if all(any(line == "first_record\n" for line in process.stdout) for _ in range(2)):
+                break
+        fake.process.send_signal(signal.SIGSTOP)
+        sent, read = self.results(process, 1)
+        self.assertGreater(sent["missing"], 100)
+        self.assertIn("error", sent)
+        self.assertEqual(read["records"] + read["missing"], sent["records"] + sent["missing"])
+
+    def test_records_of_an_earlier_run_are_skipped(self):
+        topic = self.topic(3)
+        earlier = self.roles("-t", topic, "--role", "producer")["producer"]["records"] + 1
+        read = self.roles("-t", topic, "--role", "consumer", "-g", "alone")["consumer"]
+        self.assertEqual((read["records"], read["latency_us"]["max"]), (0, 0))
+        self.assertTrue(0 < read["skipped"] <= earlier)
+        began = time.monotonic()
+        roles = self.roles("-t", topic)
+        self.assertEqual(roles["consumer"]["records"], roles["producer"]["records"])
+        self.assertLess(roles["consumer"]["latency_us"]["max"], (time.monotonic() - began) * 1e6)
+
+    def test_a_consumer_that_is_interrupted_while_it_warms_up_reports_no_records(self):
+        topic = self.topic()
+        self.cli("produce", topic, "-v", "of another program")
+        consumer = self.started("steady", "-t", topic, "--role", "consumer", "--warm-up", "1m", "--events", "--json")
+        self.await_line(consumer, "first_record")
+        consumer.send_signal(signal.SIGINT)
+        read, = self.results(consumer, 130)
+        self.assertEqual((read["records"], read["skipped"]), (0, 1))
+
+    def test_a_separate_consumer_starts_again_at_the_first_record_of_this_run(self):
+        topic = self.topic()
+        self.cli("produce", topic, "-v", "of another program")
+        consumer = self.started("steady", "-t", topic, "--role", "consumer", "--warm-up", "0", "--seconds", "1h", "--events", "--json",
+                                "-X", "auto.commit.interval.ms=10")
+        self.await_line(consumer, "first_record")
+        sent = self.roles("-t", topic, "--role", "producer")["producer"]["records"]
+        self.await_commit(self.fake, topic, sent + 2)
+        consumer.send_signal(signal.SIGINT)
+        read, = self.results(consumer, 130)
+        self.assertEqual((read["records"], read["skipped"]), (sent + 1, 1))
+
+    def test_acknowledged_records_that_are_not_read_in_time_are_reported(self):
+        for timeout in (1, 5, 15):  # it also limits the start, which a busy machine delays
+            # Each fetch brings one batch, so that reading takes minutes.
+            fake = self.own_fake("--service-time", "Fetch=100ms")
+            process = self.started("steady", "-t", "t", *self.QUICK, "--partitions", "1", "--burst", "5k", "--timeout", str(timeout), "-X",
+                                   "batch.size=1000", "max.partition.fetch.bytes=1000", brokers=fake.brokers)
+            lines = self.results(process, 1)
+            if len(lines) == 2 and lines[0]["missing"] == 0:
+                break
+        sent, read = lines
+        self.assertGreater(read["missing"], 1000)
+        self.assertEqual(read["records"] + read["missing"], sent["records"])
+        self.assertIn("--timeout", read["error"])
+
+    def test_values_differ_after_their_times(self):
+        topic = self.topic()
+        self.run_bench("steady", "-t", topic, "--role", "producer", "--burst", "99", "--warm-up", "0", "--seconds", "0", "--size", "100")
+        self.run_bench("trace", "-t", topic, "--records", "100", "--size", "100")
+        values = self.cli("consume", topic, "-e", "-f", "%s")
+        for part in (values[:10_000], values[10_000:]):
+            self.assertEqual(len({part[at + 8:at + 100] for at in range(0, 10_000, 100)}), 100)
+
+    def test_a_terminal_sees_progress(self):
+        leader, follower = pty.openpty()
+        self.addCleanup(os.close, leader)
+        done = subprocess.run([BENCH, "steady", "-t", self.topic(), *self.QUICK, "-b", self.fake.brokers], stdout=subprocess.PIPE,
+                              stderr=follower, timeout=PATIENCE, check=True)
+        os.close(follower)
+        told = b""
+        with contextlib.suppress(OSError):  # the end
+            while piece := os.read(leader, 1 << 16):
+                told += piece
+        self.assertIn(f"of 0.3 s, {json.loads(done.stdout.splitlines()[0])['records']} records acknowledged", told.decode())
 
     def test_a_burst_is_counted_and_reported_as_an_event(self):
         topic = self.topic()
@@ -367,6 +512,136 @@ class Steady(BenchTest):
                         ("--linger-ms", "-1"), ("--fetch-wait-ms", "-1")):
             out, _ = self.run_bench("steady", "-t", "invalid", *options, code=2)
             self.assertEqual(out, "", options)
+
+
+class Settings(BenchTest):
+    def file(self, text):
+        file = self.enterContext(tempfile.NamedTemporaryFile("w"))
+        file.write(text)
+        file.flush()
+        return file.name
+
+    def test_each_command_logs_in_with_a_properties_file(self):
+        folder = self.enterContext(tempfile.TemporaryDirectory())
+        fake = self.own_fake("--protocol", "SASL_PLAINTEXT", "--user", "load=sesame", "--client-files", folder)
+        for command in (("produce", "-n", "10"), ("latency", "-n", "10"), ("consume",), ("steady", *Steady.QUICK), ("trace", "--records", "1"),
+                        ("trace", "--records", "1", "--role", "consumer"), ("growth", "--topics", "2")):
+            self.run_bench(*command, "-t", "t", "-F", folder + "/client.properties", brokers=fake.brokers)
+
+    def test_both_roles_get_a_file_that_can_be_read_only_once(self):
+        with socket.socket() as dead:
+            dead.bind(("127.0.0.1", 0))
+            subprocess.run([BENCH, "steady", "-t", self.topic(), *Steady.QUICK, "-F", "/dev/stdin"], stdout=subprocess.DEVNULL,
+                           input=f"bootstrap.servers={self.fake.brokers}\n", text=True, timeout=PATIENCE, check=True,
+                           env=dict(os.environ, KAFKA_BROKERS=f"127.0.0.1:{dead.getsockname()[1]}"))
+
+    def test_the_group_and_the_transactional_id_of_a_file_are_left_alone(self):
+        topic = self.topic()
+        file = self.file("group.id=real\ngroup.instance.id=one\ntransactional.id=real\nauto.offset.reset=latest\n")
+        self.figures("produce", "-t", topic, "-n", "10", "--warm-up", "0", "-F", file)
+        for options in ((), ("-g", "own", "--threads", "2")):
+            self.assertEqual(self.figures("consume", "-t", topic, "-F", file, *options)["records"], 10)
+        self.run_bench("trace", "-t", topic, "--role", "consumer", "--records", "1", "-F", file)
+        self.run_bench("steady", "-t", topic, *Steady.QUICK, "-F", file)
+        groups = self.cli("groups", "list", "--json")
+        self.assertIn(b'"own"', groups)
+        self.assertNotIn(b'"real"', groups)
+
+    def test_the_file_overrides_a_default_and_an_option_overrides_the_file(self):
+        topic = self.topic()
+        large = ("produce", "-t", topic, "-n", "1", "-s", "5000", "-F", self.file("max.request.size=2000\nenable.idempotence=true\n"))
+        self.assertIn("large", self.figures(*large, code=1)["error"])
+        self.figures(*large, "--acks", "1", "-X", "client.id=last", "max.request.size=100000")
+        steady = ("steady", "-t", topic, "--role", "producer", "--rate", "100", "--warm-up", "0", "--seconds", "0.5", "--json", "-F")
+        lingers = self.file("linger.ms=100000\n")
+        self.assertEqual(json.loads(self.run_bench(*steady, lingers)[0])["requests_per_second"], 0)
+        self.assertTrue(any(json.loads(self.run_bench(*steady, lingers, "--linger-ms", "0")[0])["requests_per_second"] for _ in range(20)))
+
+    def test_numbers_take_units(self):
+        topic = self.topic()
+        line = self.figures("produce", "-t", topic, "-n", "1.5k", "-s", "1KiB", "--warm-up", "0", "--timeout", "2m", "--linger-ms", "1ms")
+        self.assertEqual((line["records"], line["bytes"]), (1500, 1500 * 1024))
+        counts = {json.loads(self.run_bench("steady", "-t", topic, "--role", "producer", "--warm-up", "0", "--json", *options)[0])["records"]
+                  for options in (("--rate", "10000", "--seconds", "0.1"), ("--rate", "3MB/s", "--seconds", "100ms", "--tick-us", "1ms"))}
+        self.assertEqual(len(counts), 1)
+
+    def test_a_wrong_unit_is_named_with_an_example(self):
+        for *command, value, expected in (("produce", "--records", "1KiB", "10k"), ("produce", "--records", "1.5", "whole"),
+                                          ("latency", "--size", "2m", "1KiB"),
+                                          ("consume", "--timeout", "soon", "500ms"), ("steady", "--rate", "5s", "5MB/s"),
+                                          ("trace", "--size", "2GiB", "between"), ("growth", "--seconds", "1kB", "2m")):
+            _, told = self.run_bench(*command, value, "-t", "t", code=2)
+            for part in (command[1], value, expected):
+                self.assertIn(part, told)
+
+    def test_the_version_is_that_of_kafka_cli(self):
+        version = subprocess.run([CLI, "--version"], stdout=subprocess.PIPE, text=True, check=True).stdout.split()[1]
+        for flag in ("--version", "-V"):
+            self.assertEqual(self.run_bench(flag)[0], f"kafka-bench {version}\n")
+
+
+class Signals(BenchTest):
+    def interrupt(self, arguments, started, *, times=1, prepare=()):
+        """Yields the results after Ctrl-C, and after SIGTERM while the broker is stopped."""
+        for number in (signal.SIGINT, signal.SIGTERM):
+            fake = self.own_fake()
+            if prepare:
+                self.run_bench(*prepare, "-t", "t", brokers=fake.brokers)
+            process = self.started(*arguments, "-t", "t", brokers=fake.brokers)
+            if callable(started):
+                started(fake)
+            else:
+                self.await_line(process, started, times)
+            if number == signal.SIGTERM:
+                fake.process.send_signal(signal.SIGSTOP)
+            os.killpg(process.pid, number)
+            yield self.results(process, 128 + number)
+
+    def test_a_producer_reports_the_records_so_far(self):
+        for command in ("produce", "latency"):
+            for line, in self.interrupt((command, "-n", "1000G", "-s", "1", "--warm-up", "0", "--first-ack", "--json"), "first_ack"):
+                self.assertTrue(self.checked(line)["interrupted"])
+                self.assertGreater(line["records"], 0)
+                self.assertLess(line["failed"], 10**9)
+
+    def test_a_consumer_reports_the_records_so_far(self):
+        for line, in self.interrupt(("consume", "-g", "g", "-n", "11", "--timeout", "2m", "-X", "auto.commit.interval.ms=10", "--json"),
+                                    lambda fake: self.await_commit(fake, "g", 10), prepare=("trace", "--records", "10", "--size", "1")):
+            self.assertEqual((line["records"], line["failed"], line["interrupted"]), (10, 0, True))
+
+    def test_both_roles_of_steady_report_the_records_so_far(self):
+        for sent, read in self.interrupt(("steady", "--warm-up", "0", "--seconds", "1h", "--events", "--json"), "first_record", times=2):
+            self.assertTrue(sent["interrupted"] and read["interrupted"])
+            self.assertEqual(read["records"] + read["missing"], sent["records"] + sent["missing"])
+
+    def test_a_producer_that_waits_for_its_next_record_ends(self):
+        for line, in self.interrupt(("steady", "--role", "producer", "--rate", "0.001", "--seconds", "1h", "--warm-up", "0", "--events",
+                                     "--json"), "first_record"):
+            self.assertEqual((line["records"], line["missing"]), (0, 0))
+
+    def test_trace_ends(self):
+        self.assertEqual(list(self.interrupt(("trace", "--rate", "0.001"), "0 ")), [[], []])
+        self.assertEqual(list(self.interrupt(("trace", "--role", "consumer"), "0 ", prepare=("trace", "--records", "1"))), [[], []])
+
+    def test_trace_ends_when_its_output_is_closed(self):
+        process = self.started("trace", "-t", self.topic(), "--records", "1G", "--rate", "1k")
+        self.await_line(process, "0 ")
+        process.stdout.close()
+        self.assertEqual(process.wait(30), 0)
+
+    def test_growth_reports_the_steps_so_far(self):
+        for line, in self.interrupt(("growth",), "ready", prepare=("trace", "--records", "1")):
+            self.assertTrue(line["interrupted"])
+            self.assertGreater(line["group_cpu_s"], 0)
+
+    def test_a_command_ends_while_it_waits_for_a_first_response(self):
+        for command in ("produce", "latency", "consume", "steady", "trace", "growth"):
+            with socket.create_server(("127.0.0.1", 0)) as silent:
+                silent.settimeout(PATIENCE)
+                process = self.started(command, "-t", "t", brokers=f"127.0.0.1:{silent.getsockname()[1]}")
+                with silent.accept()[0]:
+                    process.send_signal(signal.SIGINT)
+                    self.assertEqual(process.wait(20), 130, command)
 
 
 class Endings(BenchTest):

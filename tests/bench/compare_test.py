@@ -185,7 +185,7 @@ class Runs(unittest.TestCase):
             done = compare("--clients", OURS, "--jobs", "steady", "--rates", "500", "--seconds", "1", "--runs", "1", "--baseline", folder,
                            "--json")
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual(program.with_suffix(".calls").read_text(encoding="utf-8").split(), ["steady"] * 2)
+            self.assertEqual(program.with_suffix(".calls").read_text(encoding="utf-8").split(), ["steady"] * 3)  # one is --help
         result, = json.loads(done.stdout)["results"]
         self.assertEqual([target["to"] for target in result["targets"]], [BASELINE] * 3)
 

@@ -165,7 +165,7 @@ func (r *run) print(job string, before, after syscall.Rusage, elapsed float64) {
 		"cpu_user_seconds":                user,
 		"cpu_system_seconds":              system,
 		"cpu_seconds_per_million_records": (user + system) / max(records, 1) * 1e6,
-		"peak_rss_kib":                    after.Maxrss,
+		"peak_rss_kib":                    statusKib("VmHWM:"),
 		"latency_us": map[string]float64{"p50": r.percentile(0.5), "p95": r.percentile(0.95),
 			"p99": r.percentile(0.99), "p999": r.percentile(0.999), "max": r.percentile(1)},
 		"version": version(),

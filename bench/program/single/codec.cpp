@@ -17,6 +17,7 @@
 
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
+#include "bench/program/single/quantities.hpp"
 #include "protocol/crc32c.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "protocol/records/record_batch_writer.hpp"
@@ -255,10 +256,10 @@ int codec(int argc, char** argv) {
                "kafka-bench codec");
   app.add_option("--value-bytes", options.value_bytes, "Size of each value in bytes")
       ->capture_default_str()
-      ->check(CLI::Range(1, 100'000));
+      ->transform(as_bytes(1, 1e5));
   app.add_option("--rounds", options.rounds, "Number of timed rounds")
       ->capture_default_str()
-      ->check(CLI::Range(1, 100'000));
+      ->transform(as_count(1, 1e5));
   app.add_option("--ratio-max", options.ratio_max, "Fail if any ratio exceeds this value (0: never fail)");
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
   if (const auto code = parse(app, argc, argv)) return *code;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Reads a topic from its beginning as fast as possible, with manually assigned partitions or as members of a group.
+#include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <limits>
 #include <list>
 #include <map>
 #include <mutex>
@@ -15,15 +15,18 @@
 
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
-#include <kafka/properties.hpp>
 #include <kafka/share_consumer.hpp>
 
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
+#include "bench/program/single/cluster_choice.hpp"
+#include "bench/program/single/interruption.hpp"
 #include "bench/program/single/offset_check.hpp"
+#include "bench/program/single/quantities.hpp"
 #include "bench/program/single/reading_goal.hpp"
 #include "bench/program/single/report.hpp"
 #include "bench/program/single/worker_threads.hpp"
+#include "cli/system/stop_sources.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -31,7 +34,7 @@ namespace {
 using std::chrono::steady_clock;
 
 struct consume_options {
-  std::string brokers = "127.0.0.1:9092";
+  cluster_choice cluster;
   std::string topic;
   std::optional<std::uint64_t> records;
   std::string group;
@@ -41,7 +44,6 @@ struct consume_options {
   std::size_t threads = 1;
   std::size_t unpack_threads = 0;
   double timeout_seconds = 30;
-  std::vector<std::string> properties;
   bool json = false;
 };
 
@@ -51,12 +53,11 @@ constexpr const char* check_help =
     "whose offsets have gaps";
 
 void add_options(CLI::App& app, consume_options& options) {
-  const auto positive = CLI::Range(std::uint64_t{1}, std::numeric_limits<std::uint64_t>::max() / 2);
-  app.add_option("-b,--brokers", options.brokers, "host:port,...")->envname("KAFKA_BROKERS")->capture_default_str();
+  options.cluster.add_to(app);
   app.add_option("-t,--topic", options.topic, "Topic to read from the beginning")->required();
   app.add_option("-n,--records", options.records,
-                 "Number of records to read (default: all records that exist at startup)")
-      ->check(positive);
+                 "Number of records to read, such as 500k (default: all records that exist at startup)")
+      ->transform(as_count(1));
   app.add_option(
       "-g,--group", options.group,
       "Read as members of this group, starting at its committed offsets (default: assign partitions manually)");
@@ -66,15 +67,14 @@ void add_options(CLI::App& app, consume_options& options) {
   app.add_flag("--check", options.check, check_help);
   app.add_option("--threads", options.threads, "Number of consumers that share the partitions, each in its own thread")
       ->capture_default_str()
-      ->check(CLI::Range(1, 1024));
+      ->transform(as_count(1, 1024));
   app.add_option("--unpack-threads", options.unpack_threads,
                  "Number of threads that decompress batches for all consumers (0: decompress during the poll)")
       ->capture_default_str()
-      ->check(CLI::Range(0, 1024));
+      ->transform(as_count(0, 1024));
   app.add_option("--timeout", options.timeout_seconds, "Fail if no record arrives for this many seconds")
       ->capture_default_str()
-      ->check(CLI::Range(0.001, 1e6));
-  app.add_option("-X", options.properties, "Set a consumer property, as key=value (see docs/configuration.md)");
+      ->transform(as_seconds(0.001));
   app.add_flag("--json", options.json, "Print one JSON object instead of a table");
   app.add_option("--share-group", options.share_group,
                  "Read as a member of this share group and accept each record individually")
@@ -82,36 +82,31 @@ void add_options(CLI::App& app, consume_options& options) {
       ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
 }
 
-void set(consumer_config& config, std::string_view key, std::string_view value) {
-  if (const error failure = set_property(config, key, value)) throw failure;
-}
-
-consumer_config make_config(const consume_options& options) {
-  consumer_config config;
-  config.bootstrap_servers = options.brokers;
-  config.client_id = "kafka-bench";
-  config.group_id = options.group;
-  config.offset_reset = offset_reset::earliest;
-  config.read_committed = options.isolation == "read_committed";
+consumer_config make_config(const consume_options& options, const CLI::App& app) {
   // Polls return many records, because the benchmark measures the cost of a record, not of a poll.
-  config.poll_records_max = 100'000;
-  for (const std::string& each : options.properties) {
-    const std::size_t equals = each.find('=');
-    if (equals == std::string::npos) throw error(client_errc::invalid_config, "-X: expected key=value");
-    set(config, std::string_view(each).substr(0, equals), std::string_view(each).substr(equals + 1));
-  }
-  return config;
+  const consumer_config defaults{.client_id = "kafka-bench",
+                                 .group_id = options.group,
+                                 .poll_records_max = 100'000,
+                                 .offset_reset = offset_reset::earliest};
+  return options.cluster.configure(defaults, [&](consumer_config& config) {
+    // A share group has an isolation level of its own.
+    if (app.count("--isolation") != 0 || !options.share_group.empty())
+      config.read_committed = options.isolation == "read_committed";
+  });
 }
 
 /// The current end offset of each partition of the topic.
-std::map<std::int32_t, std::int64_t> look_up_ends(const consume_options& options, const consumer_config& config) {
+std::map<std::int32_t, std::int64_t> look_up_ends(const consume_options& options, const consumer_config& config,
+                                                  const std::stop_token& stop) {
   admin_config settings;
   settings.bootstrap_servers = config.bootstrap_servers;
   settings.client_id = config.client_id;
   settings.connection = config.connection;
+  settings.log = config.log;
   settings.api_timeout =
       std::chrono::ceil<std::chrono::milliseconds>(std::chrono::duration<double>(options.timeout_seconds));
   admin looker(std::move(settings));
+  const after_stop closer = close_after_stop(looker, stop, {});
   const std::vector<topic_description> described = looker.describe_topics({options.topic});
   if (described.front().failure) throw described.front().failure;
   std::vector<assignment> queries;
@@ -146,6 +141,8 @@ struct reading {
   std::mutex mutex;
   progress_line progress;
   std::optional<steady_clock::time_point> first;
+  /// When any reader last had records. One without partitions must not time out while the others read.
+  std::atomic<steady_clock::time_point> last{steady_clock::now()};
 
   void show(steady_clock::time_point now) {
     const std::lock_guard lock(mutex);
@@ -170,17 +167,16 @@ class reader {
   /// Returns when the goal is reached or reading fails.
   void run() {
     const auto patience = std::chrono::duration<double>(shared_.options.timeout_seconds);
-    auto last = steady_clock::now();
     while (!shared_.goal.reached() && error_.empty()) {
       error failure;
       const kafka::records found = from_.poll(std::chrono::milliseconds(100), failure);
       if (failure && !failure.retriable()) error_ = failure.what();
       const auto now = steady_clock::now();
       if (!found.empty()) {
-        last = now;
         shared_.show(now);
         take(found);
-      } else if (now - last > patience) {
+        shared_.last = steady_clock::now();
+      } else if (now - shared_.last.load() > patience) {
         error_ = failure ? failure.what() : "timed out waiting for records; use --timeout to wait longer";
       }
       if (!shared_.goal.is_counted()) update_positions();
@@ -190,10 +186,7 @@ class reader {
 
   void wake() { from_.wakeup(); }
 
-  void close() {
-    const error failure = from_.close();
-    if (failure && error_.empty()) error_ = failure.what();
-  }
+  [[nodiscard]] error close() { return from_.close(); }
 
   void add_to(report& measured) const {
     measured.bytes += bytes_;
@@ -239,8 +232,8 @@ class reader {
   std::string error_;
 };
 
-report run(const consume_options& options, const consumer_config& config) {
-  reading shared(options, look_up_ends(options, config));
+int run(const consume_options& options, const consumer_config& config, const stop_signals& signals) {
+  reading shared(options, look_up_ends(options, config, signals.token()));
   std::vector<std::vector<assignment>> shares(options.threads);
   std::size_t next = 0;
   for (const auto& [partition, end] : shared.ends) {
@@ -256,6 +249,7 @@ report run(const consume_options& options, const consumer_config& config) {
     for (reader& each : readers) each.wake();  // the goal is shared: if one is done, all are
   };
   {
+    const std::stop_callback on_signal(signals.token(), [&shared] { shared.goal.give_up(); });
     std::vector<std::jthread> others;
     for (auto each = std::next(readers.begin()); each != readers.end(); ++each) {
       others.emplace_back([&read, each] { read(*each); });
@@ -264,18 +258,30 @@ report run(const consume_options& options, const consumer_config& config) {
   }
   measured.used = process_usage::now() - before;
   shared.progress.update(shared.goal.admitted(), steady_clock::now());
-  for (reader& each : readers) each.close();
   measured.records = shared.goal.admitted();
-  measured.failed = options.records ? *options.records - measured.records : 0;
+  measured.interrupted = static_cast<bool>(signals);
+  measured.failed = options.records && !measured.interrupted ? *options.records - measured.records : 0;
   for (const reader& each : readers) each.add_to(measured);
   if (shared.first) {
     measured.first_record_ms = std::chrono::duration<double, std::milli>(*shared.first - began).count();
+    // Waiting for records that do not exist is no part of the throughput.
+    measured.used.seconds = std::chrono::duration<double>(shared.last.load() - began).count();
   }
-  return measured;
+  {
+    // Leaving a group cannot be interrupted.
+    const after_stop leaves(signals.token(), grace_time, [&options, &signals, measured] {
+      cli::exit_at_once(signals.exit_code(finish(measured, options.json)));
+    });
+    for (reader& each : readers) {
+      const error failure = each.close();
+      if (failure && measured.error.empty()) measured.error = failure.what();
+    }
+  }
+  return finish(measured, options.json);
 }
 
 /// The time ends when the brokers have stored the last decision.
-report run_in_share_group(const consume_options& options, consumer_config config) {
+report run_in_share_group(const consume_options& options, consumer_config config, const std::stop_token& stop) {
   config.group_id = options.share_group;
   config.offset_reset = offset_reset::latest;  // the group's own setting decides
   const auto patience =
@@ -285,10 +291,13 @@ report run_in_share_group(const consume_options& options, consumer_config config
   const auto began = steady_clock::now();
   share_consumer from(std::move(config));
   from.subscribe({options.topic});
-  for (std::uint64_t left = *options.records; left > 0;) {
-    const acquired_records found = from.poll(patience);
+  std::chrono::duration<double> waited_in_vain{};
+  for (std::uint64_t left = *options.records; left > 0 && !stop.stop_requested();) {
+    const auto asked = steady_clock::now();
+    const acquired_records found = from.poll(patience, stop);
     if (found.empty()) {
-      measured.error = "timed out waiting for records; use --timeout to wait longer";
+      if (!stop.stop_requested()) measured.error = "timed out waiting for records; use --timeout to wait longer";
+      if (measured.first_record_ms) waited_in_vain = steady_clock::now() - asked;
       break;
     }
     if (!measured.first_record_ms)
@@ -301,10 +310,15 @@ report run_in_share_group(const consume_options& options, consumer_config config
       if (--left == 0) break;
     }
   }
-  if (const auto failed = from.flush(patience); !failed.empty()) measured.error = failed.front().failure.what();
+  std::stop_source late = cli::make_stop_source();
+  const after_stop hurries(stop, grace_time, [&late] { late.request_stop(); });
+  if (const auto failed = from.flush(patience, late.get_token()); !failed.empty())
+    measured.error = failed.front().failure.what();
   measured.used = process_usage::now() - before;
+  measured.used.seconds -= waited_in_vain.count();
   measured.records = from.metrics().accepted;
-  measured.failed = *options.records - measured.records;
+  measured.interrupted = stop.stop_requested();
+  measured.failed = measured.interrupted ? 0 : *options.records - measured.records;
   return measured;
 }
 
@@ -315,13 +329,16 @@ int consume(int argc, char** argv) {
   CLI::App app("Consume records as fast as possible and measure the throughput", "kafka-bench consume");
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
-  consumer_config config = make_config(options);
-  if (!options.share_group.empty()) return finish(run_in_share_group(options, config), options.json);
-  worker_threads unpacking(options.unpack_threads);
-  if (options.unpack_threads > 0) {
-    config.unpack_on = [&unpacking](std::function<void()> work) { unpacking.post(std::move(work)); };
-  }
-  return finish(run(options, config), options.json);
+  options.cluster.select(app, false, true);
+  consumer_config config = make_config(options, app);
+  return run_until_signal([&](const stop_signals& signals) {
+    if (!options.share_group.empty()) return finish(run_in_share_group(options, config, signals.token()), options.json);
+    worker_threads unpacking(options.unpack_threads);
+    if (options.unpack_threads > 0) {
+      config.unpack_on = [&unpacking](std::function<void()> work) { unpacking.post(std::move(work)); };
+    }
+    return run(options, config, signals);
+  });
 }
 
 }  // namespace kafka::bench

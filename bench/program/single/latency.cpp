@@ -11,6 +11,7 @@
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
 #include "bench/program/payload.hpp"
+#include "bench/program/single/interruption.hpp"
 #include "bench/program/single/producer_options.hpp"
 #include "bench/program/single/report.hpp"
 
@@ -19,7 +20,8 @@ namespace {
 
 using std::chrono::steady_clock;
 
-report run(const producer_options& options, producer& sender, histogram& latencies) {
+report run(const producer_options& options, producer& sender, histogram& latencies, const std::stop_token& stop) {
+  const after_stop closer = close_after_stop(sender, stop, grace_time);
   const payload values(options.payload, options.size, options.records);
   payload_cursor value(values, 0);
   progress_line progress(options.records);
@@ -27,6 +29,7 @@ report run(const producer_options& options, producer& sender, histogram& latenci
   error failure;
   bool first = options.first_ack;
   const auto send = [&] {
+    if (stop.stop_requested()) return false;
     sender.send({.topic = options.topic, .value = value.next()}, failure);
     if (first && !failure) {
       std::printf("first_ack %.3f\n", milliseconds_since_start());
@@ -46,7 +49,8 @@ report run(const producer_options& options, producer& sender, histogram& latenci
   }
   measured.used = process_usage::now() - before;
   measured.bytes = measured.records * values.size();
-  measured.failed = options.records - measured.records;
+  measured.interrupted = stop.stop_requested();
+  measured.failed = measured.interrupted ? std::uint64_t{failure ? 1U : 0U} : options.records - measured.records;
   if (failure) measured.error = failure.what();
   return measured;
 }
@@ -54,14 +58,18 @@ report run(const producer_options& options, producer& sender, histogram& latenci
 }  // namespace
 
 int latency(int argc, char** argv) {
-  producer_options options{.records = 10'000, .warm_up = 100, .linger_ms = 0};
+  producer_options options{.records = 10'000, .warm_up = 100};
   CLI::App app("Send one record at a time and measure the latency of each acknowledgement", "kafka-bench latency");
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
+  options.cluster.select(app, true, false);
 
-  producer sender(make_config(options));
-  const auto latencies = std::make_unique<histogram>();
-  return finish(run(options, sender, *latencies), options.json);
+  const producer_config config = make_config(options, {.linger = std::chrono::milliseconds(0)});
+  return run_until_signal([&](const stop_signals& signals) {
+    producer sender(config);
+    const auto latencies = std::make_unique<histogram>();
+    return finish(run(options, sender, *latencies, signals.token()), options.json);
+  });
 }
 
 }  // namespace kafka::bench

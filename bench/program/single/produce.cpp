@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Sends records as fast as possible and counts their outcomes batch by batch.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
@@ -16,7 +17,9 @@
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
 #include "bench/program/payload.hpp"
+#include "bench/program/single/interruption.hpp"
 #include "bench/program/single/producer_options.hpp"
+#include "bench/program/single/quantities.hpp"
 #include "bench/program/single/report.hpp"
 
 namespace kafka::bench {
@@ -37,10 +40,15 @@ std::uint64_t nanoseconds(steady_clock::time_point time) {
 // The outcomes of the records. The producer's IO thread reports them to `note`. Read the results after the last report.
 class outcomes {
  public:
-  explicit outcomes(bool report_first) : report_first_(report_first) {}
+  // In a long run, only a sample of the records is timed, because timing all would show in the CPU time.
+  outcomes(bool report_first, std::uint64_t records)
+      : report_first_(report_first),
+        stride_(static_cast<std::size_t>(std::clamp<std::uint64_t>(records / 100'000, 1, 61))) {}
 
   void begin(progress_line* progress) {
     acknowledged_ = 0;
+    failed_ = 0;
+    next_timed_ = 0;
     latencies_ = {};
     progress_ = progress;
   }
@@ -49,12 +57,12 @@ class outcomes {
     const auto now = steady_clock::now();
     if (!batch) {
       if (error_.empty()) error_ = batch.error().what();
+      failed_ += batch.count();
       failing_.store(true, std::memory_order_relaxed);
       return;
     }
     acknowledged_ += batch.count();
-    // The records of a batch were sent in this order: the first waited longest.
-    latencies_.add(static_cast<std::int64_t>(nanoseconds(now) - batch.opaques().front()));
+    time(batch.opaques(), nanoseconds(now));
     if (progress_) progress_->update(acknowledged_, now);
     if (!report_first_) return;
     report_first_ = false;
@@ -65,11 +73,25 @@ class outcomes {
   // Whether a record failed, so that there is no point in sending more. Thread-safe.
   [[nodiscard]] bool failing() const noexcept { return failing_.load(std::memory_order_relaxed); }
   [[nodiscard]] std::uint64_t acknowledged() const noexcept { return acknowledged_; }
+  [[nodiscard]] std::uint64_t failed() const noexcept { return failed_; }
   [[nodiscard]] const histogram& latencies() const noexcept { return latencies_; }
   [[nodiscard]] const std::string& error() const noexcept { return error_; }
 
  private:
+  // Each record has the same weight, whatever the size of its batch.
+  void time(std::span<const std::uint64_t> sent, std::uint64_t now) {
+    // The first record waited longest, and the maximum must not depend on the sample.
+    if (next_timed_ != 0 && now - sent.front() > latencies_.max())
+      latencies_.add(static_cast<std::int64_t>(now - sent.front()));
+    for (; next_timed_ < sent.size(); next_timed_ += stride_)
+      latencies_.add(static_cast<std::int64_t>(now - sent[next_timed_]));
+    next_timed_ -= sent.size();
+  }
+
   bool report_first_;
+  std::size_t stride_;
+  std::size_t next_timed_ = 0;
+  std::uint64_t failed_ = 0;
   std::uint64_t acknowledged_ = 0;
   histogram latencies_;
   std::string error_;
@@ -77,11 +99,13 @@ class outcomes {
   progress_line* progress_ = nullptr;
 };
 
-// Sends from any number of threads until a record fails. Keeps the first error of `send` or `flush`.
+// Sends from any number of threads until a record fails or a stop is requested. Keeps the first error of `send` or
+// `flush`.
 class load {
  public:
-  load(const produce_options& options, producer& to, const outcomes& reported)
+  load(const produce_options& options, producer& to, const outcomes& reported, std::stop_token stop)
       : options_(options),
+        stop_(std::move(stop)),
         to_(to),
         reported_(reported),
         values_(options.payload, options.size, options.records),
@@ -94,8 +118,8 @@ class load {
       others.emplace_back([this, index, share = records / threads] { send_share(index, share); });
     send_share(0, records - records / threads * (threads - 1));
     others.clear();
-    // Longer than any record may take, so that the producer's own timeout decides.
-    refuse(to_.flush(make_config(options_).delivery_timeout + std::chrono::minutes(1)));
+    // The producer's own timeout decides.
+    refuse(to_.flush(std::chrono::hours(24 * 30)));
   }
 
   [[nodiscard]] std::size_t record_bytes() const noexcept { return values_.size() + keys_.size(); }
@@ -110,7 +134,8 @@ class load {
     payload_cursor key(keys_, thread * 7919);
     std::vector<message> span(options_.span, message{.topic = options_.topic});
     try {
-      while (records != 0 && !stopped_.load(std::memory_order_relaxed) && !reported_.failing()) {
+      while (records != 0 && !stopped_.load(std::memory_order_relaxed) && !reported_.failing() &&
+             !stop_.stop_requested()) {
         const std::size_t count = std::min<std::uint64_t>(span.size(), records);
         const std::uint64_t now = nanoseconds(steady_clock::now());
         for (std::size_t index = 0; index < count; ++index) {
@@ -130,13 +155,14 @@ class load {
   }
 
   void refuse(const error& why) {
-    if (!why) return;
+    if (!why || is_interruption(why, stop_)) return;
     const std::lock_guard lock(mutex_);
     if (failure_.empty()) failure_ = why.what();
     stopped_ = true;
   }
 
   const produce_options& options_;
+  const std::stop_token stop_;
   producer& to_;
   const outcomes& reported_;
   const payload values_;
@@ -146,13 +172,15 @@ class load {
   std::atomic<bool> stopped_{false};
 };
 
-report run(const produce_options& options, outcomes& reported, producer& sender) {
-  load work(options, sender, reported);
+report run(const produce_options& options, outcomes& reported, producer& sender, const std::stop_token& stop) {
+  const after_stop closer = close_after_stop(sender, stop, grace_time);
+  load work(options, sender, reported, stop);
   reported.begin(nullptr);
   if (options.warm_up != 0) work.send(options.warm_up, 1);
   progress_line progress(options.records);
   report measured{.benchmark = "produce", .latencies = &reported.latencies()};
-  const bool warm = work.failure().empty() && reported.error().empty();
+  const bool warm = work.failure().empty() && reported.error().empty() && !stop.stop_requested();
+  if (!warm) sender.close(std::chrono::milliseconds(0));
   reported.begin(&progress);
   const process_usage before = process_usage::now();
   if (warm) work.send(options.records, options.threads);
@@ -160,7 +188,8 @@ report run(const produce_options& options, outcomes& reported, producer& sender)
   // After this, no more outcomes are reported.
   sender.close(std::chrono::milliseconds(0));
   measured.records = reported.acknowledged();
-  measured.failed = options.records - measured.records;
+  measured.interrupted = stop.stop_requested();
+  measured.failed = measured.interrupted ? reported.failed() : options.records - measured.records;
   measured.bytes = measured.records * work.record_bytes();
   measured.error = reported.error().empty() ? work.failure() : reported.error();
   return measured;
@@ -180,17 +209,20 @@ int produce(int argc, char** argv) {
       ->check(CLI::IsMember({"none", "random"}));
   app.add_option("--threads", options.threads, "Number of threads that share the producer")
       ->capture_default_str()
-      ->check(CLI::Range(1, 1024));
+      ->transform(as_count(1, 1024));
   app.add_option("--span", options.span, "Number of records passed to each send call")
       ->capture_default_str()
-      ->check(CLI::Range(1, 1'000'000));
+      ->transform(as_count(1, 1e6));
   if (const auto code = parse(app, argc, argv)) return *code;
+  options.cluster.select(app, true, false);
 
-  outcomes reported(options.first_ack);
+  outcomes reported(options.first_ack, options.records);
   producer_config config = make_config(options);
   config.on_delivery = [&reported](const delivery_batch& batch) { reported.note(batch); };
-  producer sender(std::move(config));
-  return finish(run(options, reported, sender), options.json);
+  return run_until_signal([&](const stop_signals& signals) {
+    producer sender(std::move(config));
+    return finish(run(options, reported, sender, signals.token()), options.json);
+  });
 }
 
 }  // namespace kafka::bench

@@ -3,9 +3,15 @@
 
 #include <boost/json/object.hpp>
 #include <boost/json/serialize.hpp>
+#include <cerrno>
+#include <cmath>
 #include <cstdio>
+#include <system_error>
 
-#include <unistd.h>
+#include "bench/program/system/process.hpp"
+#include "cli/system/console.hpp"
+#include "cli/system/descriptors.hpp"
+#include "cli/text/escapes.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -49,7 +55,7 @@ std::string json_line(const report& measured) {
       {"cpu_user_seconds", rounded(measured.used.cpu_user_seconds, 1e6)},
       {"cpu_system_seconds", rounded(measured.used.cpu_system_seconds, 1e6)},
       {"cpu_seconds_per_million_records", rounded(derived.cpu_per_million, 1e5)},
-      {"peak_rss_kib", peak_rss_kib()},
+      {"peak_rss_kib", resident_memory::now().peak_kib},
   };
   if (measured.latencies) {
     line["latency_us"] = boost::json::object{{"p50", microseconds(measured.latencies->percentile(0.5))},
@@ -61,6 +67,7 @@ std::string json_line(const report& measured) {
   if (measured.first_record_ms) line["first_record_ms"] = rounded(*measured.first_record_ms, 1e3);
   if (measured.checksum) line["checksum"] = *measured.checksum;
   if (!measured.error.empty()) line["error"] = measured.error;
+  if (measured.interrupted) line["interrupted"] = true;
   return boost::json::serialize(line);
 }
 
@@ -76,13 +83,13 @@ std::string table(const report& measured) {
   };
   row(("records " + std::string(measured.outcome)).c_str(), "%llu", static_cast<unsigned long long>(measured.records));
   if (measured.failed != 0) row("records failed", "%llu", static_cast<unsigned long long>(measured.failed));
-  row("seconds", "%.3f", measured.used.seconds);
+  row("seconds", "%.3f%s", measured.used.seconds, measured.interrupted ? " (interrupted)" : "");
   if (measured.first_record_ms) row("first record, ms", "%.3f", *measured.first_record_ms);
   row("records/s", "%.0f", derived.records_per_second);
   row("MB/s", "%.1f", derived.megabytes_per_second);
   row("CPU seconds", "%.3f user, %.3f system", measured.used.cpu_user_seconds, measured.used.cpu_system_seconds);
   row("CPU s/million records", "%.4f", derived.cpu_per_million);
-  row("peak memory, MiB", "%.1f", static_cast<double>(peak_rss_kib()) / 1024);
+  row("peak memory, MiB", "%.1f", static_cast<double>(resident_memory::now().peak_kib) / 1024);
   if (measured.latencies) {
     const histogram& latencies = *measured.latencies;
     row("latency, us", "p50 %.0f, p95 %.0f, p99 %.0f, p99.9 %.0f, max %.0f", microseconds(latencies.percentile(0.5)),
@@ -92,27 +99,34 @@ std::string table(const report& measured) {
   return text;
 }
 
+bool try_print_now(const std::string& text) {
+  return std::fputs(text.c_str(), stdout) >= 0 && std::fflush(stdout) == 0;
+}
+
+void print_now(const std::string& text) {
+  if (!try_print_now(text)) throw std::system_error(errno, std::generic_category(), "standard output");
+}
+
+void print_failure(std::string_view benchmark, std::string_view text) {
+  cli::write_message("kafka-bench " + std::string(benchmark) + ": " + cli::visible(text) + '\n');
+}
+
 int finish(const report& measured, bool json) {
-  const std::string text = json ? json_line(measured) + '\n' : table(measured);
-  std::fputs(text.c_str(), stdout);
-  const int length = static_cast<int>(measured.benchmark.size());
-  if (std::fflush(stdout) != 0) {
+  if (!try_print_now(json ? json_line(measured) + '\n' : table(measured))) {
     std::perror("kafka-bench: standard output");
     return 1;
   }
   if (measured.error.empty() && measured.failed == 0) return 0;
-  if (measured.failed == 0) {
-    std::fprintf(stderr, "kafka-bench %.*s: %s\n", length, measured.benchmark.data(), measured.error.c_str());
-    return 1;
-  }
-  std::fprintf(stderr, "kafka-bench %.*s: %llu of %llu records failed: %s\n", length, measured.benchmark.data(),
-               static_cast<unsigned long long>(measured.failed),
-               static_cast<unsigned long long>(measured.failed + measured.records), measured.error.c_str());
+  std::string text;
+  if (measured.failed != 0)
+    text = std::to_string(measured.failed) + " of " + std::to_string(measured.failed + measured.records) +
+           " records failed: ";
+  print_failure(measured.benchmark, text + measured.error);
   return 1;
 }
 
 progress_line::progress_line(std::uint64_t records_total)
-    : shown_(::isatty(STDERR_FILENO) != 0),
+    : shown_(cli::is_terminal(cli::error_descriptor)),
       total_(records_total),
       started_(std::chrono::steady_clock::now()),
       next_(started_) {}
@@ -123,11 +137,15 @@ progress_line::~progress_line() {
 
 void progress_line::update(std::uint64_t records, std::chrono::steady_clock::time_point now) {
   if (!shown_ || (now < next_ && records != total_)) return;
-  next_ = now + std::chrono::milliseconds(200);
   const double seconds = std::chrono::duration<double>(now - started_).count();
-  std::fprintf(stderr, "\r%llu of %llu records, %.0f records/s\x1b[K", static_cast<unsigned long long>(records),
-               static_cast<unsigned long long>(total_), ratio(static_cast<double>(records), seconds));
-  std::fflush(stderr);
+  draw(std::to_string(records) + (total_ == 0 ? "" : " of " + std::to_string(total_)) + " records, " +
+           std::to_string(std::llround(ratio(static_cast<double>(records), seconds))) + " records/s",
+       now);
+}
+
+void progress_line::draw(const std::string& text, std::chrono::steady_clock::time_point now) {
+  next_ = now + std::chrono::milliseconds(200);
+  cli::write_message('\r' + text + "\x1b[K");
   drawn_ = true;
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -27,6 +28,8 @@ struct report {
   std::optional<std::uint64_t> checksum = {};
   /// The first failure; empty if there was none.
   std::string error = {};
+  /// A signal ended the benchmark. Records that it did not get to are not counted as failed.
+  bool interrupted = false;
 };
 
 /// The results as one line of JSON, without a line feed.
@@ -34,12 +37,20 @@ struct report {
 /// The same as a table for humans.
 [[nodiscard]] std::string table(const report& measured);
 
+/// Writes to standard output and flushes it. Returns false and sets errno if that fails.
+[[nodiscard]] bool try_print_now(const std::string& text);
+/// The same, but throws std::system_error.
+void print_now(const std::string& text);
+/// Prints a line to standard error. `text` may contain what a broker sent.
+void print_failure(std::string_view benchmark, std::string_view text);
+
 /// Prints the results to standard output and the error to standard error. Returns the exit code.
 int finish(const report& measured, bool json);
 
 /// A progress line on standard error that is rewritten in place. Prints nothing if standard error is not a terminal.
 class progress_line {
  public:
+  /// A total of 0 is unknown.
   explicit progress_line(std::uint64_t records_total);
   progress_line(const progress_line&) = delete;
   progress_line& operator=(const progress_line&) = delete;
@@ -47,6 +58,11 @@ class progress_line {
   ~progress_line();
 
   void update(std::uint64_t records, std::chrono::steady_clock::time_point now);
+
+  [[nodiscard]] bool is_shown() const noexcept { return shown_; }
+  /// Whether the line is shown and old enough to be replaced.
+  [[nodiscard]] bool is_due(std::chrono::steady_clock::time_point now) const noexcept { return shown_ && now >= next_; }
+  void draw(const std::string& text, std::chrono::steady_clock::time_point now);
 
  private:
   bool shown_;

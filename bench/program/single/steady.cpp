@@ -1,178 +1,195 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // A service that is not flat out: records at a given rate, and a group member that reads them.
-#include <sys/wait.h>
-#include <unistd.h>
-
-#include <cerrno>
-#include <csignal>
-#include <cstdio>
+#include <optional>
 #include <string>
-#include <system_error>
 #include <vector>
 
 #include <kafka/admin.hpp>
-#include <kafka/properties.hpp>
 
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
+#include "bench/program/single/cluster_choice.hpp"
+#include "bench/program/single/interruption.hpp"
+#include "bench/program/single/producer_options.hpp"
+#include "bench/program/single/quantities.hpp"
+#include "bench/program/single/report.hpp"
+#include "bench/program/single/steady_link.hpp"
 #include "bench/program/single/steady_roles.hpp"
+#include "bench/program/single/wall_clock.hpp"
+#include "cli/system/stop_sources.hpp"
+#include "cli/text/notice.hpp"
 
 namespace kafka::bench {
 namespace {
 
 struct steady_options {
-  std::string brokers = "127.0.0.1:9092";
+  cluster_choice cluster;
   std::string role = "both";
   steady_load load;
+  std::string rate = "2000";
   std::int32_t partitions = 12;
   std::string group;
   int linger_ms = 5;
   int fetch_wait_ms = 500;
   std::string assignor = "range";
-  std::vector<std::string> properties;
   bool events = false;
   bool json = false;
+  bool is_child = false;
 };
 
-/// With both roles, each takes the properties that it knows.
-template <class Config>
-void set_steady_properties(Config& config, const steady_options& options, const auto& other_role) {
-  for (const std::string_view each : options.properties) {
-    const std::size_t equals = each.find('=');
-    if (equals == std::string_view::npos) throw error(client_errc::invalid_config, "-X takes key=value");
-    const std::string_view key = each.substr(0, equals);
-    if (options.role == "both" && !has_property(config, key) && has_property(other_role, key)) continue;
-    if (const error failure = set_property(config, key, each.substr(equals + 1))) throw failure;
-  }
-}
-
-producer_config steady_producer_config(const steady_options& options) {
-  producer_config config{.bootstrap_servers = options.brokers,
-                         .client_id = "kafka-bench",
-                         .linger = std::chrono::milliseconds(options.linger_ms)};
-  set_steady_properties(config, options, consumer_config{});
-  return config;
-}
-
-consumer_config steady_consumer_config(const steady_options& options) {
-  consumer_config config{.bootstrap_servers = options.brokers,
-                         .client_id = "kafka-bench",
-                         .group_id = options.group.empty() ? options.load.topic : options.group,
-                         .assignors = options.assignor,
-                         .fetch_wait_max = std::chrono::milliseconds(options.fetch_wait_ms),
-                         .offset_reset = offset_reset::earliest};
-  set_steady_properties(config, options, producer_config{});
-  return config;
-}
-
-void print_now(const std::string& text) {
-  if (std::fputs(text.c_str(), stdout) < 0 || std::fflush(stdout) != 0) {
-    throw std::system_error(errno, std::generic_category(), "standard output");
-  }
-}
-
-/// Runs produce_steadily or consume_steadily and prints the results.
-template <class Config>
-void play(auto role, const Config& config, const steady_options& options, const steady_event& also_notify = {}) {
-  static fine_histogram latencies;  // not on the heap, so that only the used pages are resident
-  const steady_report measured = role(config, options.load, latencies, [&](std::string_view name) {
-    if (options.events) {
-      std::printf("%.*s\n", static_cast<int>(name.size()), name.data());
-      std::fflush(stdout);
-    }
-    if (also_notify) also_notify(name);
+producer_config steady_producer_config(const steady_options& options, const CLI::App& app) {
+  const std::chrono::milliseconds linger(options.linger_ms);
+  const std::chrono::milliseconds timeout = ms_of(ns_of(options.load.timeout_seconds));
+  const producer_config defaults{.client_id = "kafka-bench", .linger = linger, .max_block = timeout};
+  return options.cluster.configure(defaults, [&](producer_config& config) {
+    if (app.count("--linger-ms") != 0) config.linger = linger;
+    if (app.count("--timeout") != 0) config.max_block = timeout;
   });
-  print_now(options.json ? json_line(measured) + '\n' : table(measured));
+}
+
+consumer_config steady_consumer_config(const steady_options& options, const CLI::App& app) {
+  const consumer_config defaults{.client_id = "kafka-bench",
+                                 .group_id = options.group.empty() ? options.load.topic : options.group,
+                                 .assignors = options.assignor,
+                                 .fetch_wait_max = std::chrono::milliseconds(options.fetch_wait_ms),
+                                 .offset_reset = offset_reset::earliest};
+  return options.cluster.configure(defaults, [&](consumer_config& config) {
+    if (app.count("--assignor") != 0) config.assignors = defaults.assignors;
+    if (app.count("--fetch-wait-ms") != 0) config.fetch_wait_max = defaults.fetch_wait_max;
+  });
+}
+
+steady_context context_of(const steady_options& options, std::stop_token stop) {
+  static fine_histogram latencies;  // not on the heap, so that only the used pages are resident
+  const auto notify = [&options](std::string_view name) {
+    // A failure shows when the results are printed. This may be a callback of the client, which must not throw.
+    if (options.events) (void)try_print_now(std::string(name) + '\n');
+  };
+  return {latencies, notify, std::move(stop)};
+}
+
+int play_consumer(const consumer_config& config, const steady_options& options, const stop_signals& signals,
+                  producer_link* link) {
+  std::stop_source stop = cli::make_stop_source();
+  const std::stop_callback on_signal(signals.token(), [&stop] { stop.request_stop(); });
+  if (link) link->listen(stop);
+  int code = 0;
+  std::optional<after_stop> leaves;
+  consume_steadily(config, options.load, context_of(options, stop.get_token()), link,
+                   [&](const steady_report& measured) {
+                     code = finish(measured, options.json);
+                     leaves.emplace(stop.get_token(), grace_time, [&] { cli::exit_at_once(signals.exit_code(code)); });
+                   });
+  return code;
 }
 
 /// Creates the topic, unless it exists.
-void create_steady_topic(const producer_config& config, const steady_options& options) {
+void create_steady_topic(const producer_config& config, const steady_options& options, const std::stop_token& stop) {
   admin creator({.bootstrap_servers = config.bootstrap_servers,
                  .connection = config.connection,
-                 .api_timeout = std::chrono::ceil<std::chrono::milliseconds>(
-                     std::chrono::duration<double>(options.load.timeout_seconds))});
+                 .api_timeout = ms_of(ns_of(options.load.timeout_seconds)),
+                 .log = config.log});
+  const after_stop closer = close_after_stop(creator, stop, {});
   const error failure =
       creator.create_topics({{.name = options.load.topic, .partitions = options.partitions}}).at(0).failure;
   if (failure && failure != broker_errc::topic_already_exists) throw error(failure);
 }
 
-/// The consumer runs in a child process, so that each role has its own CPU time and memory. The producer starts when
-/// the consumer has its partitions.
-int play_both(const steady_options& options) {
-  const producer_config producing = steady_producer_config(options);
-  const consumer_config consuming = steady_consumer_config(options);
-  create_steady_topic(producing, options);
-  int assigned[2];
-  if (::pipe(assigned) != 0) throw std::system_error(errno, std::generic_category(), "pipe");
-  const pid_t child = ::fork();
-  if (child < 0) throw std::system_error(errno, std::generic_category(), "fork");
-  if (child == 0) {
-    play(consume_steadily, consuming, options, [&assigned](std::string_view name) {
-      if (name == "assigned" && ::write(assigned[1], "a", 1) != 1) std::perror("kafka-bench steady: pipe");
-    });
-    return 0;
-  }
-  ::close(assigned[1]);
-  int status = 0;
-  try {
-    char byte = 0;
-    if (::read(assigned[0], &byte, 1) == 1) play(produce_steadily, producing, options);
-  } catch (...) {
-    ::kill(child, SIGTERM);
-    ::waitpid(child, &status, 0);
-    throw;
-  }
-  ::waitpid(child, &status, 0);
-  return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
+/// Produces until the end, a signal, or the end of the consumer.
+steady_report produce_for(consumer_process& child, const producer_config& config, const steady_options& options,
+                          const std::stop_token& interrupted) {
+  std::stop_source stop = cli::make_stop_source();
+  const std::stop_callback on_signal(interrupted, [&stop] { stop.request_stop(); });
+  const std::jthread forwarder([&](const std::stop_token& produced) {
+    try {
+      if (child.forward(produced)) return;
+    } catch (const std::system_error&) {  // NOLINT(bugprone-empty-catch): printing the results fails in the same way
+    }
+    stop.request_stop();
+  });
+  return produce_steadily(config, options.load, context_of(options, stop.get_token()));
+}
+
+int play_both(const producer_config& config, const steady_options& options, std::vector<std::string> arguments,
+              const std::stop_token& stop) {
+  create_steady_topic(config, options, stop);
+  consumer_process child(std::move(arguments), options.cluster.files());
+  if (!child.await_ready(stop)) return std::max(child.finish({}, stop), 1);
+  const steady_report sent = produce_for(child, config, options, stop);
+  const int code = finish(sent, options.json);
+  // After a failure, the consumer need not measure to the end.
+  std::stop_source hurry = cli::make_stop_source();
+  const std::stop_callback on_signal(stop, [&hurry] { hurry.request_stop(); });
+  if (!sent.error.empty() && (sent.end.usage - sent.start.usage).seconds < options.load.seconds) hurry.request_stop();
+  return std::max(code, child.finish({sent.records + sent.missing, sent.records}, hurry.get_token()));
+}
+
+void add_options(CLI::App& app, steady_options& options) {
+  steady_load& load = options.load;
+  options.cluster.add_to(app);
+  app.option_defaults()->always_capture_default();
+  app.add_option("-t,--topic", load.topic, "The topic; records of earlier runs are skipped")->required();
+  app.add_option("--role", options.role, "producer, consumer, or both in two processes")
+      ->check(CLI::IsMember({"both", "producer", "consumer"}));
+  app.add_option("--partitions", options.partitions, "Partitions of the topic, if --role both creates it")
+      ->transform(as_count(1, 1e6));
+  app.add_option("--rate", options.rate, "Records per second on average, such as 10k, or bytes, such as 5MB/s");
+  app.add_option("--seconds", load.seconds, "How long to measure, such as 30 or 2m")->transform(as_seconds(0));
+  app.add_option("--warm-up", load.warm_up_seconds, "Seconds between the first record and the measurement")
+      ->transform(as_seconds(0));
+  app.add_option("-s,--size", load.size, "Bytes of each value, such as 1KiB")
+      ->transform(as_bytes(sizeof(std::int64_t)));
+  app.add_option("--payload", load.payload, payload_help);
+  app.add_option("--tick-us", load.tick_us, "Records are due at multiples of this time; 0: at any time")
+      ->transform(as_microseconds(0, 1e6));
+  app.add_option("--seed", load.seed, "Decides the times and the keys");
+  app.add_option("--burst", load.burst, "Records to send as fast as possible when the measurement starts")
+      ->transform(as_count(0));
+  app.add_option("--linger-ms", options.linger_ms, "The producer's linger.ms")
+      ->transform(as_whole_milliseconds(0, 1e6));
+  app.add_option("-g,--group", options.group, "The consumer's group; default: the name of the topic");
+  app.add_option("--fetch-wait-ms", options.fetch_wait_ms, "The consumer's fetch.max.wait.ms")
+      ->transform(as_whole_milliseconds(0, 1e6));
+  app.add_option("--assignor", options.assignor, "The consumer's assignor")
+      ->check(CLI::IsMember({"range", "cooperative-sticky"}));
+  app.add_option("--timeout", load.timeout_seconds, "Seconds to wait for the first record, and for the last ones")
+      ->transform(as_seconds(0.001));
+  app.add_flag("--events", options.events,
+               "Print the lines \"assigned\", \"first_record\" and \"burst\" at those steps");
+  app.add_flag("--json", options.json, "Print one JSON object for each role instead of tables");
+  app.add_flag(child_flag, options.is_child)->group("");
 }
 
 }  // namespace
 
 int steady(int argc, char** argv) {
   steady_options options;
-  steady_load& load = options.load;
   CLI::App app("Records at a given rate: CPU, requests, memory and latency of a producer and a group member",
                "kafka-bench steady");
-  app.option_defaults()->always_capture_default();
-  const auto seconds = CLI::Range(0.0, 1e6);
-  app.add_option("-b,--brokers", options.brokers, "host:port,...")->envname("KAFKA_BROKERS");
-  app.add_option("-t,--topic", load.topic, "The topic; it should be new or empty")->required();
-  app.add_option("--role", options.role, "producer, consumer, or both in two processes")
-      ->check(CLI::IsMember({"both", "producer", "consumer"}));
-  app.add_option("--partitions", options.partitions, "Partitions of the topic, if --role both creates it")
-      ->check(CLI::Range(1, 1'000'000));
-  app.add_option("--rate", load.rate, "Records per second, on average")->check(CLI::Range(0.001, 1e9));
-  app.add_option("--seconds", load.seconds, "How long to measure")->check(seconds);
-  app.add_option("--warm-up", load.warm_up_seconds, "Seconds between the first record and the measurement")
-      ->check(seconds);
-  app.add_option("-s,--size", load.size, "Bytes of each value")
-      ->check(CLI::Range(sizeof(std::int64_t), std::size_t{1} << 30U));
-  app.add_option("--tick-us", load.tick_us, "Records are due at multiples of this time; 0: at any time")
-      ->check(CLI::Range(0, 1'000'000));
-  app.add_option("--seed", load.seed, "Decides the times and the keys");
-  app.add_option("--burst", load.burst, "Records to send as fast as possible when the measurement starts");
-  app.add_option("--linger-ms", options.linger_ms, "The producer's linger.ms")->check(CLI::Range(0, 1'000'000));
-  app.add_option("-g,--group", options.group, "The consumer's group; default: the name of the topic");
-  app.add_option("--fetch-wait-ms", options.fetch_wait_ms, "The consumer's fetch.max.wait.ms")
-      ->check(CLI::Range(0, 1'000'000));
-  app.add_option("--assignor", options.assignor, "The consumer's assignor")
-      ->check(CLI::IsMember({"range", "cooperative-sticky"}));
-  app.add_option("--timeout", load.timeout_seconds, "Seconds to wait for the first record and the last response")
-      ->check(CLI::Range(0.001, 1e6));
-  app.add_option("-X", options.properties, "key=value: any property of the clients (docs/configuration.md)");
-  app.add_flag("--events", options.events,
-               "Print the lines \"assigned\", \"first_record\" and \"burst\" at those steps");
-  app.add_flag("--json", options.json, "Print one JSON object for each role instead of tables");
+  add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
+  options.load.rate = rate_option(options.rate, options.load.size, 0.001);
 
-  if (options.role == "both") return play_both(options);
-  if (options.role == "producer") {
-    play(produce_steadily, steady_producer_config(options), options);
-  } else {
-    play(consume_steadily, steady_consumer_config(options), options);
+  std::optional<producer_link> link;
+  if (options.is_child) {
+    cli::silence_notices();  // the parent has printed the warnings
+    link.emplace(options.cluster.files());
   }
-  return 0;
+  options.cluster.select(app, options.role != "consumer", options.role != "producer");
+  // With both roles, the parent checks the consumer's settings before it creates the topic.
+  const consumer_config consuming =
+      options.role == "producer" ? consumer_config{} : steady_consumer_config(options, app);
+  if (link || options.role == "consumer") {
+    return run_until_signal([&](const stop_signals& signals) {
+      return play_consumer(consuming, options, signals, link ? &*link : nullptr);
+    });
+  }
+  const producer_config producing = steady_producer_config(options, app);
+  return run_until_signal([&](const stop_signals& signals) {
+    if (options.role == "both") return play_both(producing, options, {argv, argv + argc}, signals.token());
+    return finish(produce_steadily(producing, options.load, context_of(options, signals.token())), options.json);
+  });
 }
 
 }  // namespace kafka::bench

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 
@@ -12,10 +13,12 @@
 #include "bench/program/histogram.hpp"
 #include "bench/program/single/steady_report.hpp"
 
-/// The producer and the group member of `kafka-bench steady`. Each handles a first record, warms up, and then measures.
-/// A value begins with the time at which its record was due: nanoseconds since the epoch, in the machine's byte order.
-/// Both roles throw kafka::error or std::runtime_error if they fail.
+/// The producer and the group member of `kafka-bench steady`. Each handles a first record, warms up, measures, and then
+/// waits for the records that were due in that time. A role that fails before its first record throws kafka::error or
+/// std::runtime_error. Later failures are in its report.
 namespace kafka::bench {
+
+class producer_link;
 
 struct steady_load {
   std::string topic = {};
@@ -23,21 +26,30 @@ struct steady_load {
   double seconds = 10;
   double warm_up_seconds = 2;
   std::size_t size = 300;
+  std::string payload = "json";
   std::int64_t tick_us = 1000;
   std::uint64_t seed = 1;
   /// Records that are sent as fast as possible when the measurement starts.
   std::uint64_t burst = 0;
-  /// How long the first record may take.
+  /// How long the first record may take, and the last ones.
   double timeout_seconds = 60;
 };
 
-/// Reports a step of a role: `assigned`, `first_record` or `burst`.
-using steady_event = std::function<void(std::string_view name)>;
+struct steady_context {
+  /// Is filled, and the report refers to it.
+  fine_histogram& latencies;
+  /// Reports a step: `assigned`, `first_record` or `burst`.
+  std::function<void(std::string_view name)> notify;
+  /// Ends the role with the results so far.
+  std::stop_token stop;
+};
 
-/// `latencies` is filled, and the report refers to it.
-steady_report produce_steadily(producer_config config, const steady_load& load, fine_histogram& latencies,
-                               const steady_event& notify);
-steady_report consume_steadily(consumer_config config, const steady_load& load, fine_histogram& latencies,
-                               const steady_event& notify);
+[[nodiscard]] steady_report produce_steadily(producer_config config, const steady_load& load,
+                                             const steady_context& context);
+
+/// `link` is null unless the parent process is the producer. `publish` gets the report before the member leaves its
+/// group, which cannot be interrupted.
+void consume_steadily(consumer_config config, const steady_load& load, const steady_context& context,
+                      producer_link* link, const std::function<void(const steady_report& measured)>& publish);
 
 }  // namespace kafka::bench

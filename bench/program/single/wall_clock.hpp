@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cerrno>
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
-#include <ctime>
+#include <stop_token>
+
+#include "bench/program/system/process.hpp"
 
 namespace kafka::bench {
 
@@ -13,11 +15,21 @@ inline std::int64_t wall_ns() {
   return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
-/// The programs in bench/peers make the same system call.
-inline void wait_until(std::int64_t time) {
-  if (wall_ns() >= time) return;
-  const timespec until{time / 1'000'000'000, time % 1'000'000'000};
-  while (::clock_nanosleep(CLOCK_REALTIME, TIMER_ABSTIME, &until, nullptr) == EINTR) continue;
+inline std::int64_t ns_of(double seconds) {
+  return static_cast<std::int64_t>(seconds * 1e9);
+}
+
+inline std::chrono::milliseconds ms_of(std::int64_t nanoseconds) {
+  return std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(nanoseconds));
+}
+
+/// Returns false if a stop is requested. It looks for that between sleeps, so that a short wait is one system call.
+inline bool wait_until(std::int64_t time, const std::stop_token& stop) {
+  constexpr std::int64_t longest_sleep = 200'000'000;
+  for (std::int64_t now = 0; !stop.stop_requested() && (now = wall_ns()) < time;) {
+    sleep_until_wall_time(std::min(time, now + longest_sleep));
+  }
+  return !stop.stop_requested();
 }
 
 }  // namespace kafka::bench
