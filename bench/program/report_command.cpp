@@ -11,7 +11,6 @@
 #include "bench/program/result/result_file.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/result_outputs.hpp"
-#include "cli/help_format.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::bench {
@@ -49,7 +48,6 @@ int report_results(int argc, char** argv) {
   result_outputs outputs;
   CLI::App app("Show results of kafka-bench run. Files of the same run are merged, and different runs are compared.",
                "kafka-bench report");
-  app.formatter(std::make_shared<cli::help_format>());
   app.footer(
       "Examples:\n"
       "  kafka-bench report before.json after.json --html comparison.html\n"

@@ -18,7 +18,6 @@
 #include "bench/program/units.hpp"
 #include "bench/program/workload_options.hpp"
 #include "cli/cluster_flags.hpp"
-#include "cli/help_format.hpp"
 #include "cli/system/console.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/notice.hpp"
@@ -163,7 +162,6 @@ int run(int argc, char** argv) {
       "Measure what a cluster can carry. Creates topics and groups of its own, sends and reads records, accounts for "
       "each of them, and deletes the topics and groups again.",
       "kafka-bench run");
-  app.formatter(std::make_shared<cli::help_format>());
   app.footer(run_examples);
   app.add_option("WORKLOAD", wanted.workload_file,
                  "A workload file of the OpenMessaging Benchmark; options override it");

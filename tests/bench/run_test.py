@@ -88,7 +88,7 @@ class Run(RunTest):
         topic = json.loads(out)["id"] + "-0"
         self.assertEqual(self.in_topic(topic), 50)
         self.assertEqual(len(json.loads(self.cli("topics", "describe", topic, "--json"))["partitions"]), 5)
-        self.assertIn("123456789", self.cli("configs", "show", "--topic", topic))
+        self.assertIn("123456789", self.cli("configs", "get", topic))
 
     def test_ctrl_c_gives_the_result_so_far_and_removes_everything(self):
         for load in (ENDLESS, ("--step", "1h", "--warm-up", "0"), ("--rate", "max", "--warm-up", "1h", "-X", "buffer.memory=2000000",
