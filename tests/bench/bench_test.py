@@ -635,10 +635,10 @@ class Signals(BenchTest):
             self.assertGreater(line["group_cpu_s"], 0)
 
     def test_a_command_ends_while_it_waits_for_a_first_response(self):
-        for command in ("produce", "latency", "consume", "steady", "trace", "growth"):
+        for command in ("produce", "latency", "consume", "consume --share-group s -n 1", "steady", "trace", "growth"):
             with socket.create_server(("127.0.0.1", 0)) as silent:
                 silent.settimeout(PATIENCE)
-                process = self.started(command, "-t", "t", brokers=f"127.0.0.1:{silent.getsockname()[1]}")
+                process = self.started(*command.split(), "-t", "t", brokers=f"127.0.0.1:{silent.getsockname()[1]}")
                 with silent.accept()[0]:
                     process.send_signal(signal.SIGINT)
                     self.assertEqual(process.wait(20), 130, command)

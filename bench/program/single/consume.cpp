@@ -319,6 +319,7 @@ report run_in_share_group(const consume_options& options, consumer_config config
   measured.records = from.metrics().accepted;
   measured.interrupted = stop.stop_requested();
   measured.failed = measured.interrupted ? 0 : *options.records - measured.records;
+  if (measured.interrupted) (void)from.close(grace_time);  // the destructor would wait longer
   return measured;
 }
 

@@ -136,7 +136,7 @@ class load {
     try {
       while (records != 0 && !stopped_.load(std::memory_order_relaxed) && !reported_.failing() &&
              !stop_.stop_requested()) {
-        const std::size_t count = std::min<std::uint64_t>(span.size(), records);
+        const auto count = static_cast<std::size_t>(std::min<std::uint64_t>(span.size(), records));
         const std::uint64_t now = nanoseconds(steady_clock::now());
         for (std::size_t index = 0; index < count; ++index) {
           span[index].value = value.next();

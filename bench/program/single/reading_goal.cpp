@@ -22,7 +22,7 @@ std::size_t reading_goal::admit(std::size_t records) {
     granted = std::min<std::uint64_t>(records, *wanted_ - before);
   } while (!admitted_.compare_exchange_weak(before, before + granted, std::memory_order_relaxed));
   if (before + granted == *wanted_) reached_ = true;
-  return granted;
+  return static_cast<std::size_t>(granted);
 }
 
 void reading_goal::set_position(std::int32_t partition, std::int64_t position) {
