@@ -25,9 +25,9 @@ target_compile_definitions(kafka_tool_parts PUBLIC KAFKA_CLI_VERSION="${PROJECT_
 target_link_libraries(kafka_tool_parts PUBLIC asio_kafka_client PRIVATE CLI11::CLI11)
 set_target_properties(kafka_tool_parts PROPERTIES CXX_EXTENSIONS OFF)
 
-# kafka_add_tool(kafka-cli kafka_cli_parts): a program of main.cpp and that library.
-function(kafka_add_tool name parts)
-  add_executable(${name} main.cpp)
+# kafka_add_tool(kafka-cli kafka_cli_parts main.cpp): a program of that source and that library.
+function(kafka_add_tool name parts source)
+  add_executable(${name} ${source})
   target_compile_options(${name} PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
   target_link_libraries(${name} PRIVATE ${parts})
   kafka_link_statically(${name})

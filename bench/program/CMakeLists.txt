@@ -45,4 +45,4 @@ target_compile_options(kafka_bench_parts PRIVATE $<TARGET_PROPERTY:asio_kafka_in
 target_link_libraries(kafka_bench_parts PUBLIC kafka_tool_parts PRIVATE asio_kafka_fake kafka_boost_json CLI11::CLI11)
 set_target_properties(kafka_bench_parts PROPERTIES CXX_EXTENSIONS OFF)
 
-kafka_add_tool(kafka-bench kafka_bench_parts)
+kafka_add_tool(kafka-bench kafka_bench_parts main.cpp)
