@@ -21,7 +21,7 @@ mark_as_advanced(KAFKA_TEST_SUITES)
 if(KAFKA_TEST_SUITES)
   set(folders ${KAFKA_TEST_SUITES})
   if("unit" IN_LIST folders)
-    list(PREPEND folders ${unit_folders})
+    list(PREPEND folders ${unit_folders} bench)
     include(tools/wire_roundtrip.cmake)  # for the golden tests
   endif()
   if(NOT folders STREQUAL "targets")

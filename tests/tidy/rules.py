@@ -143,7 +143,7 @@ def include_law(tree):
 
 # --- what differs between systems -------------------------------------------------------------------------------------
 
-_SYSTEM_FOLDERS = r"(src|src/rdkafka|cli)/system/|src/rdkafka/(launcher|librdkafka)/"
+_SYSTEM_FOLDERS = r"(src|src/rdkafka|cli|bench/program)/system/|src/rdkafka/(launcher|librdkafka)/"
 # Public headers cannot include src/system, so these have the few conditions that they need.
 _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
 _PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
@@ -157,10 +157,10 @@ _THREADS = (r"\bstd::(jthread|async|thread(?!::))\b", "has the system's stack si
 
 
 def portable_code(tree):
-    """In the libraries and the command line, only the system folders have system headers, compiler extensions and conditions on the system.
+    """In the libraries and the programs, only the system folders have system headers, compiler extensions and conditions on the system.
     The headers of src/system include no system header either, because their macros would reach every includer."""
     for name in tree.files(*CODE):
-        if not name.startswith(("src/", "include/", "cli/")):
+        if not name.startswith(("src/", "include/", "cli/", "bench/program/")):
             continue
         is_system = re.match(_SYSTEM_FOLDERS, name)
         if not is_system or re.fullmatch(r"src/system/.*\.hpp", name):
@@ -169,7 +169,7 @@ def portable_code(tree):
                     yield name, line, f"<{match[1]}> is a system header: include it in a source of system/"
         if not is_system and not re.fullmatch(_PUBLIC_CONDITIONS, name):
             code = code_only(tree.text(name))
-            for pattern, why in _UNPORTABLE_WORDS + (() if name.startswith("cli/") else (_THREADS,)):
+            for pattern, why in _UNPORTABLE_WORDS + (() if name.startswith(("cli/", "bench/")) else (_THREADS,)):
                 for line, match in _matches(pattern, code):
                     yield name, line, f"'{match[0].strip()}' {why}: use system/"
 
