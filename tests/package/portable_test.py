@@ -39,6 +39,7 @@ class Case(unittest.TestCase):
         cls.package.mkdir()
         output("tar", "-xzf", *FOLDER.glob("packages/*.tar.gz"), "-C", cls.package, "--strip-components=1")
         cls.cli, cls.launcher = cls.package / "bin/kafka-cli", cls.package / "bin/asio-kafka-run"
+        cls.bench = cls.package / "bin/kafka-bench"
         cls.library = cls.package / "lib/asio-kafka/librdkafka.so.1"
 
     @classmethod
@@ -55,7 +56,7 @@ class Case(unittest.TestCase):
 
 class Files(Case):
     def binaries(self):
-        return self.cli, self.library, self.library.with_name("asio-kafka-audit.so")
+        return self.cli, self.bench, self.library, self.library.with_name("asio-kafka-audit.so")
 
     def test_the_library_exports_the_functions_of_librdkafka_and_nothing_else(self):
         output(sys.executable, ROOT / "tests/rdkafka/interface_test.py", self.library)
@@ -108,10 +109,14 @@ class Files(Case):
         output(self.cli, "produce", "events", *options, "-v", value)
         self.assertEqual(output(self.cli, "consume", "events", "-e", *options), value + "\n")
 
+    def test_kafka_bench_measures_both_roles(self):
+        told = output(self.bench, "steady", "-b", self.start_cluster(), "-t", "t", "--warm-up", "0", "--seconds", "0.1")
+        self.assertRegex(told, "(?s)until acknowledged.*until read")
+
     def test_each_part_has_its_licence(self):
         sizes = {file.stem: file.stat().st_size for file in self.package.glob("share/doc/asio-kafka/licences/*")}
         self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "protobuf", "snappy",
-                                      "zlib", "zstd"})
+                                      "yaml-cpp", "zlib", "zstd"})
         self.assertGreater(min(sizes.values()), 500)
 
     def test_without_micromamba_the_script_says_how_to_get_it(self):
