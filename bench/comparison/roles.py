@@ -77,9 +77,9 @@ class Stage:
             command = [str(self.bench), "steady", "--events", "--json"]
             if role == "producer" and has_payload_option(self.bench):
                 # One value, as in the peers. A pool of values would count as the client's memory.
-                value = self.cleanup.enter_context(tempfile.NamedTemporaryFile(buffering=0))
-                value.write(b"x" * SIZE)
-                command += ["--payload", value.name]
+                payload = self.cleanup.enter_context(tempfile.NamedTemporaryFile(buffering=0))
+                payload.write(b"x" * SIZE)
+                command += ["--payload", payload.name]
         elif self.client == "franz-go":
             command = [str(peers_folder() / "franz_bench"), "steady"]
         else:
