@@ -52,14 +52,14 @@ class basic_histogram {
 
   static constexpr std::size_t bucket_of(std::uint64_t value) noexcept {
     const auto bits = static_cast<unsigned>(std::bit_width(value));
-    if (bits <= exact_bits) return value;
+    if (bits <= exact_bits) return static_cast<std::size_t>(value);
     const unsigned shift = bits - exact_bits;
-    return half * shift + (value >> shift);
+    return half * shift + static_cast<std::size_t>(value >> shift);
   }
   static constexpr std::uint64_t end_of(std::size_t bucket) noexcept {
     if (bucket < 2 * half) return bucket;
     const std::size_t shift = bucket / half - 1;
-    return ((half + bucket % half + 1) << shift) - 1;
+    return (std::uint64_t{half + bucket % half + 1} << shift) - 1;
   }
 
   std::array<std::uint64_t, 2 * half + half * (63 - exact_bits)> counts_{};

@@ -52,7 +52,8 @@ std::string read_file(const std::string& path) {
   // Reads the whole file with one call. Character by character, it would take most of the time of a short run.
   std::string bytes(static_cast<std::size_t>(size), '\0');
   file.seekg(0);
-  if (size != 0 && !file.read(bytes.data(), size)) throw std::runtime_error("cannot read " + path);
+  if (size != 0 && !file.read(bytes.data(), static_cast<std::streamsize>(size)))
+    throw std::runtime_error("cannot read " + path);
   return bytes;
 }
 

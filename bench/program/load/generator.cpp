@@ -87,8 +87,9 @@ generator::generator(const plan& shared) : parts_(new parts{shared}) {
   }
 
   // Producers and members get different threads where possible, so that reading does not delay sending.
-  const std::size_t senders = load.own_producers();
-  const std::size_t wanted = load.threads != 0 ? load.threads : std::max(std::thread::hardware_concurrency(), 1U);
+  const auto senders = static_cast<std::size_t>(load.own_producers());
+  const std::size_t wanted =
+      load.threads != 0 ? static_cast<std::size_t>(load.threads) : std::max(std::thread::hardware_concurrency(), 1U);
   const std::size_t sending =
       std::min(senders, std::max<std::size_t>(wanted - std::min(members.size(), wanted / 2), 1));
   const std::size_t reading = std::min(members.size(), wanted - sending);

@@ -50,9 +50,10 @@ const client_settings& checked(const client_settings& clients, const workload& l
 }  // namespace
 
 payload make_payload(const workload& load) {
-  if (load.zero_share) return payload::with_zeros(*load.zero_share, load.size, load.pool_size);
+  const auto size = static_cast<std::size_t>(load.size);
+  if (load.zero_share) return payload::with_zeros(*load.zero_share, size, static_cast<std::size_t>(load.pool_size));
   try {
-    return {load.payload, load.size, UINT64_MAX};
+    return {load.payload, size, UINT64_MAX};
   } catch (const std::runtime_error& failure) {
     throw cli::usage_error(std::string("payload: ") + failure.what());
   }

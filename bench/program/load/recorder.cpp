@@ -178,7 +178,7 @@ void recorder::end_interval(std::int64_t end, bool has_figures) {
            static_cast<std::uint64_t>(std::llround(result_.interval_seconds * 1e9 / static_cast<double>(length)));
   };
   if (slot() == run_result::intervals_max) result_.join_intervals();
-  result_.timeline.resize(slot() + 1);
+  result_.timeline.resize(static_cast<std::size_t>(slot() + 1));
   figures.until_acknowledged = figures.until_acknowledged.coarse();
   figures.until_read = figures.until_read.coarse();
   result_.timeline.back().merge(figures);

@@ -142,7 +142,7 @@ std::string run_topics::prefix(std::uint32_t tag) const {
 }
 
 std::vector<run_topic> run_topics::names(std::uint32_t tag) const {
-  std::vector<run_topic> all(load_.topic_count());
+  std::vector<run_topic> all(static_cast<std::size_t>(load_.topic_count()));
   for (std::size_t index = 0; index < all.size(); ++index) {
     const std::string own = prefix(tag) + "-" + std::to_string(index);
     const bool is_new = load_.existing_topics.empty();
@@ -235,7 +235,7 @@ std::string run_topics::unsettled_group(const std::vector<run_topic>& topics) {
     if (group.failure) return group.failure.what();
     std::size_t assigned = 0;
     for (const described_member& each : group.members) assigned += each.assignment.size();
-    const std::uint32_t partitions = topics[index / load_.groups].partitions;
+    const std::uint32_t partitions = topics[index / static_cast<std::size_t>(load_.groups)].partitions;
     if (group.state == group_state::stable && group.members.size() == load_.members && assigned >= partitions) continue;
     return "the group " + group.group_id + " has " + count_text(group.members.size()) + " of " +
            count_text(load_.members) + " members, with " + count_text(assigned) + " of " + count_text(partitions) +
@@ -250,7 +250,8 @@ void run_topics::stop_asking() {
 
 std::vector<std::string> run_topics::remove() {
   std::vector<std::string> remaining;
-  const std::size_t part = std::max<std::size_t>(partitions_per_request / load_.partitions, 2);
+  const std::size_t part =
+      std::max<std::size_t>(partitions_per_request / static_cast<std::size_t>(load_.partitions), 2);
   const error topics =
       remove_in_parts(created_topics_, part, broker_errc::unknown_topic_or_partition,
                       [this](const auto& some, error& failure) { return changing_.delete_topics(some, failure); });

@@ -28,9 +28,9 @@ sender::sender(const plan& shared, worker& owner, std::uint64_t number)
       owner_(owner),
       number_(number),
       stride_(shared.topics.size() * shared.load.producers),
-      topic_(shared.topics[number / shared.load.producers]),
+      topic_(shared.topics[static_cast<std::size_t>(number / shared.load.producers)]),
       next_(number),
-      values_(shared.values, number * 997),
+      values_(shared.values, static_cast<std::size_t>(number) * 997),
       key_(shared.load.keys / stride_ * number),
       random_(number),
       sticky_partition_(
@@ -186,7 +186,7 @@ void sender::on_delivery(const delivery_batch& batch) {
     for (const std::uint64_t opaque : batch.opaques()) {
       if (opaque >> time_bits != counted_phase) {
         counted_phase = opaque >> time_bits;
-        latencies = &owner_.latencies_of(counted_phase).until_acknowledged;
+        latencies = &owner_.latencies_of(static_cast<std::size_t>(counted_phase)).until_acknowledged;
       }
       latencies->add(static_cast<std::int64_t>((static_cast<std::uint64_t>(now) - opaque) & time_mask));
     }
@@ -195,7 +195,8 @@ void sender::on_delivery(const delivery_batch& batch) {
   } else {
     number_set& failed = failed_[static_cast<std::uint32_t>(batch.partition())];
     for (const record_view& record : batch.content()) failed.add(stamp::read(record.value().data()).number);
-    for (const std::uint64_t opaque : batch.opaques()) ++figures.phases[opaque >> time_bits].failed;
+    for (const std::uint64_t opaque : batch.opaques())
+      ++figures.phases[static_cast<std::size_t>(opaque >> time_bits)].failed;
     figures.totals.failed += batch.count();
     owner_.note(
         closed_ ? error(client_errc::timed_out, "no acknowledgement had arrived when the run ended") : batch.error(),

@@ -46,7 +46,7 @@ void check_sizes(const workload& load) {
   require_count("the record size in bytes", load.size, stamp::bytes, 0x1p30);
   require_count("the number of keys", load.keys, 0, 1e18);
   require_within("the size of the pool of values in bytes",
-                 static_cast<double>(load.pool_size) * static_cast<double>(load.size), 0, 0x1p32);
+                 static_cast<double>(load.pool_size) * static_cast<double>(load.size), 0, 0x1p30);
   require_within("the compressibility", load.zero_share.value_or(0), 0, 1);
 }
 
