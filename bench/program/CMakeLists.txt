@@ -32,7 +32,7 @@ kafka_sources(kafka_bench_parts GROUP commands
   single/trace.cpp)
 if(WIN32)
   kafka_sources(kafka_bench_parts GROUP system system/process_windows.cpp system/resources_windows.cpp)
-  target_link_libraries(kafka_bench_parts PRIVATE psapi)
+  target_link_libraries(kafka_bench_parts PRIVATE psapi winmm)
 else()
   kafka_sources(kafka_bench_parts GROUP system system/process_posix.cpp system/resources_posix.cpp)
 endif()

@@ -83,8 +83,8 @@ payload payload::with_zeros(double zero_share, std::size_t size, std::size_t cou
   generator random(42);
   const auto zeros = static_cast<std::size_t>(zero_share * static_cast<double>(size));
   for (std::size_t index = 0; index < values.count_; ++index) {
-    append_random(values.bytes_, size - zeros, random);
     values.bytes_.append(zeros, '\0');
+    append_random(values.bytes_, size - zeros, random);
   }
   return values;
 }

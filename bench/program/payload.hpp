@@ -16,7 +16,8 @@ class payload {
   /// them to about two fifths) or the path of a file, whose bytes are cut into values. Throws std::runtime_error if the
   /// file cannot be read or has fewer than `size` bytes.
   payload(std::string_view kind, std::size_t size, std::uint64_t records_wanted);
-  /// `count` values (0: a suitable number) that begin with random bytes and end with this share of zeros.
+  /// `count` values (0: a suitable number) that begin with this share of zeros and end with random bytes. A load
+  /// test replaces their first bytes with others that compress well.
   [[nodiscard]] static payload with_zeros(double zero_share, std::size_t size, std::size_t count);
 
   [[nodiscard]] std::size_t size() const noexcept { return size_; }

@@ -83,6 +83,10 @@ class progress_printer {
 fake_cluster start_embedded_cluster(workload& load, cli::cluster_options& options, client_settings& defaults) {
   if (load.processes != 1) throw cli::usage_error("--embedded is limited to one process");
   if (!load.existing_topics.empty()) throw cli::usage_error("--topic: the embedded cluster starts without topics");
+  for (const property& each : cli::overriding_properties(options)) {
+    if (each.key == "bootstrap.servers" || each.key == "metadata.broker.list")
+      throw cli::usage_error("--embedded excludes -X " + each.key);
+  }
   if (load.replication > 16) throw cli::usage_error("the embedded cluster of a run is limited to 16 brokers");
   // Its logs are in memory.
   if (std::ranges::find(load.topic_configs, "retention.bytes", &named_values::value_type::first) ==

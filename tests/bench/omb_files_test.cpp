@@ -37,8 +37,8 @@ TEST_CASE("an OMB workload sets what its keys mean there, also with a byte order
   CHECK((load.backlog_bytes == 0x8000'0000 && load.backlog_drain_share == 0.9));
   const payload values = make_payload(load);
   REQUIRE(values.count() == 7);
-  CHECK(values.at(6).substr(25) == std::string(75, '\0'));
-  CHECK(values.at(6).substr(0, 25) != values.at(5).substr(0, 25));
+  CHECK(values.at(6).substr(0, 75) == std::string(75, '\0'));
+  CHECK(values.at(6).substr(75) != values.at(5).substr(75));
 }
 
 TEST_CASE("an OMB rate of 0 searches, and one of ten million is flat out") {
@@ -93,8 +93,21 @@ TEST_CASE("an OMB driver configures topics and clients, the command line overrid
   for (const auto& [name, value] : describe(clients, load)) CHECK_THAT(value, !Contains("sesame"));
   CHECK_THROWS_WITH(read_omb_driver(scratch_file(driver + "  fetch.min.bytes=many\n").path(), load, defaults),
                     Contains("line 17: ") && Contains("fetch.min.bytes"));
+  CHECK_THAT(read_omb_driver(scratch_file(driver + "  of.a.plugin=1\n").path(), load, defaults).at(0),
+             Contains("line 17: ignoring"));
   CHECK_THROWS_WITH(read_omb_driver(scratch_file("driverClass: some.PulsarBenchmarkDriver").path(), load, defaults),
                     Contains("line 1: only Kafka"));
+}
+
+TEST_CASE("a property of a driver that the command line overrides is shown once, with the value that counts") {
+  workload load;
+  client_settings defaults;
+  read_omb_driver(
+      scratch_file("driverClass: a.KafkaBenchmarkDriver\nreplicationFactor: 1\ncommonConfig: retries=7").path(), load,
+      defaults);
+  const client_settings clients =
+      make_client_settings({.properties = {"retries=8", "enable.ssl.certificate.verification=true"}}, load, defaults);
+  CHECK(clients.shown == named_values{{"producer: retries", "8"}});
 }
 
 #else

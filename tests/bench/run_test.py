@@ -131,7 +131,9 @@ class Refusals(RunTest):
                 ("--limit p99=50", "p99=50ms"), ("--processes 2 --rate 1 --run-name a", "--index"),
                 ("--processes 2 --index 0 --rate 1 --run-name a", "each process needs a producer"),
                 ("--payload missing", "missing"), ("-o missing/result.json", "cannot write"), ("-X transactional.id=t", "transactions"),
-                ("-X acks=1 -X enable.idempotence=true", "acks"), ("-X lingr.ms=1", "lingr.ms"), ("-t a -p 3", "excludes")):
+                ("-X acks=1 -X enable.idempotence=true", "acks"), ("-X lingr.ms=1", "lingr.ms"), ("-t a -p 3", "excludes"),
+                ("--embedded -X bootstrap.servers=" + self.environment["KAFKA_BROKERS"], "--embedded excludes"),
+                ("-X linger.ms=2500", "at least 25 s")):
             with self.subTest(arguments):
                 self.assertIn(says, self.bench("run", *arguments.split(), code=2)[1])
         self.assertIn("UNKNOWN_TOPIC", self.bench("run", "--topic", "absent", code=1)[1])
@@ -175,6 +177,12 @@ class Processes(RunTest):
         running = [self.start(BENCH, *self.SHARED, "--index", str(index), "--rate", str(100 + index)) for index in (0, 1)]
         self.assertIn("has another workload", "".join(self.finish(each, 1, 2)[1] for each in running))
         self.assertEqual(self.names("topics"), [])
+
+    def test_a_process_does_not_write_to_a_topic_that_only_has_the_name_of_the_run(self):
+        self.cli("produce", "kafka-bench-shared", "-v", "j 0 1")
+        self.assertIn("process 0 has not joined", self.bench(*self.SHARED, *SHORT, "--index", "1", "--setup-timeout", "2", code=1)[1])
+        self.assertIn("exists", self.bench(*self.SHARED, *SHORT, "--index", "0", code=2)[1])
+        self.assertEqual(self.in_topic("kafka-bench-shared"), 1)
 
     def test_a_missing_process_is_named(self):
         _, err = self.bench(*self.SHARED, *SHORT, "--index", "0", "--setup-timeout", "10", code=1)

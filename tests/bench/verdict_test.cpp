@@ -51,6 +51,10 @@ TEST_CASE("a rate whose queue grows is not sustained, and the verdict says what 
     measured.accepted -= 400;
     expected = "generator's own CPU";
   }
+  SECTION("full buffers at the very end") {
+    measured.accepted -= 400;
+    measured.blocked = 0.04;
+  }
   SECTION("a quota") {
     measured.brokers[2].throttle_ms = 4000;
     expected = "Broker 2 enforced a quota";
@@ -65,6 +69,19 @@ TEST_CASE("a rate whose queue grows is not sustained, and the verdict says what 
   }
   CHECK(!judge(run).passed);
   CHECK_THAT(summary_text(run), Contains("was not sustained") && Contains(expected));
+}
+
+TEST_CASE("a queue that has recovered before the end does not fail a rate") {
+  run_result run = steady_result();
+  run.phases[0].waiting[8] = 450;
+  CHECK(judge(run).passed);
+}
+
+TEST_CASE("a search does not confirm a rate whose measurement it gave up") {
+  run_result run = steady_result();
+  run.searched = run.phases[0].given_up = true;
+  CHECK(!judge(run).passed);
+  CHECK_THAT(summary_text(run), !Contains("The highest sustainable rate") && Contains("given up"));
 }
 
 TEST_CASE("records that never got through make the rate unsustained and the highest percentiles infinite") {

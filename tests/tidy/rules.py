@@ -146,7 +146,7 @@ def include_law(tree):
 _SYSTEM_FOLDERS = r"(src|src/rdkafka|cli|bench/program)/system/|src/rdkafka/(launcher|librdkafka)/"
 # Public headers cannot include src/system, so these have the few conditions that they need.
 _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
-_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
+_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf|yaml-cpp)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
 _UNPORTABLE_WORDS = (
     # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
     (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_Pragma\b)", "belongs to a compiler or a system"),

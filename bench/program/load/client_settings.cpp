@@ -20,12 +20,7 @@ void show_properties(const cli::cluster_options& cluster, client_settings& clien
   // Sections make it hard to say which lines of a file apply.
   if (std::ranges::any_of(all, [](const property& each) { return each.key.starts_with('['); })) all.clear();
   for (property& each : cli::overriding_properties(cluster)) all.push_back(std::move(each));
-  for (const property& each : all) {
-    const bool is_common = has_property(clients.admin, each.key);
-    if (is_common) clients.show("", each.key, each.value);
-    if (!is_common && has_property(clients.producer, each.key)) clients.show("producer: ", each.key, each.value);
-    if (!is_common && has_property(clients.consumer, each.key)) clients.show("consumer: ", each.key, each.value);
-  }
+  for (const property& each : all) clients.show_for_all(each.key, each.value);
 }
 
 void check_producer(const producer_config& config, const workload& load) {
@@ -44,13 +39,32 @@ void check_producer(const producer_config& config, const workload& load) {
 
 void client_settings::show(const std::string& prefix, const std::string& key, const std::string& value) {
   // Even settings that are no secret, such as URLs, user names and paths, do not belong in a report that is passed on.
-  // The load test replaces those for groups and offsets.
-  constexpr std::array<std::string_view, 10> left_out{
-      "ssl.",    "sasl.",       "socks5.", "https.", "oauth", "security.", "bootstrap.servers", "metadata.broker.list",
-      "group.i", "auto.offset."};
+  // The load test replaces those for groups, offsets and admin calls.
+  constexpr std::array<std::string_view, 13> left_out{"enable.ssl.",
+                                                      "enable.sasl.",
+                                                      "default.api.",
+                                                      "ssl.",
+                                                      "sasl.",
+                                                      "socks5.",
+                                                      "https.",
+                                                      "oauth",
+                                                      "security.",
+                                                      "bootstrap.servers",
+                                                      "metadata.broker.list",
+                                                      "group.i",
+                                                      "auto.offset."};
   if (is_secret_property(key) || std::ranges::any_of(left_out, [&](auto each) { return key.starts_with(each); }))
     return;
   set_value(shown, prefix + key, value);
+}
+
+void client_settings::show_for_all(const std::string& key, const std::string& value) {
+  if (has_property(admin, key)) {
+    std::erase_if(shown, [&key](const auto& each) { return each.first.ends_with(": " + key); });
+    return show("", key, value);
+  }
+  if (has_property(producer, key)) show("producer: ", key, value);
+  if (has_property(consumer, key)) show("consumer: ", key, value);
 }
 
 client_settings make_client_settings(const cli::cluster_options& cluster, const workload& load,

@@ -20,6 +20,8 @@ struct client_settings {
 
   /// Adds a property to `shown`, unless it concerns security.
   void show(const std::string& prefix, const std::string& key, const std::string& value);
+  /// The same for each kind of client that has it.
+  void show_for_all(const std::string& key, const std::string& value);
 };
 
 /// Applies the properties file or profile and the command line to `defaults`, and then what a load test depends on.

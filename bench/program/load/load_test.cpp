@@ -31,8 +31,17 @@ std::uint32_t random_number() {
   return std::random_device()();
 }
 
-std::int64_t checksum_of(const workload& load) {
-  std::string text = std::to_string(load.rate);
+/// For how many seconds the settings let a record wait in a producer and on a broker.
+double intended_wait(const client_settings& clients, const workload& load) {
+  const bool fetches_wait = load.groups != 0 && clients.consumer.fetch_bytes_min > 1;
+  return std::chrono::duration<double>(clients.producer.linger +
+                                       clients.consumer.fetch_wait_max * (fetches_wait ? 1 : 0))
+      .count();
+}
+
+std::int64_t checksum_of(const workload& load, const producer_config& config) {
+  std::string text = std::to_string(load.rate) + " " + std::to_string(static_cast<int>(config.acks)) + " " +
+                     std::to_string(config.linger.count()) + " " + std::string(to_string(config.compression));
   // The path of a payload file may differ between machines.
   for (const auto& [name, value] : describe(load)) text += name == "payload" ? "" : name + "=" + value + "\n";
   return crc32_partition(text, INT32_MAX);
@@ -40,6 +49,12 @@ std::int64_t checksum_of(const workload& load) {
 
 /// Rejects settings that do not fit together, which only the constructors of clients check.
 const client_settings& checked(const client_settings& clients, const workload& load) {
+  if (const double least = 10 * intended_wait(clients, load);
+      load.pace == pace::search && std::min(load.step_seconds, load.seconds) < least) {
+    throw cli::usage_error(
+        "with this linger.ms and fetch.max.wait.ms, a search needs --step and --duration of at least " +
+        time_text(least));
+  }
   const producer sending(clients.producer);
   consumer_config config = clients.consumer;
   config.group_id = "kafka-bench";  // never joined
@@ -139,9 +154,18 @@ void load_test::set_up(const std::function<std::string()>& missing) {
 
 void load_test::meet() {
   const std::string topic = "kafka-bench-" + load_.run_name;
-  if (load_.index == 0) topics_.create_meeting_topic(topic);
+  if (load_.index == 0) {
+    listener_.on_names(topic);
+    topics_.create_meeting_topic(topic);
+  }
   set_up([&] { return topics_.exists(topic) ? "" : "process 0 has not created the topic " + topic; });
   team_.emplace(load_, plan_.clients, topic);
+  // Until process 0 has written to it, the topic may be somebody else's.
+  set_up([&] {
+    return load_.index == 0 || team_->announced(team::step::joined).contains(0)
+               ? ""
+               : "process 0 has not joined the run in " + topic;
+  });
   const std::int64_t own = random_number();
   team_->announce(team::step::joined, own);
   set_up([&] {
@@ -152,10 +176,11 @@ void load_test::meet() {
                            std::to_string(load_.index) + ": check --index, or choose another --run-name");
   }
   is_in_team_ = true;
-  team_->announce(team::step::agreed, checksum_of(load_));
+  const std::int64_t own_checksum = checksum_of(load_, plan_.clients.producer);
+  team_->announce(team::step::agreed, own_checksum);
   set_up([&]() -> std::string {
     for (const auto& [index, checksum] : team_->announced(team::step::agreed)) {
-      if (checksum != checksum_of(load_))
+      if (checksum != own_checksum)
         throw cli::usage_error("process " + std::to_string(index) + " has another workload: compare their --dry-run");
     }
     return team_->all_have(team::step::agreed) ? "" : team_->missing(team::step::agreed) + " has not joined the run";
@@ -173,7 +198,7 @@ void load_test::prepare() {
   plan_.topics = topics_.names(plan_.tag);
   result_.id = topics_.prefix(plan_.tag);
   if (load_.index == 0) {
-    listener_.on_names(result_.id);
+    if (!team_) listener_.on_names(result_.id);
     listener_.on_notice("preparing " + result_.id);
     topics_.create(plan_.topics);
     if (team_) team_->announce(team::step::created, plan_.tag);
@@ -197,6 +222,7 @@ void load_test::prepare() {
 
 run_result load_test::run() {
   prepare();
+  request_precise_timers();
   std::int64_t start = in_seconds(0.01);
   if (team_) {
     team_->announce(team::step::ready, load_time());
@@ -295,14 +321,15 @@ void load_test::run_search(std::int64_t start) {
 const phase* load_test::try_rate(phase_kind kind, std::int64_t start, double seconds, double rate) {
   listener_.on_notice(std::string(to_string(kind)) + ": " + rate_text(result_, rate));
   start_phase(kind, start, seconds, rate);
-  const phase& tried = result_.phases.back();
+  phase& tried = result_.phases.back();
   const std::int64_t lost_before = recorder_->backlog();
-  const bool overloaded = wait_until(start + nanoseconds_of(seconds), [&] {
+  const double overload = rate * (overload_seconds + intended_wait(plan_.clients, load_)) + 10;
+  tried.given_up = wait_until(start + nanoseconds_of(seconds), [&] {
     const std::int64_t unread = (recorder_->backlog() - lost_before) / std::max<std::int64_t>(result_.groups, 1);
-    return static_cast<double>(recorder_->waiting() + unread) > rate * overload_seconds + 10;
+    return static_cast<double>(recorder_->waiting() + unread) > overload;
   });
   const std::int64_t end = plan_.schedule.cut();
-  if (overloaded) plan_.schedule.abandon();
+  if (tried.given_up) plan_.schedule.abandon();
   generator_->follow_schedule();
   wait_until(end);
 

@@ -82,13 +82,16 @@ class omb_file {
 
   [[noreturn]] void reject(std::size_t line, const std::string& why) const { throw cli::usage_error(at(line) + why); }
 
+  void ignore(std::size_t line, const std::string& key) {
+    warnings_.insert(at(line) + "ignoring the unknown key " + key);
+  }
+
   /// OMB ignores unknown keys, so files of its forks have some.
-  [[nodiscard]] std::vector<std::string> ignored() const {
-    std::vector<std::string> warnings;
+  [[nodiscard]] std::vector<std::string> ignored() {
     for (const yaml_entry& each : entries_) {
-      if (!asked_.contains(each.key)) warnings.push_back(at(each.line) + "ignoring the unknown key " + each.key);
+      if (!asked_.contains(each.key)) ignore(each.line, each.key);
     }
-    return warnings;
+    return {warnings_.begin(), warnings_.end()};
   }
 
  private:
@@ -97,6 +100,7 @@ class omb_file {
   std::string path_;
   std::vector<yaml_entry> entries_;
   std::set<std::string> asked_;
+  std::set<std::string> warnings_;
 };
 
 /// OMB runs in the root of its repository, and its workloads are one folder below.
@@ -130,11 +134,16 @@ void read_values(omb_file& file, const std::string& path, workload& into) {
   into.random_keys = keys == 2;
 }
 
-/// Java ignores a property that belongs to another kind of client.
+/// Java ignores a property that a client does not have. For security settings, that could be dangerous.
 template <class Config>
-void apply(const omb_file& file, const property& each, Config& config) {
-  if (!has_property(config, each.key) && cli::is_known_key(each.key)) return;
-  if (const error failure = set_property(config, each.key, each.value)) file.reject(each.line, failure.cause());
+void apply(omb_file& file, const property& each, Config& config) {
+  const bool is_known = cli::is_known_key(each.key);
+  if (is_known && !has_property(config, each.key)) return;
+  const error failure = set_property(config, each.key, each.value);
+  if (!failure) return;
+  if (is_known || each.key.starts_with("ssl.") || each.key.starts_with("sasl.") || each.key.starts_with("security."))
+    file.reject(each.line, failure.cause());
+  file.ignore(each.line, each.key);
 }
 
 }  // namespace
@@ -171,22 +180,20 @@ std::vector<std::string> read_omb_driver(const std::string& path, workload& into
   if (const std::string name = file.text("name"); !name.empty()) clients.shown.emplace_back("driver", name);
   into.replication = file.whole("replicationFactor", 1);
   for (const property& each : file.properties("topicConfig")) set_value(into.topic_configs, each.key, each.value);
-  const auto show = [&clients](const char* prefix, const property& each) {
-    clients.show(prefix, each.key, each.value);
-  };
+
   for (const property& each : file.properties("commonConfig")) {
     apply(file, each, clients.producer);
     apply(file, each, clients.consumer);
     apply(file, each, clients.admin);
-    show("", each);
+    clients.show_for_all(each.key, each.value);
   }
   for (const property& each : file.properties("producerConfig")) {
     apply(file, each, clients.producer);
-    show("producer: ", each);
+    clients.show("producer: ", each.key, each.value);
   }
   for (const property& each : file.properties("consumerConfig")) {
     apply(file, each, clients.consumer);
-    show("consumer: ", each);
+    clients.show("consumer: ", each.key, each.value);
   }
   return file.ignored();
 }

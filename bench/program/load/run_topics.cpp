@@ -16,7 +16,7 @@ namespace kafka::bench {
 namespace {
 
 /// Controllers reject a request that changes more than 10,000 things at once.
-constexpr std::size_t partitions_per_request = 2000;
+constexpr std::size_t changes_per_request = 2000;
 
 /// The first contact fails quickly. Later calls may have much to do, or meet a cluster under load.
 admin_config patient_admin(const client_settings& clients) {
@@ -167,13 +167,15 @@ void run_topics::create_meeting_topic(const std::string& name) {
   const new_topic wanted{.name = name,
                          .partitions = 1,
                          .replication_factor = static_cast<std::int16_t>(std::min<std::size_t>(brokers_, 3))};
-  const error failure = changing_.create_topics({wanted}).at(0).failure;
+  const error failure =
+      exists(name) ? error(broker_errc::topic_already_exists) : changing_.create_topics({wanted}).at(0).failure;
   if (failure == broker_errc::topic_already_exists) {
     throw cli::usage_error("the topic " + name + " exists, so a run of this name is in progress or was killed: " +
                            "choose another --run-name, or delete the topic");
   }
+  // After a timeout, it may have been created all the same.
+  if (!failure || failure == client_errc::timed_out) created_topics_.push_back(name);
   if (failure) throw error(failure);
-  created_topics_.push_back(name);
 }
 
 bool run_topics::exists(const std::string& topic) {
@@ -201,7 +203,8 @@ void run_topics::create(const std::vector<run_topic>& topics) {
     do {
       some.push_back(definition(next->name));
       if (!load_.keep_topics) created_topics_.push_back(next->name);
-    } while (++next != topics.end() && (some.size() + 1) * load_.partitions <= partitions_per_request);
+    } while (++next != topics.end() &&
+             (some.size() + 1) * (1 + load_.partitions + load_.topic_configs.size()) <= changes_per_request);
     cli::throw_failure(changing_.create_topics(some));
   }
   // A leader is in the metadata shortly before it accepts records.
@@ -250,8 +253,7 @@ void run_topics::stop_asking() {
 
 std::vector<std::string> run_topics::remove() {
   std::vector<std::string> remaining;
-  const std::size_t part =
-      std::max<std::size_t>(partitions_per_request / static_cast<std::size_t>(load_.partitions), 2);
+  const std::size_t part = std::max<std::size_t>(changes_per_request / static_cast<std::size_t>(load_.partitions), 2);
   const error topics =
       remove_in_parts(created_topics_, part, broker_errc::unknown_topic_or_partition,
                       [this](const auto& some, error& failure) { return changing_.delete_topics(some, failure); });
@@ -262,7 +264,7 @@ std::vector<std::string> run_topics::remove() {
   error groups = topics == client_errc::timed_out ? topics : error();
   while (!(groups == client_errc::timed_out)) {
     groups =
-        remove_in_parts(created_groups_, partitions_per_request, broker_errc::group_id_not_found,
+        remove_in_parts(created_groups_, changes_per_request, broker_errc::group_id_not_found,
                         [this](const auto& some, error& failure) { return changing_.delete_groups(some, failure); });
     if (!(groups == broker_errc::non_empty_group) || std::chrono::steady_clock::now() > deadline) break;
     std::this_thread::sleep_for(std::chrono::milliseconds(250));

@@ -38,7 +38,7 @@ class sender {
   static constexpr std::size_t span_max = 64;
   struct record_parts {
     std::array<char, stamp::bytes> head;
-    std::array<char, 16> key;
+    std::array<char, 10> key;
     std::array<bytes_view, 2> pieces;
   };
 

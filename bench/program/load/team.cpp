@@ -6,6 +6,12 @@
 
 namespace kafka::bench {
 
+namespace {
+
+constexpr std::string_view line_start = "kafka-bench-step";
+
+}  // namespace
+
 team::team(const workload& load, const client_settings& clients, std::string topic)
     : load_(load),
       topic_(std::move(topic)),
@@ -25,8 +31,8 @@ team::team(const workload& load, const client_settings& clients, std::string top
 }
 
 void team::announce(step reached, std::int64_t value) {
-  const std::string line =
-      static_cast<char>(reached) + (" " + std::to_string(load_.index)) + " " + std::to_string(value);
+  const std::string line = std::string(line_start) + " " + static_cast<char>(reached) + " " +
+                           std::to_string(load_.index) + " " + std::to_string(value);
   producer_.enqueue({.topic = topic_, .value = line, .partition = 0});
 }
 
@@ -34,10 +40,11 @@ void team::listen() {
   error failure;  // a process that cannot read in the end reports whom it waited for
   for (const record_view& record : consumer_.poll({}, failure)) {
     std::istringstream line(record.value().str());
+    std::string start;
     char reached = 0;
     std::uint64_t index = 0;
     std::int64_t value = 0;
-    if (line >> reached >> index >> value && index < load_.processes)
+    if (line >> start >> reached >> index >> value && start == line_start && index < load_.processes)
       announced_[static_cast<step>(reached)].emplace(index, value);
   }
 }

@@ -35,8 +35,8 @@ void check_sizes(const workload& load) {
   require_count("the number of members per group", load.members, 1, 1e5);
   require_count("the number of processes", load.processes, 1, 1e4);
   require_count("the index of the process", load.index, 0, static_cast<double>(load.processes - 1));
-  require_count("the number of producers and members in one process", load.own_producers() + load.own_members(), 0,
-                2e4);
+  require_count("the number of producers and members per process (see --processes)",
+                load.own_producers() + load.own_members(), 0, 2e4);
   require_count("the number of partitions", load.topic_count() * load.partitions, 1, 1e6);
   require_count(
       "partitions times producers per topic times groups, per process,",
@@ -44,7 +44,7 @@ void check_sizes(const workload& load) {
       0, 1e7);
   require_count("the number of threads", load.threads, 0, 1024);
   require_count("the record size in bytes", load.size, stamp::bytes, 0x1p30);
-  require_count("the number of keys", load.keys, 0, 1e18);
+  require_count("the number of keys", load.keys, 0, 1e12);
   require_within("the size of the pool of values in bytes",
                  static_cast<double>(load.pool_size) * static_cast<double>(load.size), 0, 0x1p30);
   require_within("the compressibility", load.zero_share.value_or(0), 0, 1);

@@ -56,6 +56,8 @@ struct phase {
   double seconds = 0;
   /// Requested of all processes together, in records per second. 0: flat out.
   double rate = 0;
+  /// A search ended it early, because too many records were waiting.
+  bool given_up = false;
 
   /// The records that were due in this phase, and their latencies from that time on, however late they ended.
   std::uint64_t due = 0;

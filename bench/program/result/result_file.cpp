@@ -43,6 +43,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("start", of.start);
   key("seconds", of.seconds);
   key("rate", of.rate);
+  key("given_up", of.given_up);
   key("due", of.due);
   key("failed", of.failed);
   key("until_acknowledged", of.until_acknowledged);

@@ -23,12 +23,12 @@ std::string percent_text(double share) {
   return count_text(static_cast<std::uint64_t>(std::clamp(share, 0.0, 1e6) * 100 + 0.5)) + "%";
 }
 
-/// Whether a queue is clearly longer in the last fifth of a phase than it was in an earlier one. The first fifth does
-/// not count, because a constant latency fills the queue then.
+/// Whether a queue is clearly longer in the last fifth of a phase than it was in an earlier one, and has not recovered
+/// in the last tenth. The first fifth does not count, because a constant latency fills the queue then.
 bool grows(const phase::trend& queue, double records_per_second, double seconds) {
   const auto fifth = [&queue](std::size_t index) { return (queue[2 * index] + queue[2 * index + 1]) / 2; };
   const double allowed = records_per_second * std::clamp(seconds * 0.015, 0.05, 1.0) + 2;
-  return fifth(4) - std::min({fifth(1), fifth(2), fifth(3)}) > allowed;
+  return std::min(fifth(4), queue.back()) - std::min({fifth(1), fifth(2), fifth(3)}) > allowed;
 }
 
 /// A process of several sends only its share.
@@ -91,7 +91,9 @@ void explain(const run_result& run, const phase& of, sentences& to) {
   const bool at_limit = of.rate == 0 || producers_fell_behind(of);
   const double waiting = std::max(of.waiting.back(), 0.0);
   // Producers take records for as long as their buffers have room.
-  const bool generator_was_late = of.blocked < 0.1 && (of.rate == 0 || real(of.due) - real(of.accepted) > waiting / 2);
+  const double overdue = real(of.due) - real(of.accepted);
+  const bool generator_was_late =
+      of.rate == 0 ? of.blocked < 0.1 : overdue > waiting / 2 && overdue > 2 * of.blocked * real(of.due);
   if (of.busiest_thread >= 0.85) {
     to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");
@@ -108,6 +110,8 @@ void explain(const run_result& run, const phase& of, sentences& to) {
     to.push_back("The consumers fell behind: they read " + number_text(read_rate(of) / run.groups) +
                  " records/s per group, and their backlog grew to " + number_text(of.backlog.back()) + " records.");
   }
+  if (of.given_up)
+    to.push_back("The rate was given up after " + time_text(of.seconds) + ", because too many records waited.");
   if (of.stall_seconds >= 1) {
     to.push_back("No record was acknowledged for " + time_text(of.stall_seconds) + ", from second " +
                  number_text(of.stall_start) + " on.");
@@ -217,7 +221,8 @@ std::string limit_name(const run_result& run, const latency_limit& limit) {
 
 bool is_sustained(const run_result& run, const phase& of) {
   if (of.due == 0 && (of.rate == 0 || run.is_complete())) return false;
-  if (never_acknowledged(of) != 0 || producers_fell_behind(of) || consumers_fell_behind(run, of)) return false;
+  if (of.given_up || never_acknowledged(of) != 0 || producers_fell_behind(of) || consumers_fell_behind(run, of))
+    return false;
   return !run.has_reading() || of.until_read.count >= of.due * run.groups;
 }
 

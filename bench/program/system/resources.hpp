@@ -20,6 +20,9 @@ struct cpu_time {
 /// The peak resident memory of the process, in KiB.
 [[nodiscard]] std::int64_t peak_rss_kib();
 
+/// Makes timers exact to a millisecond for the rest of the process, where they are not anyway.
+void request_precise_timers();
+
 /// Raises the limit for open files and sockets as far as the system allows, and returns it. Nothing if there is none.
 std::optional<std::uint64_t> raise_descriptor_limit();
 

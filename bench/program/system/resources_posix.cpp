@@ -40,6 +40,8 @@ std::int64_t peak_rss_kib() {
 #endif
 }
 
+void request_precise_timers() {}
+
 std::optional<std::uint64_t> raise_descriptor_limit() {
   rlimit limit{};
   if (::getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur == RLIM_INFINITY) return std::nullopt;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/system/resources.hpp"
 #include "cli/system/windows_calls.hpp"
-// It needs windows.h first.
+// They need windows.h first.
+#include <mmsystem.h>
 #include <psapi.h>
 
 namespace kafka::bench {
@@ -29,6 +30,10 @@ std::int64_t peak_rss_kib() {
   PROCESS_MEMORY_COUNTERS used{};
   ::GetProcessMemoryInfo(::GetCurrentProcess(), &used, sizeof used);
   return static_cast<std::int64_t>(used.PeakWorkingSetSize / 1024);
+}
+
+void request_precise_timers() {
+  ::timeBeginPeriod(1);
 }
 
 std::optional<std::uint64_t> raise_descriptor_limit() {
