@@ -14,7 +14,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from ports import unused_port  # noqa: E402
+from ports import unused_port
 
 BENCH, CLI = "kafka-bench", "kafka-cli"
 PATIENCE = 90

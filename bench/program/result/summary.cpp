@@ -59,7 +59,7 @@ std::string phase_table(const run_result& run) {
     if (each.kind != phase_kind::warm_up) phases.push_back(&each);
   }
   if (phases.size() < 2) return {};
-  if (run.searched) std::ranges::stable_sort(phases, {}, &phase::rate);
+  if (run.searched) std::ranges::sort(phases, {}, [](const phase* each) { return std::pair(each->rate, each->start); });
   std::vector<text_row> rows{{"phase", "time", "due/s", "acked/s", "read/s", "ack p99", "read p50", "read p99"}};
   for (const phase* each : phases) {
     rows.push_back({std::string(to_string(each->kind)), time_text(each->seconds),
