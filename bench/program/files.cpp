@@ -39,6 +39,15 @@ std::string read_whole_file(const std::string& path, std::size_t bytes_max) {
   return content;
 }
 
+bool is_same_file(const std::string& one, const std::string& other) {
+  if (one.empty() || other.empty()) return false;
+  std::error_code ignored;
+  const auto whole = [&ignored](const std::string& path) {
+    return std::filesystem::absolute(path, ignored).lexically_normal();
+  };
+  return whole(one) == whole(other) || std::filesystem::equivalent(one, other, ignored);
+}
+
 void check_writable(const std::string& path) {
   std::error_code ignored;
   const bool existed = std::filesystem::exists(std::filesystem::symlink_status(path, ignored));

@@ -19,7 +19,6 @@ namespace {
 struct loaded_run {
   run_result result;
   std::string file;
-  bool was_merged = false;
 };
 
 std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
@@ -32,7 +31,6 @@ std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
         runs.push_back({std::move(next), std::filesystem::path(file).filename().string()});
       } else {
         same->result.merge(std::move(next));
-        same->was_merged = true;
       }
     } catch (const std::invalid_argument& wrong) {
       throw cli::usage_error(file + ": " + wrong.what());
@@ -52,7 +50,7 @@ int report_results(int argc, char** argv) {
       "Examples:\n"
       "  kafka-bench report before.json after.json --html comparison.html\n"
       "  kafka-bench report part-*.json -o merged.json\n"
-      "The exit code is 1 if a run whose files were merged has not passed, or lacks a process.\n");
+      "The exit code is that of the run, if there is only one. It is 1 if a run lacks a process.\n");
   app.add_option("FILE", files, "A result that --output wrote")->required();
   outputs.add_options(app);
   if (const auto code = parse(app, argc, argv)) return *code;
@@ -64,12 +62,12 @@ int report_results(int argc, char** argv) {
   }
   if (loaded.size() > 1 && !outputs.json_file.empty())
     throw cli::usage_error("--output holds one run, but the files contain " + std::to_string(loaded.size()));
-  outputs.check();
+  outputs.check(files);
 
   int code = 0;
   std::vector<run_result> runs;
   for (loaded_run& each : loaded) {
-    if (!each.result.is_complete() || (each.was_merged && !judge(each.result).passed)) code = 1;
+    if (!each.result.is_complete() || (loaded.size() == 1 && !judge(each.result).passed)) code = 1;
     // Runs of the same workload have the same title.
     if (loaded.size() > 1 && !outputs.prints_json)
       each.result.title = each.file + (each.result.title.empty() ? "" : ": " + each.result.title);

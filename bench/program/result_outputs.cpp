@@ -24,8 +24,12 @@ void result_outputs::add_options(CLI::App& app) {
   app.add_flag("--json", prints_json, "Print the result as JSON instead of a summary")->group("Output");
 }
 
-void result_outputs::check() const {
-  if (!json_file.empty() && json_file == html_file) throw cli::usage_error("--output and --html name the same file");
+void result_outputs::check(const std::vector<std::string>& inputs) const {
+  for (const std::string& each : inputs) {
+    if (is_same_file(each, json_file) || is_same_file(each, html_file))
+      throw cli::usage_error("an output would overwrite " + each);
+  }
+  if (is_same_file(json_file, html_file)) throw cli::usage_error("--output and --html name the same file");
   if (!json_file.empty()) check_writable(json_file);
   if (!html_file.empty()) check_writable(html_file);
 }

@@ -3,6 +3,7 @@
 
 #include <span>
 #include <string>
+#include <vector>
 
 #include "bench/program/result/result.hpp"
 
@@ -19,8 +20,9 @@ struct result_outputs {
   bool prints_json = false;
 
   void add_options(CLI::App& app);
-  /// Throws cli::usage_error, so that a long run does not end with a file that cannot be written.
-  void check() const;
+  /// Throws cli::usage_error, so that a long run does not end with a file that cannot be written, and no input is
+  /// overwritten.
+  void check(const std::vector<std::string>& inputs) const;
   /// Writes to each of them, also if another one fails, and then throws std::system_error.
   void write(std::span<const run_result> runs) const;
 };

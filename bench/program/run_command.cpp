@@ -140,7 +140,7 @@ int run_workload(workload load, run_request wanted, client_settings defaults) {
     (void)make_payload(load);
     return print_text(settings_text(describe(clients, load))), 0;
   }
-  wanted.outputs.check();
+  wanted.outputs.check({wanted.workload_file, wanted.driver_file, wanted.cluster.properties_file});
   const load_listener listener{
       .on_notice = [](const std::string& line) { cli::notice(line); },
       .on_names =

@@ -218,6 +218,23 @@ TEST_CASE("a backlog run pauses the consumers, lets them catch up, and then meas
   CHECK(result.records.read == test.in_log());
 }
 
+TEST_CASE("a run waits for a broker that does not know its new topic yet") {
+  load_fixture test;
+  test.load.existing_topics.clear();
+  test.load.seconds = 0.2;
+  std::set<std::uint64_t> informed;
+  int refusals = 0;
+  // The client that has created the topic sees it. Others do not, at first.
+  test.cluster.control(api_key::metadata, [&](fake_request& request) {
+    if (request.body_json().find("kafka-bench-") == std::string::npos) return request.pass();
+    if (informed.empty()) informed.insert(request.connection());
+    if (informed.contains(request.connection()) || ++refusals > 3) return request.pass();
+    return request.fail(broker_errc::unknown_topic_or_partition);
+  });
+  CHECK(test.run().records.read == 100);
+  CHECK(refusals > 3);
+}
+
 TEST_CASE("an error that no retry fixes ends a run early with its cause") {
   load_fixture test;
   test.load.seconds = 3600;

@@ -33,6 +33,19 @@ TEST_CASE("one disturbed step does not keep a search far below the limit") {
   CHECK(search_on(1e6, 1e6, 2).first >= 1e6 / 1.06);
 }
 
+TEST_CASE("measurements that fail find a lower limit within a tenth, even if hardly anything got through") {
+  for (const double limit : {990.0, 800.0, 600.0, 300.0}) {
+    for (const double reached : {limit, 1.0}) {
+      rate_confirmation rates(1000);
+      double best = 0;
+      for (; rates.next(); rates.report(*rates.next() <= limit, reached)) {
+        if (*rates.next() <= limit) best = *rates.next();
+      }
+      CHECK(best >= limit / 1.1);
+    }
+  }
+}
+
 TEST_CASE("a search ends without a rate if none is acceptable") {
   const auto [best, steps] = search_on(0, 1e6);
   CHECK(best == 0);

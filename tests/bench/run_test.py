@@ -101,6 +101,17 @@ class Run(RunTest):
                 self.assertTrue(result["interrupted"] and result["records"]["due"] > 0)
                 self.assertEqual((self.names("topics"), self.names("groups")), ([], []))
 
+    def test_a_generator_that_was_suspended_says_so(self):
+        running = self.start(BENCH, "run", *ENDLESS)
+        self.await_load(running)
+        running.send_signal(signal.SIGSTOP)
+        self.bench("run", "--rate", "10", "-d", "1", "--warm-up", "0")  # takes a second
+        running.send_signal(signal.SIGCONT)
+        for _ in range(3):
+            self.await_load(running)
+        running.send_signal(signal.SIGINT)
+        self.assertIn("The generator itself was held up", self.finish(running, 130)[0])
+
     def test_a_missed_limit_sets_the_exit_code(self):
         self.assertIn("Limit exceeded: p99 until read", self.bench("run", *SHORT, "--limit", "p99=1us", code=1)[0])
         self.assertIn("Limit missed", self.bench("run", *SHORT, "--min-rate", "1M", code=1)[0])
@@ -133,7 +144,7 @@ class Refusals(RunTest):
                 ("--payload missing", "missing"), ("-o missing/result.json", "cannot write"), ("-X transactional.id=t", "transactions"),
                 ("-X acks=1 -X enable.idempotence=true", "acks"), ("-X lingr.ms=1", "lingr.ms"), ("-t a -p 3", "excludes"),
                 ("--embedded -X bootstrap.servers=" + self.environment["KAFKA_BROKERS"], "--embedded excludes"),
-                ("-X linger.ms=2500", "at least 25 s")):
+                ("-X linger.ms=2500", "at least 25 s"), ("--topic-config cleanup.policy=compact", "--keys")):
             with self.subTest(arguments):
                 self.assertIn(says, self.bench("run", *arguments.split(), code=2)[1])
         self.assertIn("UNKNOWN_TOPIC", self.bench("run", "--topic", "absent", code=1)[1])
@@ -194,7 +205,10 @@ class Report(RunTest):
     def test_two_runs_are_compared_with_the_settings_that_differ(self):
         first, _ = self.bench("run", *SHORT, "-o", "a.json")
         self.bench("run", *SHORT, "-o", "b.json", "-X", "linger.ms=17")
-        self.assertEqual(self.bench("report", "a.json", code=0)[0], first)
+        self.assertEqual(self.bench("report", "a.json")[0], first)
+        self.bench("run", *SHORT, "-o", "failed.json", "--min-rate", "1M", code=1)
+        self.bench("report", "failed.json", code=1)
+        self.assertIn("would overwrite a.json", self.bench("report", "a.json", "--html", "./a.json", code=2)[1])
         out, _ = self.bench("report", "a.json", "b.json", "--html", "both.html", code=0)
         self.assertRegex(out, r"producer: linger.ms +5 +17")
         self.assertNotIn("record size", out)

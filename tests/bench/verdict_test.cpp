@@ -77,6 +77,20 @@ TEST_CASE("a queue that has recovered before the end does not fail a rate") {
   CHECK(judge(run).passed);
 }
 
+TEST_CASE("the result of a search is its last accepted measurement") {
+  run_result run = steady_result();
+  run.searched = true;
+  run.phases.push_back({.rate = 1200, .given_up = true, .rejected = true});
+  CHECK(judge(run).passed);
+  CHECK_THAT(judge(run).headline, Contains("rate is 1,000 records/s"));
+}
+
+TEST_CASE("records that only the readers got late are a finding") {
+  run_result run = steady_result();
+  run.phases[0].until_read.add(8'000'000'000);
+  CHECK_THAT(judge(run).findings.at(0), Contains("the longest time until read was 8 s"));
+}
+
 TEST_CASE("a search does not confirm a rate whose measurement it gave up") {
   run_result run = steady_result();
   run.searched = run.phases[0].given_up = true;

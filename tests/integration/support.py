@@ -96,7 +96,9 @@ class ClusterTest(unittest.TestCase):
         options = [word for each in configs for word in ("--config", each)]
         self.run_cli("topics", "create", topic, "--partitions", str(partitions), "--timeout", "60", *options)
         # A broker lists itself as the leader before it accepts records. kcat, which is not idempotent, reorders its batches then.
-        self.run_cli("offsets", topic, "--timeout", "60")
+        deadline = time.monotonic() + PATIENCE
+        while not self.out("offsets", topic, "--timeout", "60", code=None):  # another node may not know the topic yet
+            self.assertLess(time.monotonic(), deadline, f"{topic} has no leaders")
         return topic
 
     def cli_records(self, topic, *arguments):

@@ -20,6 +20,14 @@ struct crew {
   crew& operator=(const crew&) = delete;
   ~crew() { thread.stop(); }
 
+  /// See sender::report.
+  bool report() {
+    bool throttled = false;
+    for (sender& each : senders) throttled = each.report() || throttled;
+    for (auto& [each, book] : members) throttled = each.report() || throttled;
+    return throttled;
+  }
+
   worker thread;
   std::deque<sender> senders;
   std::deque<std::pair<member, group_book&>> members;
@@ -122,8 +130,7 @@ totals generator::glance() const {
 std::vector<tally> generator::take() {
   std::vector<tally> all(threads());
   parts_->on_each([&all](crew& own, std::size_t index) {
-    for (sender& each : own.senders) each.report();
-    for (auto& [each, book] : own.members) each.report();
+    own.report();
     all[index] = own.thread.take();
   });
   return all;
@@ -141,6 +148,14 @@ void generator::pause_members(bool paused) {
 
 bool generator::members_are_ready() {
   return parts_->all_members([](member& each, const group_book& /*book*/) { return each.is_ready(); });
+}
+
+bool generator::is_throttled() {
+  std::atomic<bool> any = false;
+  parts_->on_each([&any](crew& own, std::size_t /*index*/) {
+    if (own.report()) any = true;
+  });
+  return any;
 }
 
 bool generator::members_have_reached(const end_offsets& ends, bool mark) {

@@ -35,6 +35,8 @@ class generator {
   void follow_schedule();
   void pause_members(bool paused);
   [[nodiscard]] bool members_are_ready();
+  /// Whether a broker holds up a client now, because of a quota.
+  [[nodiscard]] bool is_throttled();
   /// See member::has_reached. With one process, each partition must also have a member.
   [[nodiscard]] bool members_have_reached(const end_offsets& ends, bool mark);
 

@@ -100,7 +100,8 @@ void load_test::pass_time(std::int64_t deadline) {
   next_sample_ = recorder_ ? recorder_->sample() : in_seconds(0.02);
   if (team_) team_->listen();
   if (recorder_ && recorder_->fatal() && result_.failure.empty()) result_.failure = recorder_->fatal().what();
-  if (stop_.stop_requested()) result_.interrupted = true;
+  if (stop_.stop_requested() && !std::exchange(result_.interrupted, true))
+    listener_.on_notice("ending the run; another Ctrl-C exits at once, without results");
   if (is_in_team_ && !must_end() && !team_->announced(team::step::stopped).empty()) {
     const auto [index, failed] = *team_->announced(team::step::stopped).begin();
     result_.interrupted = failed == 0;
@@ -201,6 +202,7 @@ void load_test::prepare() {
     if (!team_) listener_.on_names(result_.id);
     listener_.on_notice("preparing " + result_.id);
     topics_.create(plan_.topics);
+    set_up([&] { return topics_.unusable_topic(plan_.topics); });
     if (team_) team_->announce(team::step::created, plan_.tag);
   }
   generator_.emplace(plan_);
@@ -234,13 +236,16 @@ run_result load_test::run() {
       throw std::runtime_error("the clocks of the processes differ by about " + time_text(apart));
     start += nanoseconds_of(1);
   }
-  load_.pace == pace::search ? run_search(start) : run_fixed(start);
+  load_.pace == pace::search ? run_search() : run_fixed(start);
   end_sending();
   end_reading();
 
   recorder_->finish();
   if (team_ && !team_->all_have(team::step::sent) && !must_end())
-    result_.failure = team_->missing(team::step::sent) + " did not report that it had finished";
+    result_.failure = team_->missing(team::step::sent) + " did not report that it had finished" +
+                      (team_->announced(team::step::sent).contains(0)
+                           ? ""
+                           : ", so topics and groups that begin with kafka-bench-" + load_.run_name + " may be left");
   recorder_.reset();
   result_.peak_memory_bytes = static_cast<std::uint64_t>(peak_rss_kib()) * 1024;
   result_.ledger = generator_->make_ledger();
@@ -297,28 +302,29 @@ std::int64_t load_test::run_backlog(std::int64_t start, double rate) {
                   [&] { return backlog() - static_cast<double>(recorder_->counts().skipped) - level; });
 }
 
-void load_test::run_search(std::int64_t start) {
+void load_test::run_search() {
   rate_search search(round_rate(std::clamp(1e6 / static_cast<double>(load_.size), 1.0, 1000.0)));
-  if (nanoseconds_of(load_.warm_up_seconds) != 0) {
-    if (!try_rate(phase_kind::warm_up, start, load_.warm_up_seconds, *search.next())) return;
-    start = in_seconds(0.01);
-  }
-  for (; search.next(); start = in_seconds(0.01)) {
-    const phase* const tried = try_rate(phase_kind::search, start, load_.step_seconds, *search.next());
-    if (!tried) return;
-    const double read = load_.groups == 0 ? acknowledged_rate(*tried) : read_rate(*tried) / result_.groups;
-    search.report(is_acceptable(result_, *tried), std::min(acknowledged_rate(*tried), read));
-  }
-  // A short step can live on caches and quota windows, so the rate has to hold for the whole duration.
-  double rate = search.best();
-  for (int attempt = 0; attempt < 6 && rate > 0; ++attempt) {
-    const phase* const tried = try_rate(phase_kind::measure, in_seconds(0.01), load_.seconds, rate);
-    if (!tried || is_acceptable(result_, *tried)) return;
-    rate = round_rate(std::clamp(acknowledged_rate(*tried) * 0.97, rate / 2, rate * (attempt < 2 ? 0.95 : 0.8)));
-  }
+  if (nanoseconds_of(load_.warm_up_seconds) != 0 &&
+      !try_rate(phase_kind::warm_up, load_.warm_up_seconds, *search.next()))
+    return;
+  const auto follow = [this](auto& rates, phase_kind kind, double seconds) {
+    while (rates.next() && try_rate(kind, seconds, *rates.next())) {
+      const phase& tried = result_.phases.back();
+      const double read = load_.groups == 0 ? acknowledged_rate(tried) : read_rate(tried) / result_.groups;
+      rates.report(!tried.rejected, std::min(acknowledged_rate(tried), read));
+    }
+  };
+  follow(search, phase_kind::search, load_.step_seconds);
+  rate_confirmation confirmation(must_end() ? 0 : search.best());
+  follow(confirmation, phase_kind::measure, load_.seconds);
 }
 
-const phase* load_test::try_rate(phase_kind kind, std::int64_t start, double seconds, double rate) {
+bool load_test::try_rate(phase_kind kind, double seconds, double rate) {
+  // What the previous rate took beyond a quota must not count against this one.
+  for (const std::int64_t deadline = in_seconds(300); generator_->is_throttled() && load_time() < deadline;) {
+    if (wait_until(in_seconds(0.1)); must_end()) return false;
+  }
+  const std::int64_t start = in_seconds(0.01);
   listener_.on_notice(std::string(to_string(kind)) + ": " + rate_text(result_, rate));
   start_phase(kind, start, seconds, rate);
   phase& tried = result_.phases.back();
@@ -344,7 +350,8 @@ const phase* load_test::try_rate(phase_kind kind, std::int64_t start, double sec
   }
   if (recorder_->waiting() > 0 && !must_end())
     result_.failure = "no record was acknowledged for " + time_text(load_.drain_seconds) + " (--drain)";
-  return must_end() ? nullptr : &tried;
+  tried.rejected = must_end() || !is_acceptable(result_, tried);
+  return !must_end();
 }
 
 // --- after the load
@@ -410,6 +417,7 @@ std::vector<std::string> load_test::clean_up() {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
   team_.reset();
+  if (topics_.has_created()) listener_.on_notice("deleting the topics and groups of the run");
   return topics_.remove();
 }
 

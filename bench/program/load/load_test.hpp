@@ -41,9 +41,9 @@ class load_test {
   void start_phase(phase_kind kind, std::int64_t start, std::optional<double> seconds, double rate);
   void run_fixed(std::int64_t start);
   std::int64_t run_backlog(std::int64_t start, double rate);
-  void run_search(std::int64_t start);
-  /// Returns the phase, or null if the run cannot go on.
-  const phase* try_rate(phase_kind kind, std::int64_t start, double seconds, double rate);
+  void run_search();
+  /// Adds a phase to the result. Returns whether the run can go on.
+  bool try_rate(phase_kind kind, double seconds, double rate);
   void end_sending();
   void end_reading();
 

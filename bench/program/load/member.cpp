@@ -62,7 +62,7 @@ void member::poll() {
       if (!shared_.clients.consumer.auto_commit) commit();
       return;
     }
-    owner_.note(poll_failure_);
+    owner_.note("consumer", poll_failure_);
     timer_.expires_after(std::chrono::milliseconds(10));
     timer_.async_wait([this](boost::system::error_code /*cancelled*/) {
       if (!closed_) poll();
@@ -77,7 +77,7 @@ void member::commit() {
   consumer_.async_commit(commit_failure_, [this](boost::system::error_code failed) {
     committing_ = false;
     if (closed_) return;
-    if (failed) owner_.note(commit_failure_);
+    if (failed) owner_.note("consumer", commit_failure_);
     if (commit_wanted_) commit();
   });
 }
@@ -153,8 +153,8 @@ void member::close(std::chrono::milliseconds timeout, std::function<void()> done
   consumer_.async_close(timeout, [done = std::move(done)](boost::system::error_code) { done(); });
 }
 
-void member::report() {
-  owner_.note_throttling(consumer_.metrics().brokers, throttled_);
+bool member::report() {
+  return owner_.note_throttling(consumer_.metrics().brokers, throttled_);
 }
 
 }  // namespace kafka::bench

@@ -46,8 +46,8 @@ class member {
   bool has_reached(const std::vector<std::int64_t>& ends, bool mark);
   /// Leaves the group.
   void close(std::chrono::milliseconds timeout, std::function<void()> done);
-  /// Brings the worker's figures up to date.
-  void report();
+  /// Brings the worker's figures up to date. Returns whether a broker throttles the client now.
+  bool report();
 
  private:
   [[nodiscard]] consumer_config make_config();

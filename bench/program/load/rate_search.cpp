@@ -10,6 +10,7 @@ namespace {
 constexpr double growth = 4;
 constexpr double precision = 1.05;
 constexpr int steps_max = 40;
+constexpr int measurements_max = 7;
 
 }  // namespace
 
@@ -42,6 +43,18 @@ std::optional<double> rate_search::choose() {
   if (rejected_ <= accepted_ * (precision + 0.01)) return rejections_ == 1 ? std::optional(rejected_) : std::nullopt;
   if (capacity_ > accepted_) return std::max(capacity_ * 0.97, accepted_ * precision);
   return std::sqrt(accepted_ * rejected_);
+}
+
+void rate_confirmation::report(bool acceptable, double reached) {
+  const double tried = *next_;
+  (acceptable ? accepted_ : rejected_) = tried;
+  if (++steps_ == measurements_max || rejected_ <= accepted_ * 1.1) {
+    next_.reset();
+  } else if (accepted_ != 0) {
+    next_ = round_rate(std::sqrt(accepted_ * rejected_));
+  } else {
+    next_ = round_rate(std::clamp(reached * 0.97, tried / 2, tried * (steps_ == 1 ? 0.95 : 0.8)));
+  }
 }
 
 }  // namespace kafka::bench

@@ -30,6 +30,24 @@ class rate_search {
   double capacity_ = 0;
 };
 
+/// A short step can live on caches and quota windows. This chooses the rates for whole measurements: first the search's
+/// best, and if that fails, lower ones, until the limit is known to about 10%.
+class rate_confirmation {
+ public:
+  /// With 0, there is nothing to try.
+  explicit rate_confirmation(double first) : next_(first > 0 ? std::optional(first) : std::nullopt) {}
+
+  /// As in rate_search.
+  [[nodiscard]] std::optional<double> next() const noexcept { return next_; }
+  void report(bool acceptable, double reached);
+
+ private:
+  std::optional<double> next_;
+  int steps_ = 0;
+  double accepted_ = 0;
+  double rejected_ = 0;
+};
+
 /// Rounds to three significant digits.
 [[nodiscard]] double round_rate(double rate);
 

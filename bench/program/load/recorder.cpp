@@ -80,7 +80,7 @@ void recorder::watch_queues(std::int64_t now, bool progressed) {
   phase& current = result_.phases[shared_.schedule.current().index];
   if (const double stall = seconds_between(last_progress_, now); stall > current.stall_seconds) {
     current.stall_seconds = stall;
-    current.stall_start = seconds_between(start_, last_progress_);
+    current.stall_start = seconds_between(start_, std::max(last_progress_, start_));
   }
   if (!in_phase_ || (!queues_.empty() && now < queues_.back().time + queue_spacing_)) return;
   queues_.push_back({now, static_cast<double>(waiting_), static_cast<double>(backlog())});
@@ -163,7 +163,7 @@ void recorder::end_interval(std::int64_t end, bool has_figures) {
   figures.unsent = now.unsent - reported_.unsent;
   figures.read = now.read - reported_.read;
   line.waiting = std::max<std::int64_t>(minus(due, now.acknowledged + now.failed + now.unsent), 0);
-  line.backlog = std::max<std::int64_t>(minus(now.acknowledged * shared_.load.groups, now.read), 0);
+  line.backlog = std::max<std::int64_t>(minus(now.acknowledged * shared_.load.groups, now.read + now.skipped), 0);
   reported_ = now;
 
   const std::vector<pacing> phases = shared_.schedule.phases();

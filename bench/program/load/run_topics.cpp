@@ -63,7 +63,10 @@ error remove_in_parts(std::vector<std::string>& names, std::size_t part, broker_
 
 std::string not_deleted(const char* kind, const std::vector<std::string>& names, const error& why) {
   return "could not delete the " + std::string(kind) + " " + names.front() +
-         (names.size() > 1 ? " and " + count_text(names.size() - 1) + " more" : "") + ": " + why.what();
+         (names.size() > 2    ? " and " + count_text(names.size() - 2) + " more, up to "
+          : names.size() == 2 ? " and "
+                              : "") +
+         (names.size() > 1 ? names.back() : "") + ": " + why.what();
 }
 
 }  // namespace
@@ -106,23 +109,32 @@ void run_topics::check_existing_topics(admin& cluster) {
     if (each.internal) throw cli::usage_error("--topic: " + each.name + " is an internal topic");
     existing_partitions_.push_back(static_cast<std::uint32_t>(each.partitions.size()));
   }
+  error denied;
+  std::vector<config_resource> resources;
+  resources.reserve(load_.existing_topics.size());
+  for (const std::string& each : load_.existing_topics) resources.push_back({.name = each});
+  for (const config_description& topic : cluster.describe_configs(resources, denied)) {
+    for (const config_entry& each : topic.entries) {
+      if (each.name == "cleanup.policy") sized.topic_configs.emplace_back(each.name, each.value.value_or(""));
+    }
+  }
   sized.partitions = std::ranges::max(existing_partitions_);
   check(sized);
 }
 
 void run_topics::check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker) {
-  if (load_.replication > brokers_) {
-    throw cli::usage_error("the replication factor is " + count_text(load_.replication) + ", but the cluster has " +
-                           count_text(brokers_) + (brokers_ == 1 ? " broker" : " brokers") + ": set --replication");
-  }
   error denied;  // without the permission, the run itself shows what does not fit
   auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
   described.resize(1);
   const double replication = load_.replication != 0
                                  ? static_cast<double>(load_.replication)
-                                 : topic_setting(load_, described[0], "", "default.replication.factor").value_or(1e9);
+                                 : topic_setting(load_, described[0], "", "default.replication.factor").value_or(0);
+  if (replication > static_cast<double>(brokers_)) {
+    throw cli::usage_error("the replication factor is " + number_text(replication) + ", but the cluster has " +
+                           count_text(brokers_) + (brokers_ == 1 ? " broker" : " brokers") + ": set --replication");
+  }
   const auto in_sync = topic_setting(load_, described[0], "min.insync.replicas", "min.insync.replicas");
-  if (clients.producer.acks == acks::all && in_sync > replication) {
+  if (clients.producer.acks == acks::all && replication > 0 && in_sync > replication) {
     throw cli::usage_error("min.insync.replicas is " + number_text(*in_sync) + ", but the replication factor is " +
                            number_text(replication) +
                            ": set --replication or --topic-config min.insync.replicas=" + number_text(replication));
@@ -132,7 +144,7 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
     throw cli::usage_error("a record of " + count_text(load_.size) + " bytes with its batch exceeds the limit of " +
                            number_text(*largest) + ": set --topic-config max.message.bytes");
   }
-  if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition(prefix(0) + "-check")}, true));
+  if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition("kafka-bench-new-topic")}, true));
 }
 
 std::string run_topics::prefix(std::uint32_t tag) const {
@@ -207,8 +219,16 @@ void run_topics::create(const std::vector<run_topic>& topics) {
              (some.size() + 1) * (1 + load_.partitions + load_.topic_configs.size()) <= changes_per_request);
     cli::throw_failure(changing_.create_topics(some));
   }
-  // A leader is in the metadata shortly before it accepts records.
-  (void)ends(topics);
+}
+
+std::string run_topics::unusable_topic(const std::vector<run_topic>& topics) {
+  try {
+    (void)ends(topics);
+    return {};
+  } catch (const error& failure) {
+    if (failure == broker_errc::unknown_topic_or_partition || failure == client_errc::timed_out) return failure.what();
+    throw;
+  }
 }
 
 end_offsets run_topics::ends(const std::vector<run_topic>& topics) {

@@ -35,11 +35,14 @@ class run_topics {
 
   /// Thread-safe. Throws if any partition has no leader in time.
   [[nodiscard]] end_offsets ends(const std::vector<run_topic>& topics);
+  /// Why a partition does not accept records yet; empty if all do. Brokers learn of a new topic one after the other.
+  [[nodiscard]] std::string unusable_topic(const std::vector<run_topic>& topics);
   /// What keeps the groups from being complete and stable; empty if nothing does.
   [[nodiscard]] std::string unsettled_group(const std::vector<run_topic>& topics);
   /// Ends the calls that only ask, now and later. Thread-safe.
   void stop_asking();
 
+  [[nodiscard]] bool has_created() const noexcept { return !created_topics_.empty() || !created_groups_.empty(); }
   /// Deletes what this object has created. Returns a sentence for each kind of thing that remains.
   [[nodiscard]] std::vector<std::string> remove();
 

@@ -146,7 +146,7 @@ bool sender::offer() {
   try {
     count = producer_.try_send(std::span(messages_).subspan(accepted_, prepared_ - accepted_));
   } catch (const error& failure) {
-    owner_.note(failure);
+    owner_.note("producer", failure);
     send_at(load_time() + retry_time);
     return false;
   }
@@ -164,7 +164,7 @@ bool sender::offer() {
     owner_.figures().blocked_seconds += seconds_between(*std::exchange(blocked_since_, {}), load_time());
     if (closed_) return;
     if (!failed) return send_due();
-    owner_.note(room_failure_);
+    owner_.note("producer", room_failure_);
     send_at(load_time() + retry_time);
   });
   return false;
@@ -172,8 +172,11 @@ bool sender::offer() {
 
 void sender::send_at(std::int64_t time) {
   timer_.expires_at(steady_time_of(time));
-  timer_.async_wait([this](boost::system::error_code replaced) {
-    if (!replaced) send_due();
+  timer_.async_wait([this, time](boost::system::error_code replaced) {
+    if (replaced) return;
+    double& late = owner_.figures().phases[phase_].late_seconds;
+    late = std::max(late, seconds_between(time, load_time()));
+    send_due();
   });
 }
 
@@ -199,6 +202,7 @@ void sender::on_delivery(const delivery_batch& batch) {
       ++figures.phases[static_cast<std::size_t>(opaque >> time_bits)].failed;
     figures.totals.failed += batch.count();
     owner_.note(
+        "producer",
         closed_ ? error(client_errc::timed_out, "no acknowledgement had arrived when the run ended") : batch.error(),
         batch.count());
   }
@@ -212,12 +216,12 @@ void sender::close(std::function<void()> done) {
   producer_.async_close(std::chrono::milliseconds(0), [done = std::move(done)](boost::system::error_code) { done(); });
 }
 
-void sender::report() {
+bool sender::report() {
   if (blocked_since_) {
     const std::int64_t now = load_time();
     owner_.figures().blocked_seconds += seconds_between(*std::exchange(blocked_since_, now), now);
   }
-  owner_.note_throttling(producer_.metrics().brokers, throttled_);
+  return owner_.note_throttling(producer_.metrics().brokers, throttled_);
 }
 
 void sender::write_into(ledger& book) const {

@@ -29,8 +29,8 @@ class sender {
   void send_due();
   /// Fails the records that have no outcome yet. The schedule must be abandoned.
   void close(std::function<void()> done);
-  /// Brings the worker's figures up to date.
-  void report();
+  /// Brings the worker's figures up to date. Returns whether a broker throttles the client now.
+  bool report();
   void write_into(ledger& book) const;
 
  private:

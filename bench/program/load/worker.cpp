@@ -21,7 +21,7 @@ void worker::run() {
     try {
       context_.run();
     } catch (const std::exception& thrown) {
-      note(error(client_errc::handler_failed, thrown.what()));
+      note("generator", error(client_errc::handler_failed, thrown.what()));
     }
   }
 }
@@ -45,8 +45,8 @@ totals worker::published() const noexcept {
   return {due_flat_out_, acknowledged_, failed_, unsent_, read_, skipped_};
 }
 
-void worker::note(const error& failure, std::uint64_t times) {
-  error_count& seen = figures_.errors[failure.name()];
+void worker::note(const char* client, const error& failure, std::uint64_t times) {
+  error_count& seen = figures_.errors[client + (" " + failure.name())];
   if (seen.count == 0) seen.first = failure.what();
   seen.count += times;
   const bool ends_run =

@@ -45,16 +45,20 @@ class worker {
   [[nodiscard]] latencies& latencies_of(std::size_t phase) { return latencies_[phase]; }
   /// The figures of the last phase that has started, or of the first one.
   [[nodiscard]] phase& current_phase() { return figures_.phases[shared_.schedule.current().index]; }
-  void note(const error& failure, std::uint64_t times = 1);
+  void note(const char* client, const error& failure, std::uint64_t times = 1);
   /// Makes a client report its Produce and Fetch requests.
   void observe(connection_config& config);
-  /// Adds what brokers have throttled since the last call. `seen` is the client's memory of that.
+  /// Adds what brokers have throttled since the last call. `seen` is the client's memory of that. Returns
+  /// whether any of them throttles now.
   template <class Brokers>
-  void note_throttling(const Brokers& brokers, std::map<std::int32_t, std::uint64_t>& seen) {
+  bool note_throttling(const Brokers& brokers, std::map<std::int32_t, std::uint64_t>& seen) {
+    bool now = false;
     for (const auto& [node, counts] : brokers) {
+      now = now || counts.throttled;
       if (counts.throttle_ms == 0) continue;
       current_phase().brokers[node].throttle_ms += counts.throttle_ms - std::exchange(seen[node], counts.throttle_ms);
     }
+    return now;
   }
 
   [[nodiscard]] tally take();

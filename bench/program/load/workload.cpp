@@ -76,6 +76,10 @@ void check(const workload& load) {
               load.run_name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") ==
                   std::string::npos,
           "--run-name may have up to 100 letters, digits, dots, underscores and hyphens");
+  for (const auto& [name, value] : load.topic_configs) {
+    require(load.keys != 0 || name != "cleanup.policy" || value.find("compact") == std::string::npos,
+            "a compacted topic accepts only records with keys: set --keys");
+  }
   if (load.backlog_bytes != 0) {
     require(load.groups != 0, "a backlog needs a group that reads it");
     require(load.pace != pace::search, "a backlog needs a given rate: set --rate");

@@ -49,6 +49,7 @@ void phase::add_counts(const phase& other) {
   acknowledged += other.acknowledged;
   read += other.read;
   rebalances += other.rebalances;
+  late_seconds = std::max(late_seconds, other.late_seconds);
   for (const auto& [node, figures] : other.brokers) brokers[node].merge(figures);
 }
 
@@ -63,9 +64,11 @@ void interval::merge(const interval& other) {
 }
 
 const phase* run_result::main_phase() const noexcept {
-  const auto measured =
-      std::find_if(phases.rbegin(), phases.rend(), [](const phase& each) { return each.kind == phase_kind::measure; });
-  if (measured != phases.rend()) return &*measured;
+  const phase* found = nullptr;
+  for (const phase& each : phases) {
+    if (each.kind == phase_kind::measure && (!found || found->rejected || !each.rejected)) found = &each;
+  }
+  if (found) return found;
   return phases.empty() ? nullptr : &phases.back();
 }
 

@@ -58,6 +58,8 @@ struct phase {
   double rate = 0;
   /// A search ended it early, because too many records were waiting.
   bool given_up = false;
+  /// A search did not accept its rate.
+  bool rejected = false;
 
   /// The records that were due in this phase, and their latencies from that time on, however late they ended.
   std::uint64_t due = 0;
@@ -85,10 +87,12 @@ struct phase {
   double cpu_seconds = 0;
   /// The share of a core that the busiest of them used.
   double busiest_thread = 0;
+  /// The longest time by which one of them woke up late to send a record.
+  double late_seconds = 0;
   /// The share of the time for which the average producer waited for buffer space, and so for the brokers.
   double blocked = 0;
 
-  /// Adds the counts of records and rebalances, the latencies and the brokers.
+  /// Adds what clients measure: the counts, the latencies, the brokers and `late_seconds`.
   void add_counts(const phase& other);
 };
 
@@ -160,7 +164,7 @@ struct run_result {
   accounts records = {};
   /// Only until the results of all processes are merged. `records.lost` and `unread` are 0 so long.
   bench::ledger ledger = {};
-  /// By the name of the error.
+  /// By the kind of client and the name of the error.
   std::map<std::string, error_count> errors = {};
   /// Records that were read before they were due, by the reader's clock.
   std::uint64_t read_too_early = 0;
@@ -170,7 +174,8 @@ struct run_result {
   [[nodiscard]] bool is_complete() const noexcept { return indexes.size() == processes; }
   /// Whether what the groups have read can be compared with what was due.
   [[nodiscard]] bool has_reading() const noexcept { return groups != 0 && is_complete(); }
-  /// The phase that the result is about: the last measurement, else the last phase. Null if there is none.
+  /// The phase that the result is about: the last measurement that a search accepted, else the last measurement, else
+  /// the last phase. Null if there is none.
   [[nodiscard]] const phase* main_phase() const noexcept;
 
   void add_errors(const std::map<std::string, error_count>& more);

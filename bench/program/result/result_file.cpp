@@ -44,6 +44,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("seconds", of.seconds);
   key("rate", of.rate);
   key("given_up", of.given_up);
+  key("rejected", of.rejected);
   key("due", of.due);
   key("failed", of.failed);
   key("until_acknowledged", of.until_acknowledged);
@@ -59,6 +60,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("brokers", of.brokers);
   key("cpu_seconds", of.cpu_seconds);
   key("busiest_thread", of.busiest_thread);
+  key("late_seconds", of.late_seconds);
   key("blocked", of.blocked);
 }
 

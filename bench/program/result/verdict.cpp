@@ -112,6 +112,17 @@ void explain(const run_result& run, const phase& of, sentences& to) {
   }
   if (of.given_up)
     to.push_back("The rate was given up after " + time_text(of.seconds) + ", because too many records waited.");
+  if (of.late_seconds >= 0.5)
+    to.push_back("The generator itself was held up for " + time_text(of.late_seconds) +
+                 ", which counts in the latencies.");
+  const distribution& latencies = run.has_reading() ? of.until_read : of.until_acknowledged;
+  const double longest = real(latencies.max) / 1e9;
+  const double median = latencies.seconds_at(0.5).value_or(0);
+  if (of.stall_seconds < 1 && longest >= 1 && longest >= 3 * median) {
+    to.push_back("Some records were held up: the longest time until " +
+                 std::string(run.has_reading() ? "read" : "acknowledged") + " was " + time_text(longest) +
+                 ", and the median " + time_text(median) + ".");
+  }
   if (of.stall_seconds >= 1) {
     to.push_back("No record was acknowledged for " + time_text(of.stall_seconds) + ", from second " +
                  number_text(of.stall_start) + " on.");
@@ -147,7 +158,8 @@ void explain_accounts(const run_result& run, sentences& to) {
                  counted(run.read_too_early, "record") + " seemed to be read before they were due.");
   }
   for (const auto& [name, seen] : run.errors)
-    to.push_back("Error (" + counted(seen.count, "time") + "): " + seen.first);
+    to.push_back("Error of a " + name.substr(0, name.find(' ')) + " (" + counted(seen.count, "time") +
+                 "): " + seen.first);
 }
 
 /// The lowest rate of a search that was not acceptable.
@@ -161,7 +173,7 @@ const phase* lowest_rejected(const run_result& run) {
 }
 
 std::string headline_of_search(const run_result& run, const phase& last) {
-  if (last.kind == phase_kind::measure && is_acceptable(run, last)) {
+  if (last.kind == phase_kind::measure && !last.rejected && is_acceptable(run, last)) {
     return "The highest sustainable rate" + std::string(run.limits.empty() ? "" : " within the limits") + " is " +
            rate_text(run, last.rate) + ".";
   }
@@ -182,7 +194,12 @@ std::string headline_of(const run_result& run, const phase& of, bool sustained) 
     return "Flat out, the brokers acknowledged " + reached + when + (sustained ? "." : ", but that was not sustained.");
   const std::string wanted = run.is_complete() ? "The rate of " + rate_text(run, of.rate)
                                                : "This share of the rate, " + rate_text(run, offered_rate(of)) + ",";
-  if (!sustained) return wanted + " was not sustained" + when + ": the brokers acknowledged " + reached + ".";
+  if (!sustained) {
+    return wanted + " was not sustained" + when + ": " +
+           (producers_fell_behind(of) ? "the producers fell behind, and the brokers acknowledged " + reached + "."
+            : consumers_fell_behind(run, of) ? "the consumers fell behind."
+                                             : "not every record got through.");
+  }
   return wanted + " was sustained" + when + (of.stall_seconds >= 1 ? " on average, but with a stall." : ".");
 }
 
