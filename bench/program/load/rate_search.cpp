@@ -36,7 +36,7 @@ void rate_search::report(bool acceptable, double reached) {
 std::optional<double> rate_search::choose() {
   if (rejected_ == 0) return accepted_ < 1e9 / growth ? std::optional(accepted_ * growth) : std::nullopt;
   if (accepted_ == 0) {
-    if (rejected_ <= 1) return std::nullopt;
+    if (rejected_ < precision) return std::nullopt;
     return std::max(capacity_ > 0 ? capacity_ * 0.9 : rejected_ / growth, 1.0);
   }
   // One rejection alone may have been a pause of a broker. The extra percent allows for rounding.
