@@ -110,17 +110,6 @@ def ratios(result: Summary, figures: Sequence[str]) -> str:
     return " / ".join(f"{found[figure]['ratio']:.2f}" for figure in figures)
 
 
-def targets(result: Summary, figures: Sequence[str]) -> str:
-    """The bounds of the client that the ratio is about."""
-    subject = OURS if OURS in result["clients"] else LIBRARY
-    met: dict[str, bool] = {}
-    for target in result["targets"]:
-        if target["figure"] in figures and target["client"] == subject:
-            text = ("ratio " if "ratio" in target else "") + target["wanted"].replace("<=", "≤").replace(">=", "≥")
-            met[text] = met.get(text, True) and target["met"]
-    return ", ".join(text if is_met else f"{text} (missed)" for text, is_met in met.items())
-
-
 def grid(title: str, headings: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
     """Leaves out the columns that are empty, and the whole table if it has no rows."""
     if not rows:
@@ -142,8 +131,8 @@ def markdown(run: dict[str, Any]) -> str:
     text = grid("Flat out", ["CPU seconds per million records", *clients, "ratio", "million records per second", "ratio"],
                 [flat_out_row(result) for result in results if CPU in next(iter(result["clients"].values()))])
     for title, rows in TABLES.items():
-        text += grid(title, ["", *clients, "ratio", "target"],
+        text += grid(title, ["", *clients, "ratio"],
                      [[label.format(result["about"]), *(medians(result, client, figures) for client in COLUMNS),
-                       ratios(result, figures), targets(result, figures)]
+                       ratios(result, figures)]
                       for job, label, figures in rows for result in results if result["job"].startswith(job)])
     return text + conditions(run).replace(" (least-most)", "") + "\n"

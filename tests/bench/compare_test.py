@@ -88,8 +88,8 @@ class Reports(unittest.TestCase):
     def test_markdown_has_only_the_tables_and_clients_that_ran(self):
         text = tables.markdown(run_with(steady_at(100, 120, 200)))
         self.assertEqual([line for line in text.splitlines() if line.startswith("#")], ["### Steady"])
-        self.assertIn("|  | asio-kafka | librdkafka | franz-go | ratio | target |\n", text)
-        self.assertIn("| 120 / 60 | 200 / 100 | 400 / 200 | 0.60 / 0.60 | ratio ≤ 0.5 (missed) |\n", text)
+        self.assertIn("|  | asio-kafka | librdkafka | franz-go | ratio |\n", text)
+        self.assertIn("| 120 / 60 | 200 / 100 | 400 / 200 | 0.60 / 0.60 |\n", text)
 
     def test_the_chart_has_a_line_per_client_and_role_on_logarithmic_axes(self):
         chart = ElementTree.fromstring(cpu_by_rate([steady_at(10_000, 1, 2), steady_at(100, 100, 200), steady_at(1000, 10, 20)]))
