@@ -32,16 +32,20 @@ int main(int argc, char** argv) {
   if (sent.err) return 1;
 
 #ifndef PRODUCER_ONLY
-  rd_kafka_t* consumer = create(RD_KAFKA_CONSUMER, rd_kafka_conf_new(), brokers);
+  conf = rd_kafka_conf_new();
+  rd_kafka_conf_set(conf, "group.id", "packers", NULL, 0);
+  rd_kafka_conf_set(conf, "auto.offset.reset", "earliest", NULL, 0);
+  rd_kafka_t* consumer = create(RD_KAFKA_CONSUMER, conf, brokers);
   if (!consumer) return 1;
-  rd_kafka_topic_t* topic = rd_kafka_topic_new(consumer, "orders", NULL);
-  rd_kafka_consume_start(topic, sent.partition, sent.offset);
-  rd_kafka_message_t* record = rd_kafka_consume(topic, sent.partition, 5000);
+  rd_kafka_topic_partition_list_t* topics = rd_kafka_topic_partition_list_new(1);
+  rd_kafka_topic_partition_list_add(topics, "orders", RD_KAFKA_PARTITION_UA);
+  rd_kafka_subscribe(consumer, topics);
+  rd_kafka_topic_partition_list_destroy(topics);
+  rd_kafka_message_t* record = rd_kafka_consumer_poll(consumer, 30000);
   if (!record || record->err) return 1;
   printf("%lld %.*s\n", (long long)record->offset, (int)record->len, (const char*)record->payload);
   rd_kafka_message_destroy(record);
-  rd_kafka_consume_stop(topic, sent.partition);
-  rd_kafka_topic_destroy(topic);
+  rd_kafka_consumer_close(consumer);
   rd_kafka_destroy(consumer);
 #endif
   return 0;
