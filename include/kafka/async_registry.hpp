@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -47,6 +48,8 @@ class async_client {
 
   /// The schema if it is in the cache, or else null. Call it before async_by_id, to avoid an operation for each record.
   [[nodiscard]] schema_ptr cached(const schema_id& id) const;
+  /// The same for async_by_id_in.
+  [[nodiscard]] schema_ptr cached_in(std::string_view subject, const schema_id& id) const;
 
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_by_id(const schema_id& id, async::failure_target failure = {}, Token&& token = {}) {
@@ -55,6 +58,17 @@ class async_client {
   template <async::other_than<async::failure_target> Token>
   auto async_by_id(const schema_id& id, Token&& token) {
     return async_by_id(id, {}, std::forward<Token>(token));
+  }
+
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_by_id_in(std::string subject, const schema_id& id, async::failure_target failure = {},
+                      Token&& token = {}) {
+    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_by_id_in, failure, std::move(subject),
+                                       id);
+  }
+  template <async::other_than<async::failure_target> Token>
+  auto async_by_id_in(std::string subject, const schema_id& id, Token&& token) {
+    return async_by_id_in(std::move(subject), id, {}, std::forward<Token>(token));
   }
 
   template <class Token = boost::asio::use_awaitable_t<>>
@@ -113,6 +127,7 @@ class async_client {
   using schema_handler = async::result_handler<schema_ptr>;
 
   static void start_by_id(const engine_ptr&, schema_handler, error*, const schema_id& id);
+  static void start_by_id_in(const engine_ptr&, schema_handler, error*, std::string subject, const schema_id& id);
   static void start_by_subject(const engine_ptr&, schema_handler, error*, std::string subject, std::int32_t version);
   static void start_find(const engine_ptr&, schema_handler, error*, std::string subject, schema wanted);
   static void start_register(const engine_ptr&, schema_handler, error*, std::string subject, schema added);

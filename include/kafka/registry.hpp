@@ -74,17 +74,30 @@ struct resolved_reference {
   registry::schema schema = {};
 };
 
+/// A rule of a schema's rule set, which Confluent's serializers run for each record. This library runs no rules.
+struct schema_rule {
+  std::string name = {};
+  /// What runs it, such as `ENCRYPT` or `CEL`.
+  std::string type = {};
+  /// Whether it only checks the data. Otherwise it changes the data.
+  bool is_condition = false;
+  bool applies_to_writing = false;
+  bool applies_to_reading = false;
+};
+
 struct registered_schema {
   /// -1 if the schema was requested by its GUID, and the registry did not report its number.
   std::int32_t id = -1;
   /// Zero if the registry did not report it.
   uuid guid = {};
-  /// Empty and -1 for the result of by_id.
+  /// Empty and -1 for the results of by_id and by_id_in.
   std::string subject = {};
   std::int32_t version = -1;
   registry::schema schema = {};
   /// All direct and indirect references, once per name. Each comes after those that it uses.
   std::vector<resolved_reference> dependencies = {};
+  /// The domain and encoding rules that are enabled for clients.
+  std::vector<schema_rule> rules = {};
 };
 using schema_ptr = std::shared_ptr<const registered_schema>;
 
@@ -162,6 +175,13 @@ class client {
   /// memory or switching threads.
   [[nodiscard]] schema_ptr by_id(const schema_id& id, const std::stop_token& stop = {});
   [[nodiscard]] schema_ptr by_id(const schema_id& id, error& failure, const std::stop_token& stop = {});
+
+  /// Like by_id, for a registry with several schema contexts, each of which has its own ids. The registry prefers the
+  /// context in which `subject`, usually `TOPIC-value` or `TOPIC-key`, has this id. If that finds nothing, the result
+  /// is that of by_id, unless the subject names a context. Cached for each subject and id.
+  [[nodiscard]] schema_ptr by_id_in(std::string_view subject, const schema_id& id, const std::stop_token& stop = {});
+  [[nodiscard]] schema_ptr by_id_in(std::string_view subject, const schema_id& id, error& failure,
+                                    const std::stop_token& stop = {});
 
   /// Numbered versions are cached, but the latest version is not.
   [[nodiscard]] schema_ptr by_subject(std::string subject, std::int32_t version = latest_version,

@@ -49,12 +49,22 @@ async_client::executor_type async_client::get_executor() const noexcept {
 }
 
 schema_ptr async_client::cached(const schema_id& id) const {
+  return cached_in({}, id);
+}
+
+schema_ptr async_client::cached_in(std::string_view subject, const schema_id& id) const {
   error ignored;
-  return engine_->cached(id, ignored);
+  return engine_->cached(subject, id, ignored);
 }
 
 void async_client::start_by_id(const engine_ptr& on, schema_handler handler, error* failure, const schema_id& id) {
   start_operation(on, std::move(handler), failure, {.what = call::kind::by_id, .id = id}, &call_result::schema);
+}
+
+void async_client::start_by_id_in(const engine_ptr& on, schema_handler handler, error* failure, std::string subject,
+                                  const schema_id& id) {
+  start_operation(on, std::move(handler), failure, {.what = call::kind::by_id, .id = id, .subject = std::move(subject)},
+                  &call_result::schema);
 }
 
 void async_client::start_by_subject(const engine_ptr& on, schema_handler handler, error* failure, std::string subject,

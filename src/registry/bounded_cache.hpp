@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <deque>
+#include <functional>
 #include <map>
 #include <utility>
 
@@ -15,7 +16,8 @@ class bounded_cache {
   explicit bounded_cache(std::size_t bytes_max) : bytes_max_(bytes_max) {}
 
   /// Null if there is none. Valid until the next put.
-  [[nodiscard]] const Value* find(const Key& key) const {
+  template <class Comparable>
+  [[nodiscard]] const Value* find(const Comparable& key) const {
     const auto found = entries_.find(key);
     return found == entries_.end() ? nullptr : &found->second.value;
   }
@@ -39,7 +41,7 @@ class bounded_cache {
 
   std::size_t bytes_max_;
   std::size_t bytes_ = 0;
-  std::map<Key, entry> entries_;
+  std::map<Key, entry, std::less<>> entries_;
   std::deque<Key> order_;
 };
 

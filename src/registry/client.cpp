@@ -28,7 +28,9 @@ class threaded_engine {
     loop_->end();
   }
 
-  [[nodiscard]] schema_ptr cached(const schema_id& id, error& failure) const { return engine_->cached(id, failure); }
+  [[nodiscard]] schema_ptr cached(std::string_view subject, const schema_id& id, error& failure) const {
+    return engine_->cached(subject, id, failure);
+  }
 
   call_result run(call wanted, error& failure, const std::stop_token& stop) {
     failure = {};
@@ -86,12 +88,21 @@ client& client::operator=(client&&) noexcept = default;
 client::~client() = default;
 
 schema_ptr client::by_id(const schema_id& id, error& failure, const std::stop_token& stop) {
-  failure = {};
-  if (schema_ptr known = engine_ ? engine_->cached(id, failure) : nullptr; known || failure) return known;
-  return run_call(engine_, {.what = call::kind::by_id, .id = id}, failure, stop).schema;
+  return by_id_in({}, id, failure, stop);
 }
 schema_ptr client::by_id(const schema_id& id, const std::stop_token& stop) {
   return or_throw([&](error& failure) { return by_id(id, failure, stop); });
+}
+
+schema_ptr client::by_id_in(std::string_view subject, const schema_id& id, error& failure,
+                            const std::stop_token& stop) {
+  failure = {};
+  if (schema_ptr known = engine_ ? engine_->cached(subject, id, failure) : nullptr; known || failure) return known;
+  return run_call(engine_, {.what = call::kind::by_id, .id = id, .subject = std::string(subject)}, failure, stop)
+      .schema;
+}
+schema_ptr client::by_id_in(std::string_view subject, const schema_id& id, const std::stop_token& stop) {
+  return or_throw([&](error& failure) { return by_id_in(subject, id, failure, stop); });
 }
 
 schema_ptr client::by_subject(std::string subject, std::int32_t version, error& failure, const std::stop_token& stop) {

@@ -13,6 +13,7 @@ namespace {
 std::size_t bytes_of(const registered_schema& one) {
   std::size_t out = one.schema.text.size();
   for (const resolved_reference& each : one.dependencies) out += sizeof each + each.schema.text.size();
+  for (const schema_rule& each : one.rules) out += sizeof each + each.name.size() + each.type.size();
   return out;
 }
 
@@ -23,7 +24,7 @@ error closed_client() {
 }  // namespace
 
 engine::open_call::open_call(const io::executor_ptr& strand, call wanted, finished callback)
-    : id(wanted.what == call::kind::by_id ? std::optional(wanted.id) : std::nullopt),
+    : id(wanted.what == call::kind::by_id ? std::optional(scoped_id(wanted.id, wanted.subject)) : std::nullopt),
       requests(std::move(wanted)),
       done(std::move(callback)),
       deadline(strand->make_timer()) {}
@@ -36,9 +37,9 @@ engine::engine(io::executor_ptr strand, const config& settings)
       responses_(settings.cache_bytes_max / 4),
       ids_(settings.cache_bytes_max / 4 * 3) {}
 
-schema_ptr engine::cached(const schema_id& id, error& failure) const {
+schema_ptr engine::cached(std::string_view subject, const schema_id& id, error& failure) const {
   const std::lock_guard lock(mutex_);
-  const known_id* const known = ids_.find(id);
+  const known_id* const known = ids_.find(std::tuple(id, subject));
   if (!known) return nullptr;
   if (known->failure && std::chrono::steady_clock::now() < known->until) failure = known->failure;
   return known->schema;
@@ -66,7 +67,7 @@ void engine::close() {
 
 void engine::begin(call_id id, call&& wanted, finished&& done) {
   error why = is_closed_ ? closed_client() : check_call(wanted);
-  const schema_ptr known = !why && wanted.what == call::kind::by_id ? cached(wanted.id, why) : nullptr;
+  const schema_ptr known = !why && wanted.what == call::kind::by_id ? cached(wanted.subject, wanted.id, why) : nullptr;
   if (why || known) return done(why, {.schema = known});
   open_call& one = calls_.try_emplace(id, strand_, std::move(wanted), std::move(done)).first->second;
   one.deadline->wait_until(kafka::client::after(api_timeout_), [self = shared_from_this(), id](bool) {
@@ -109,12 +110,13 @@ void engine::end(call_id id, error why) {
   one.done(std::move(why), std::move(result));
 }
 
-void engine::remember(const schema_id& id, const error& why, const schema_ptr& found) {
+void engine::remember(const scoped_id& id, const error& why, const schema_ptr& found) {
   // Other failures would also be the same for each record with this id.
   const bool is_lasting = why.code().category() == category() || why == client_errc::limit_exceeded;
   if (why && (why.retriable() || !is_lasting)) return;
   const std::lock_guard lock(mutex_);
-  ids_.put(id, {found, why, kafka::client::after(missing_id_ttl_)}, found ? bytes_of(*found) : why.message().size());
+  const std::size_t bytes = std::get<std::string>(id).size() + (found ? bytes_of(*found) : why.message().size());
+  ids_.put(id, {found, why, kafka::client::after(missing_id_ttl_)}, bytes);
 }
 
 }  // namespace kafka::registry

@@ -8,6 +8,8 @@
 #include <memory>
 #include <mutex>
 #include <string>
+#include <string_view>
+#include <tuple>
 
 #include "base/time.hpp"
 #include "client/runtime/completion_order.hpp"
@@ -33,7 +35,7 @@ class engine : public std::enable_shared_from_this<engine> {
   [[nodiscard]] const engine& running() const noexcept { return *this; }
 
   /// Null unless the schema is cached. Sets `failure` if the id is known not to exist.
-  [[nodiscard]] schema_ptr cached(const schema_id& id, error& failure) const;
+  [[nodiscard]] schema_ptr cached(std::string_view subject, const schema_id& id, error& failure) const;
   /// Calls `done` exactly once, later.
   call_id start(call wanted, finished done);
   void cancel(call_id id);
@@ -45,11 +47,14 @@ class engine : public std::enable_shared_from_this<engine> {
       std::make_shared<kafka::client::completion_order>();
 
  private:
+  /// An id, and the subject that selects its context or an empty text.
+  using scoped_id = std::tuple<schema_id, std::string>;
+
   struct open_call {
     open_call(const io::executor_ptr& strand, call wanted, finished callback);
 
     /// Set for by_id.
-    std::optional<schema_id> id;
+    std::optional<scoped_id> id;
     lookup requests;
     finished done;
     std::unique_ptr<io::timer> deadline;
@@ -65,7 +70,7 @@ class engine : public std::enable_shared_from_this<engine> {
   void on_response(call_id id, const error& why, std::string_view body);
   /// Does nothing if the call has ended.
   void end(call_id id, error why);
-  void remember(const schema_id& id, const error& why, const schema_ptr& found);
+  void remember(const scoped_id& id, const error& why, const schema_ptr& found);
 
   io::executor_ptr strand_;
   std::chrono::milliseconds api_timeout_;
@@ -80,7 +85,7 @@ class engine : public std::enable_shared_from_this<engine> {
   bool is_closed_ = false;
 
   mutable std::mutex mutex_;  // guards what follows
-  bounded_cache<schema_id, known_id> ids_;
+  bounded_cache<scoped_id, known_id> ids_;
 };
 
 }  // namespace kafka::registry

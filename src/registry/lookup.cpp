@@ -11,7 +11,7 @@ namespace {
 rest_request first_request(const call& wanted) {
   switch (wanted.what) {
     case call::kind::by_id:
-      return request_by_id(wanted.id);
+      return request_by_id(wanted.id, wanted.subject);
     case call::kind::by_subject:
       return request_by_subject(wanted.subject, wanted.version);
     case call::kind::find:
@@ -30,6 +30,14 @@ rest_request first_request(const call& wanted) {
 std::string in_context_of(const std::string& parent, const std::string& subject) {
   if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
   return parent.substr(0, parent.find(':', 1) + 1) + subject;
+}
+
+/// Below a URL that names a context, a registry finds an id only if the subject has it. Records of a copied topic, or
+/// with subjects that are named after their types, have other ids.
+bool may_ask_without_subject(const call& wanted, const error& failure) {
+  return wanted.what == call::kind::by_id && wanted.id.guid.is_zero() && !wanted.subject.empty() &&
+         !wanted.subject.starts_with(":.") &&
+         (failure.code() == errc::schema_not_found || failure.code() == errc::subject_not_found);
 }
 
 error too_large() {
@@ -58,13 +66,21 @@ lookup::lookup(call wanted) : wanted_(std::move(wanted)), next_(first_request(wa
 
 error lookup::take(const error& failure, std::string_view body) {
   next_.reset();
+  if (step_ == step::first && failure && may_ask_without_subject(wanted_, failure)) {
+    wanted_.subject.clear();
+    next_ = first_request(wanted_);
+    return {};
+  }
   if (step_ == step::first) return failure ? failure : take_first(body);
   if (step_ == step::reference) {
     const error why = failure ? failure : take_reference(body);
     return why ? why.with_context("the reference " + path_.back().one.reference.name) : walk();
   }
   // The schema is registered, even if another node of the registry does not know it yet.
-  if (registered_schema again; !failure && !read_schema(body, true, again)) found_.version = again.version;
+  if (registered_schema again; !failure && !read_schema(body, true, again)) {
+    found_.version = again.version;
+    if (!again.rules.empty()) found_.rules = std::move(again.rules);
+  }
   return walk();
 }
 
@@ -72,6 +88,9 @@ error lookup::take_first(std::string_view body) {
   if (wanted_.what == call::kind::subjects) return read_subjects(body, result_.subjects);
   if (wanted_.what == call::kind::versions) return read_versions(body, result_.versions);
   if (error why = read_schema(body, wanted_.what != call::kind::add, found_)) return why;
+  // The registry searches all contexts for a subject, and its response names the one that has it.
+  subject_with_context_ = found_.subject.starts_with(":.") ? found_.subject : wanted_.subject;
+  found_.subject = wanted_.what == call::kind::by_id ? std::string() : wanted_.subject;
   if (wanted_.what == call::kind::by_id) found_.version = -1;
   if (wanted_.what != call::kind::add || found_.version > 0) return walk();
   // Most registries respond only with the id.
@@ -85,6 +104,7 @@ error lookup::take_reference(std::string_view body) {
   if (error why = read_schema(body, true, read)) return why;
   reference_bytes_ += body.size();
   path_.back().one.schema = std::move(read.schema);
+  if (read.subject.starts_with(":.")) path_.back().subject = std::move(read.subject);
   return {};
 }
 
@@ -110,7 +130,8 @@ error lookup::walk() {
       return {client_errc::limit_exceeded,
               "references are nested more than " + std::to_string(reference_depth_max) + " levels deep"};
     }
-    std::string subject = in_context_of(path_.empty() ? found_.subject : path_.back().subject, reference.subject);
+    std::string subject =
+        in_context_of(path_.empty() ? subject_with_context_ : path_.back().subject, reference.subject);
     next_ = request_for_reference(subject, reference.version);
     path_.push_back({.one = {.reference = std::move(reference)}, .subject = std::move(subject)});
     return {};

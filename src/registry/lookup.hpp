@@ -65,6 +65,7 @@ class lookup {
   std::optional<rest_request> next_;
   call_result result_;
   registered_schema found_;
+  std::string subject_with_context_;
   std::size_t references_done_ = 0;
   std::vector<open_schema> path_;
   std::set<std::string> names_;

@@ -42,11 +42,14 @@ class registry_category final : public std::error_category {
   }
 };
 
+std::string escaped_subject(std::string_view subject) {
+  secret_text out;
+  append_percent_encoded(out, subject, "-._~");
+  return std::string(out.view());
+}
+
 std::string subject_path(std::string_view subject) {
-  secret_text path;
-  path += "/subjects/";
-  append_percent_encoded(path, subject, "-._~");
-  return std::string(path.view());
+  return "/subjects/" + escaped_subject(subject);
 }
 
 std::string body_of(const schema& one) {
@@ -79,13 +82,47 @@ std::optional<std::int32_t> number_in(const json_member& member) {
   return out;
 }
 
-bool read_references(std::string_view body, std::vector<schema_reference>& out) {
-  std::vector<json_field> fields;
-  if (!split_json_object(body, fields)) return false;
-  const auto found = std::ranges::find(fields, std::string_view("references"), &json_field::name);
-  if (found == fields.end() || found->value == "null") return true;
+/// The JSON of a member. Empty if it is missing or null.
+std::string_view json_of(const std::vector<json_field>& fields, std::string_view name) {
+  const auto found = std::ranges::find(fields, name, &json_field::name);
+  return found == fields.end() || found->value == "null" ? std::string_view() : found->value;
+}
+
+std::string string_of(const std::vector<json_field>& fields, std::string_view name) {
+  return std::string(read_json_value(json_of(fields, name)).text.reveal());
+}
+
+bool read_rule_list(std::string_view list, std::vector<schema_rule>& out) {
   std::vector<std::string_view> elements;
-  if (!split_json_array(found->value, elements)) return false;
+  if (!list.empty() && !split_json_array(list, elements)) return false;
+  for (const std::string_view each : elements) {
+    std::vector<json_field> rule;
+    if (!split_json_object(each, rule)) return false;
+    if (json_of(rule, "disabled") == "true") continue;
+    const std::string mode = string_of(rule, "mode");
+    out.push_back({.name = string_of(rule, "name"),
+                   .type = string_of(rule, "type"),
+                   .is_condition = string_of(rule, "kind") == "CONDITION",
+                   .applies_to_writing = mode != "READ",
+                   .applies_to_reading = mode != "WRITE"});
+  }
+  return true;
+}
+
+/// Skips migration rules, which concern only readers that convert records to another version.
+bool read_rules(std::string_view rule_set, std::vector<schema_rule>& out) {
+  if (rule_set.empty()) return true;
+  std::vector<json_field> fields;
+  if (!split_json_object(rule_set, fields)) return false;
+  const std::string place = string_of(fields, "enableAt");
+  if (!place.empty() && place != "ALL" && place != "CLIENT") return true;
+  return read_rule_list(json_of(fields, "domainRules"), out) && read_rule_list(json_of(fields, "encodingRules"), out);
+}
+
+bool read_references(std::string_view list, std::vector<schema_reference>& out) {
+  if (list.empty()) return true;
+  std::vector<std::string_view> elements;
+  if (!split_json_array(list, elements)) return false;
   out.clear();
   for (const std::string_view each : elements) {
     json_member members[] = {{"name"}, {"subject"}, {"version"}};
@@ -96,6 +133,19 @@ bool read_references(std::string_view body, std::vector<schema_reference>& out) 
     out.push_back({std::string(name.text.reveal()), std::string(subject.text.reveal()), *number});
   }
   return true;
+}
+
+std::string without_middle(std::string_view text) {
+  constexpr std::size_t head = 1000;
+  constexpr std::size_t tail = 400;
+  if (text.size() <= head + tail) return std::string(text);
+  return std::string(text.substr(0, head)).append(" ... ").append(text.substr(text.size() - tail));
+}
+
+/// A registry may repeat a whole schema before the cause, after it, or both. Confluent's marks where the cause begins.
+std::string shortened_rejection(std::string_view text) {
+  const std::size_t mark = std::min(text.find(", details: "), text.size());
+  return without_middle(text.substr(0, mark)) + without_middle(text.substr(mark));
 }
 
 errc code_for(int status, std::int32_t error_code) {
@@ -121,8 +171,9 @@ std::string_view to_string(schema_type type) noexcept {
   return type == schema_type::protobuf ? "PROTOBUF" : "JSON";
 }
 
-rest_request request_by_id(const schema_id& id) {
-  return {.path = (id.guid.is_zero() ? "/schemas/ids/" : "/schemas/guids/") + id.str()};
+rest_request request_by_id(const schema_id& id, std::string_view subject) {
+  if (!id.guid.is_zero()) return {.path = "/schemas/guids/" + id.str()};
+  return {.path = "/schemas/ids/" + id.str() + (subject.empty() ? "" : "?subject=" + escaped_subject(subject))};
 }
 
 rest_request request_by_subject(std::string_view subject, std::int32_t version) {
@@ -156,11 +207,15 @@ rest_request request_for_versions(std::string_view subject) {
 error read_schema(std::string_view body, bool needs_text, registered_schema& out) {
   json_member members[] = {{"id"}, {"guid"}, {"version"}, {"schemaType"}, {"schema"}};
   const auto& [id, guid, version, type, text] = members;
-  if (!read_json_object(body, members) || !read_references(body, out.schema.references) ||
+  std::vector<json_field> fields;
+  if (!read_json_object(body, members) || !split_json_object(body, fields) ||
+      !read_references(json_of(fields, "references"), out.schema.references) ||
+      !read_rules(json_of(fields, "ruleSet"), out.rules) ||
       (needs_text ? text.is != json_kind::string : !number_in(id))) {
     return malformed("a schema");
   }
   out.id = number_in(id).value_or(out.id);
+  if (std::string subject = string_of(fields, "subject"); !subject.empty()) out.subject = std::move(subject);
   out.version = number_in(version).value_or(out.version);
   if (const auto parsed = schema_id::parse(guid.text.reveal()); parsed && !parsed->guid.is_zero())
     out.guid = parsed->guid;
@@ -199,7 +254,6 @@ error read_versions(std::string_view body, std::vector<std::int32_t>& out) {
 }
 
 error read_rejection(int status, std::string_view body) {
-  constexpr std::size_t text_max = 1000;
   std::string why = "HTTP " + std::to_string(status);
   if (status == 401) return {client_errc::authentication_failed, why + ": the credentials are missing or wrong"};
   if (status == 403) return {client_errc::authentication_failed, why + ": the credentials do not permit this request"};
@@ -207,7 +261,7 @@ error read_rejection(int status, std::string_view body) {
   json_member members[] = {{"error_code"}, {"message"}};
   const auto& [code, message] = members;
   if (read_json_object(body, members) && message.is == json_kind::string) {
-    std::string text = protocol::replace_malformed_utf8(message.text.reveal().substr(0, text_max));
+    std::string text = protocol::replace_malformed_utf8(shortened_rejection(message.text.reveal()));
     std::ranges::replace_if(text, [](char one) { return static_cast<unsigned char>(one) < ' '; }, ' ');
     why += ": " + text;
   } else if (status == 404) {

@@ -23,7 +23,8 @@ struct rest_request {
   [[nodiscard]] std::string name() const { return (body.empty() ? "GET " : "POST ") + path; }
 };
 
-[[nodiscard]] rest_request request_by_id(const schema_id& id);
+/// `subject` selects the context of a number, unless it is empty. A GUID is the same in all contexts.
+[[nodiscard]] rest_request request_by_id(const schema_id& id, std::string_view subject);
 [[nodiscard]] rest_request request_by_subject(std::string_view subject, std::int32_t version);
 /// Also finds a version that was soft-deleted, as old records still need it.
 [[nodiscard]] rest_request request_for_reference(std::string_view subject, std::int32_t version);

@@ -100,6 +100,19 @@ TEST_CASE_METHOD(registry_server,
   CHECK(allocations == 0);
 }
 
+TEST_CASE_METHOD(registry_server, "an id is cached for each subject, and found there without allocating") {
+  client registry(settings());
+  const std::string subject(40, 'a');
+  const schema_ptr first = registry.by_id_in(subject, {5});
+  CHECK((registry.by_id_in("b/c", {5}) != first && registry.by_id({5}) != first));
+  CHECK(requests() == std::vector<std::string>{"GET /base/schemas/ids/5?subject=" + subject,
+                                               "GET /base/schemas/ids/5?subject=b%2Fc", "GET /base/schemas/ids/5"});
+  const support::heap_watch heap;
+  const schema_ptr again = registry.by_id_in(subject, {5});
+  const std::size_t allocations = heap.allocations();
+  CHECK((again == first && allocations == 0));
+}
+
 TEST_CASE_METHOD(registry_server, "a missing id is remembered for missing_id_ttl") {
   config chosen = settings();
   chosen.missing_id_ttl = GENERATE(0ms, std::chrono::milliseconds::max());
@@ -161,6 +174,9 @@ asio::awaitable<void> call_each(asio::io_context& context, config settings) {
   CHECK(registry.cached(id) == nullptr);
   const schema_ptr by_id = co_await registry.async_by_id(id);
   CHECK((by_id && registry.cached(id) == by_id));
+  CHECK(registry.cached_in("s", id) == nullptr);
+  const schema_ptr in_subject = co_await registry.async_by_id_in("s", id);
+  CHECK((in_subject && registry.cached_in("s", id) == in_subject));
   const schema_ptr latest = co_await registry.async_by_subject("s");
   const schema_ptr found = co_await registry.async_find("s", any);
   const schema_ptr added = co_await registry.async_register_schema("s", any);
@@ -172,7 +188,7 @@ asio::awaitable<void> call_each(asio::io_context& context, config settings) {
 
 TEST_CASE_METHOD(registry_server, "each asynchronous registry call returns its result") {
   run([this](asio::io_context& context) { return call_each(context, settings()); });
-  CHECK(requests().size() == 6);
+  CHECK(requests().size() == 7);
 }
 
 TEST_CASE_METHOD(registry_server,

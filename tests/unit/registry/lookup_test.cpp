@@ -56,6 +56,35 @@ TEST_CASE("a reference is looked up in the context of the subject that uses it")
                          found));
 }
 
+TEST_CASE("a reference is looked up in the context that the registry reports for its user") {
+  const std::string in_context = R"({"subject":":.eu:s",)" + using_references({"a"}).substr(1);
+  const call::kind what = GENERATE(call::kind::by_id, call::kind::by_subject);
+  call_result found;
+  REQUIRE_FALSE(run_lookup({what, {7}, "s"},
+                           {{"GET /schemas/ids/7?subject=s", in_context},
+                            {"GET /subjects/s/versions/latest", in_context},
+                            {"GET /subjects/%3A.eu%3Aa%2F/versions/2?deleted=true", using_references({})}},
+                           found));
+  CHECK(found.schema->subject == (what == call::kind::by_id ? "" : "s"));
+}
+
+TEST_CASE("an id that a subject lacks is requested alone, unless the subject names a context") {
+  const std::map<std::string, std::string> responses{{"GET /schemas/ids/7", using_references({})}};
+  call_result found;
+  CHECK_FALSE(run_lookup({.id = {7}, .subject = "s"}, responses, found));
+  CHECK(run_lookup({.id = {7}, .subject = ":.eu:s"}, responses, found));
+}
+
+TEST_CASE("a long rejection is shortened, and keeps its cause wherever that is") {
+  const std::string schema(100'000, 'x');
+  for (const std::string& text :
+       {"CAUSE" + schema, schema + "CAUSE", std::string(schema).append(", details: CAUSE").append(schema)}) {
+    const std::string cause = read_rejection(422, R"({"message":")" + text + "\"}").cause();
+    CHECK_THAT(cause, Contains("CAUSE"));
+    CHECK(cause.size() < 3000);
+  }
+}
+
 TEST_CASE("the error for a missing reference names it") {
   call_result found;
   const error why = run_lookup({.id = {7}}, {{"GET /schemas/ids/7", using_references({"gone"})}}, found);
@@ -75,9 +104,9 @@ TEST_CASE("a registration succeeds even if its version cannot be found afterward
 }
 
 TEST_CASE("a response of another shape is malformed") {
-  const std::string body =
-      GENERATE("", "<html>", "{}", "[{}]", "[1.5]", R"([1],"v":[2])", R"({"schema":1})",
-               R"({"schema":"","schemaType":"XML"})", R"({"schema":"","references":[{"name":"a"}]})");
+  const std::string body = GENERATE(
+      "", "<html>", "{}", "[{}]", "[1.5]", R"([1],"v":[2])", R"({"schema":1})", R"({"schema":"","schemaType":"XML"})",
+      R"({"schema":"","references":[{"name":"a"}]})", R"({"schema":"","ruleSet":{"domainRules":[1]}})");
   CAPTURE(body);
   call_result found;
   for (const call::kind what : {call::kind::by_id, call::kind::subjects, call::kind::versions}) {
