@@ -94,6 +94,8 @@ void add_index(avro_type& to, const std::string& name) {
 }  // namespace
 
 const avro_type& avro_schema::add(std::string text) {
+  blank_json_comments(text);  // Avro's parser for Java accepts them
+  first_definition_.clear();
   const std::size_t first = types_.size();
   const avro_type& root = parse(documents_.emplace_back(parse_json(texts_.emplace_back(std::move(text)))), {});
   // Only now do recursive records have all their fields.
@@ -173,6 +175,7 @@ avro_type& avro_schema::define(const json_value& json, avro_kind is, std::string
   // A schema may repeat a definition of one of its references.
   auto& [known, document] = named_[name];
   if (known && document == documents_.size()) reject_schema("the type \"" + name + "\" is defined twice");
+  if (first_definition_.empty()) first_definition_ = name;
   known = &out;
   document = documents_.size();
   return out;

@@ -88,6 +88,8 @@ class avro_schema {
   /// Parses a schema, which may use the named types of those added before. The result lives as long as this object.
   /// Throws schema_error.
   const avro_type& add(std::string text);
+  /// The first type that the last schema defines. Empty if it defines none.
+  [[nodiscard]] const std::string& first_definition() const noexcept { return first_definition_; }
 
  private:
   const avro_type& parse(const json_value& json, std::string_view space);
@@ -96,6 +98,7 @@ class avro_schema {
   avro_type& define(const json_value& json, avro_type::kind is, std::string_view space);
   void parse_fields(const json_value& json, avro_type& record);
 
+  std::string first_definition_;
   std::deque<std::string> texts_;
   std::deque<json_value> documents_;
   std::deque<avro_type> types_;

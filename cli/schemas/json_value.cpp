@@ -34,8 +34,13 @@ class json_parser {
   }
 
  private:
-  [[noreturn]] void fail(const char* why) const {
-    throw schema_error("invalid JSON", std::string(why) + " at byte " + std::to_string(at_ + 1));
+  [[noreturn]] void fail(const std::string& why) const {
+    if (text_.find('\n') == std::string_view::npos)
+      throw schema_error("invalid JSON", why + " at byte " + std::to_string(at_ + 1));
+    const std::string_view before = text_.substr(0, at_);
+    const std::size_t line_begin = before.rfind('\n') + 1;
+    throw schema_error("invalid JSON", why + " at line " + std::to_string(std::ranges::count(before, '\n') + 1) +
+                                           ", column " + std::to_string(at_ - line_begin + 1));
   }
   [[nodiscard]] char peek() const noexcept { return at_ < text_.size() ? text_[at_] : '\0'; }
   bool take(char one) noexcept { return peek() == one && ++at_ > 0; }
@@ -97,8 +102,11 @@ class json_parser {
     names_.clear();
     for (const json_value& each : object.items) names_.emplace_back(each.name);
     std::ranges::sort(names_);
-    if (const auto twice = std::ranges::adjacent_find(names_); twice != names_.end())
-      throw schema_error("invalid JSON", "an object has two members named \"" + std::string(*twice) + '"');
+    const auto twice = std::ranges::adjacent_find(names_);
+    if (twice == names_.end()) return;
+    at_ =
+        static_cast<std::size_t>(std::ranges::find(object.items, *twice, &json_value::name)->raw.data() - text_.data());
+    fail("an object has two members named \"" + std::string(*twice) + '"');
   }
 
   bool take_digits() noexcept {
@@ -187,6 +195,21 @@ json_value parse_json(std::string_view text, std::span<const std::string_view> r
   json_value out;
   json_parser(text, raw_members).document(&out);
   return out;
+}
+
+void blank_json_comments(std::string& text) {
+  for (std::size_t at = 0; at + 1 < text.size(); ++at) {
+    if (text[at] == '"') {
+      for (++at; at < text.size() && text[at] != '"'; ++at) at += text[at] == '\\' ? 1U : 0U;
+    } else if (text[at] == '/' && (text[at + 1] == '/' || text[at + 1] == '*')) {
+      const bool is_block = text[at + 1] == '*';
+      const std::size_t found = is_block ? text.find("*/", at + 2) : text.find_first_of("\r\n", at);
+      if (is_block && found == std::string::npos) return;  // the parser reports its place
+      const std::size_t end = is_block ? found + 2 : std::min(found, text.size());
+      for (; at < end; ++at) text[at] = text[at] == '\n' ? '\n' : ' ';
+      --at;
+    }
+  }
 }
 
 void append_compact_json(std::string& out, std::string_view text) {

@@ -38,6 +38,9 @@ struct json_value {
 /// of the same name. Members of the outermost object that `raw_members` names get only `is` and `raw`.
 [[nodiscard]] json_value parse_json(std::string_view text, std::span<const std::string_view> raw_members = {});
 
+/// Replaces `//` and `/* */` comments by spaces, so that all else keeps its line and column.
+void blank_json_comments(std::string& text);
+
 /// Appends a JSON text without the white space between its tokens. Throws schema_error if it is invalid or too deep.
 void append_compact_json(std::string& out, std::string_view text);
 

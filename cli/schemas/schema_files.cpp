@@ -35,26 +35,42 @@ std::size_t name_begin_of(const std::string& path) {
   return path.find_last_of("/\\") + 1;
 }
 
+bool has_extension(std::string_view path, std::string_view in_lower_case) {
+  const auto lower = [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one - 'A' + 'a') : one; };
+  return std::ranges::equal(path.substr(path.size() - std::min(path.size(), in_lower_case.size())), in_lower_case, {},
+                            lower);
+}
+
 /// Follows the imports of Protobuf schemas.
 class import_walk {
  public:
   import_walk(std::function<std::string(const std::string&)> find, registry::registered_schema& out)
       : find_(std::move(find)), out_(out) {}
 
-  registry::schema read(std::string text, std::size_t depth = 0) {
+  registry::schema read(std::string text, std::size_t depth = 0, const std::string& name = {}) {
     if (depth > registry::reference_depth_max || seen_.size() > registry::references_max)
       throw schema_error("the schema has too many imports, or they are nested too deeply");
     registry::schema one{schema_type::protobuf, std::move(text)};
-    for (const std::string& path : protobuf_imports(one.text)) {
+    for (const std::string& path : imports_of(one.text, name)) {
       one.references.push_back({path, path});
       if (!seen_.insert(path).second) continue;
-      registry::schema imported = read(find_(path), depth + 1);
+      registry::schema imported = read(find_(path), depth + 1, path);
       out_.dependencies.push_back({one.references.back(), std::move(imported)});
     }
     return one;
   }
 
  private:
+  /// `name` is empty for the main file, which the caller names.
+  static std::vector<std::string> imports_of(const std::string& text, const std::string& name) {
+    try {
+      return protobuf_imports(text);
+    } catch (const schema_error& wrong) {
+      if (name.empty()) throw;
+      throw schema_error("the import " + name, wrong.what());
+    }
+  }
+
   std::function<std::string(const std::string&)> find_;
   registry::registered_schema& out_;
   std::set<std::string> seen_;
@@ -98,7 +114,17 @@ void read_avro(const std::vector<std::string>& paths, registry::registered_schem
   for (const std::string& path : paths) {
     current = path;
     registry::schema one{schema_type::avro, read_schema_file(path, true), earlier};
-    const std::string& name = types.add(one.text).name;
+    // Not every registry and client accepts comments.
+    blank_json_comments(one.text);
+    // Clients resolve each name once, but all unions are named "union". The first keeps that name, because registries
+    // have such subjects from earlier releases.
+    std::string name = types.add(one.text).name;
+    const auto names_another = [&](const registry::resolved_reference& each) {
+      return each.reference.name == name && each.schema.text != one.text;
+    };
+    for (const std::string& other : {types.first_definition(), path.substr(name_begin_of(path)), path}) {
+      if (!other.empty() && std::ranges::any_of(out.dependencies, names_another)) name = other;
+    }
     earlier.push_back({name, name});
     out.dependencies.push_back({earlier.back(), std::move(one)});
   }
@@ -137,13 +163,13 @@ registry::registered_schema read_schema_files(const schema_files& wanted) {
   registry::registered_schema out;
   std::string path = wanted.paths.back();
   try {
-    if (path.ends_with(".avsc")) {
+    if (has_extension(path, ".avsc")) {
       read_avro(wanted.paths, out, path);
-    } else if (path.ends_with(".json")) {
+    } else if (has_extension(path, ".json")) {
       read_json(wanted.paths, out, path);
     } else if (wanted.paths.size() > 1) {
       throw usage_error("a Protobuf schema has only one file; name the directories of its imports with --import-path");
-    } else if (path.ends_with(".proto")) {
+    } else if (has_extension(path, ".proto")) {
       read_proto(path, wanted.import_paths, out);
     } else {
       read_descriptor_set(path, wanted.message, out);

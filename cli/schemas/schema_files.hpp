@@ -9,8 +9,8 @@
 namespace kafka::cli {
 
 struct schema_files {
-  /// `.avsc`, `.proto`, `.json` (JSON Schema), or else a Protobuf descriptor set. The last file has the schema. For
-  /// Avro and JSON Schema, the files before it have the types that it uses.
+  /// `.avsc`, `.proto`, `.json` (JSON Schema) in any case, or else a Protobuf descriptor set. The last file has the
+  /// schema. For Avro and JSON Schema, the files before it have the types that it uses.
   std::vector<std::string> paths = {};
   /// Where to look for the imports of .proto files, before the directory of the file itself.
   std::vector<std::string> import_paths = {};
