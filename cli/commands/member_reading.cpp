@@ -280,7 +280,15 @@ void member_reading::write(const record_view& record) {
   topic_partition where{std::string(record.topic()), record.partition()};
   if (gone_.contains(where)) return;
   if (const auto end = member_ends_.passed(where, record.offset())) return cut_off(where, *end);
-  const bool shown = writer_.write(record);
+  bool shown = false;
+  try {
+    shown = writer_.write(record);
+  } catch (const std::runtime_error&) {
+    // The next run begins with the record that cannot be decoded.
+    flush();
+    (void)try_to_store();
+    throw;
+  }
   if (writer_.stopped()) {
     whole_ = false;
     return;

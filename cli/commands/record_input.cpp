@@ -27,10 +27,17 @@ bool begins_tar(std::string_view line) {
   return line.size() > mark_at && line.substr(mark_at).starts_with("ustar") && line.find('\0') <= name_max;
 }
 
+/// Whether a line ends like the first one of JSON that was printed on several.
+bool continues_on_next_line(std::string_view line) {
+  const std::size_t last = line.find_last_not_of(" \t\r");
+  return last != std::string_view::npos && std::string_view("{[,:").find(line[last]) != std::string_view::npos;
+}
+
 }  // namespace
 
 line_records::line_records(const produce_options& options, interrupts& interrupted)
     : options_(options), schemas_(options.cluster, options.schemas, options.topic, options.json, interrupted) {
+  if (options.encoder) schemas_.leave_values_to_program();
   for (const auto& [name, value] : options.headers) common_headers_.push_back({name, bytes_view(value)});
   record_.topic = options.topic;
 }
@@ -254,6 +261,11 @@ const message& record_input::read(std::string_view line) {
   try {
     return records_.read(line);
   } catch (const std::runtime_error& wrong) {
+    if (records_.expects_json() && !options_.whole_files && !options_.delimiter && continues_on_next_line(line)) {
+      refuse(std::runtime_error(
+          std::string(wrong.what()) +
+          "; each line is one record, so pass pretty-printed JSON through jq -c, or use --whole-files"));
+    }
     refuse(wrong);
   }
 }

@@ -23,6 +23,7 @@ class line_records {
   /// `options` must outlive this. Throws what record_encoder's constructor throws.
   line_records(const produce_options& options, interrupts& interrupted);
 
+  [[nodiscard]] bool expects_json() const noexcept { return options_.json || schemas_.encodes_values(); }
   /// Whether a line holds no record: a blank line where JSON is expected.
   [[nodiscard]] bool skips(std::string_view line) const;
   /// The record of a line. It refers to the memory of the line and of this. Throws std::runtime_error for an invalid

@@ -6,6 +6,7 @@
 
 #include "cli/text/escapes.hpp"
 #include "cli/text/records/csv_record.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -23,7 +24,23 @@ record_decoder::parts parts_for_registry(const consume_options& options, const r
     return is_in_format ? use::decode_with_notice : use::decode;
   };
   return {.key = use_for(options.key_decoder.has_value(), format.has('k') || format.has('K')),
-          .value = use_for(options.decoder.has_value(), format.has('s') || format.has('S'))};
+          .value = use_for(options.decoder.has_value(), format.has('s') || format.has('S')),
+          .needs_keys = options.json || options.csv || format.has('k') || format.has('K') || !options.filter.empty()};
+}
+
+/// Throws usage_error if the record at which --stop-on-decode-error ends the command could be lost.
+void check_stopping(const consume_options& options) {
+  if (options.share_group) {
+    throw usage_error(
+        "--stop-on-decode-error cannot be used with --share-group, because after a few runs the broker would "
+        "discard that record, and those acquired with it, at their delivery limit");
+  }
+  consumer_config given;
+  given.auto_commit = !options.group;
+  apply_last(options.cluster, given);
+  if (given.auto_commit && (options.group || !given.group_id.empty()))
+    throw usage_error(
+        "--stop-on-decode-error cannot be used with automatic commits; use --group without -X enable.auto.commit=true");
 }
 
 }  // namespace
@@ -37,6 +54,7 @@ record_writer::record_writer(const consume_options& options, context& work)
       out_(work.out),
       schemas_(options.cluster, options.schemas, parts_for_registry(options, format_, work.out.is_terminal()),
                work.interrupted) {
+  if (options.schemas.stops_on_error) check_stopping(options);
   const auto start = [&](const std::optional<std::string>& command, const char* option) {
     return command ? std::make_unique<value_program>(*command, option, options.cluster.timeout, work.interrupted.stop())
                    : nullptr;

@@ -27,7 +27,7 @@ class record_writer {
   [[nodiscard]] bool stopped() const noexcept { return stopped_; }
 
   /// Returns false if the filter rejects the record, or if stopped() is true. Throws std::runtime_error if a program
-  /// cannot decode the record.
+  /// cannot decode the record, or a schema with --stop-on-decode-error.
   bool write(const record_view& record) {
     shown_record shown(record);
     if (stopped_ || !schemas_.decode(shown)) {

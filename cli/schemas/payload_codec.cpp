@@ -95,7 +95,12 @@ std::unique_ptr<compiled_schema> codecs_for(const registry::schema_ptr& source) 
 std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& source) {
   std::unique_ptr<compiled_schema> out = codecs_for(source);
   out->hash = hash_of(*source);
+  out->rules = source->rules;
   return out;
+}
+
+std::string describe_rule(const registry::schema_rule& rule) {
+  return "the rule \"" + rule.name + "\" (" + rule.type + ')';
 }
 
 }  // namespace kafka::cli

@@ -49,7 +49,12 @@ class compiled_schema {
   /// A hash of the texts of the schema and its references. Users store it in the output of `consume --json`, so its
   /// definition must not change.
   std::string hash;
+  /// No codec runs them.
+  std::vector<registry::schema_rule> rules;
 };
+
+/// For messages: `the rule "hide" (ENCRYPT)`.
+[[nodiscard]] std::string describe_rule(const registry::schema_rule& rule);
 
 /// Throws schema_error.
 [[nodiscard]] std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& source);

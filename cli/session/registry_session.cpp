@@ -10,16 +10,20 @@
 namespace kafka::cli {
 
 registry_session::registry_session(const cluster_options& cluster, const registry_options& options,
-                                   interrupts& interrupted)
-    : cluster_(cluster), options_(options), interrupted_(interrupted), is_read_(options.is_off) {
-  if (options.url) (void)required();
+                                   interrupts& interrupted, need needed)
+    : cluster_(cluster), options_(options), interrupted_(interrupted), needed_(needed), is_read_(options.is_off) {
+  if (options.url && needed == need::result) (void)required();
 }
 
 bool registry_session::exists() {
   if (std::exchange(is_read_, true)) return client_.has_value();
-  // As for brokers, one URL must fail early enough to try another.
-  registry::config config{.api_timeout = cluster_.timeout, .request_timeout = cluster_.timeout * 2 / 5};
-  config.log = [](log_level, std::string_view line) { notice("kafka-cli: warning: " + std::string(line)); };
+  std::chrono::milliseconds timeout = cluster_.timeout;
+  if (needed_ == need::advice)
+    timeout = std::min<std::chrono::milliseconds>(timeout, std::chrono::seconds(cluster_.timeout_given ? 60 : 2));
+  // As for brokers, one URL must fail early enough to try another. Commands decide when to ask again for a missing id.
+  registry::config config{.api_timeout = timeout, .request_timeout = timeout * 2 / 5, .missing_id_ttl = {}};
+  if (needed_ == need::result)
+    config.log = [](log_level, std::string_view line) { notice("kafka-cli: warning: " + std::string(line)); };
   load_options from{.texts = &cluster_.texts->by_path, .winning = overriding_properties(cluster_)};
   if (options_.url) from.winning.push_back({"schema.registry.url", *options_.url});
   const std::string file = properties_file_of(cluster_);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -23,8 +24,16 @@ struct registry_options {
 /// concern commands that need no schema.
 class registry_session {
  public:
+  /// What the command needs the registry for.
+  enum class need : std::uint8_t {
+    result,
+    /// The command also works without a response, so calls wait only briefly and print no warnings.
+    advice,
+  };
+
   /// The arguments must outlive this. Throws usage_error if `options` has a URL and the settings are invalid.
-  registry_session(const cluster_options& cluster, const registry_options& options, interrupts& interrupted);
+  registry_session(const cluster_options& cluster, const registry_options& options, interrupts& interrupted,
+                   need needed = need::result);
 
   /// Whether a URL is configured. Throws usage_error for invalid settings.
   [[nodiscard]] bool exists();
@@ -50,6 +59,7 @@ class registry_session {
   const cluster_options& cluster_;
   const registry_options& options_;
   interrupts& interrupted_;
+  const need needed_;
   bool is_read_ = false;
   std::optional<registry::client> client_;
 };

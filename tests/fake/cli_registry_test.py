@@ -84,7 +84,7 @@ class RegistryOutages(SchemaTest):
         self.registry.intercept = lambda _: (503, {}) if len(self.registry.requests) <= 3 else None
         lines, (told,) = self.consume(*self.url)
         self.assertEqual(lines, [PAY_JSON])
-        self.assertIn(f"{self.registry.url}: GET /schemas/ids/1: HTTP 503; retrying", told)
+        self.assertIn(f"{self.registry.url}: GET /schemas/ids/1?subject={self.name}-value: HTTP 503; retrying", told)
 
     def test_the_next_url_is_used_if_one_fails(self):
         self.registry.add("s", '"int"')
@@ -96,7 +96,7 @@ class RegistryOutages(SchemaTest):
         lines, told = self.consume(*self.url, "--timeout", "2")
         self.assertEqual(len(lines), 80)
         self.assertIn(f"until the registry responds: schema registry {self.registry.url}", told[-1])
-        self.assertEqual(set(self.registry.requests), {"GET /schemas/ids/20"})
+        self.assertEqual(set(self.registry.requests), {f"GET /schemas/ids/20?subject={self.name}-value"})
         self.assertLessEqual(len(self.registry.requests), 6)
 
     def test_a_signal_ends_the_wait_and_commits_nothing(self):

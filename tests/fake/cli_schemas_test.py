@@ -62,14 +62,19 @@ class Decoding(SchemaTest):
         self.assertEqual(len(told), 5, told)
         for line, expected in zip(told, ("offset 0: the value does not fit schema 1", "more bytes", "schema 99", "is not defined", "without a schema")):
             self.assertIn(expected, line)
-        self.assertEqual(self.registry.requests, [f"GET /schemas/ids/{each}" for each in (good, 99, invalid)])
+        self.assertEqual([each for each in self.registry.requests if "/ids/99" not in each],
+                         [f"GET /schemas/ids/{each}?subject={self.name}-value" for each in (good, invalid)])
 
     def test_binary_keys_that_look_like_frames_cause_a_limited_number_of_requests(self):
         for first in range(0, 300, 100):
             lines = (json.dumps({"key": frame(1000 + each, b"").decode("latin-1"), "value": "v"}) for each in range(first, first + 100))
             self.produce("--json", lines=lines)
         self.assertEqual(len(self.consume(*self.url)[0]), 300)
-        self.assertLessEqual(len(self.registry.requests), 100)
+        self.assertLessEqual(len({each.partition("?")[0] for each in self.registry.requests}), 100)
+
+    def test_a_plain_value_after_decoded_ones_causes_a_notice_with_the_registry_of_a_file(self):
+        self.send(frame(self.registry.add("v", PAY), PAY_BYTES), PAY_JSON.encode())
+        self.assertIn("values without a schema ID", self.consume(*self.properties(f"schema.registry.url={self.registry.url}"))[1][-1])
 
     def test_framed_values_without_a_registry_cause_one_notice(self):
         self.send(b"plain", key=frame(1, b"abc"))
@@ -126,7 +131,46 @@ class Encoding(SchemaTest):
     def test_the_registry_of_a_file_encodes_nothing_by_itself(self):
         self.registry.add(f"{self.name}-value", PAY)
         self.produce(*self.properties(f"schema.registry.url={self.registry.url}"), lines=[PAY_JSON])
-        self.assertEqual((self.values(), self.registry.requests), ([PAY_JSON.encode()], []))
+        self.assertEqual(self.values(), [PAY_JSON.encode()])
+
+    def test_data_without_a_schema_id_causes_one_notice_if_the_topic_has_a_subject_for_it(self):
+        file = (*self.properties(f"schema.registry.url={self.registry.url}"), "--timeout", "60")
+        self.assertNotIn("schema", self.produce(*file, "-k", "k", lines=["1"]))
+        number = self.registry.add(f"{self.name}-value", '"int"')
+        for options, lines in (((), ["1", "2"]), (("-v", "1"), []), (("--json",), ['{"value":null}', '{"value":"1"}'])):
+            self.assertEqual(self.produce(*file, *options, lines=lines).count(f"use --subject {self.name}-value"), 1)
+        self.registry.requests.clear()
+        for options, line in ((("--no-registry",), "1"), (("--encode-with", "cat"), "1"), (("-Z",), "\n"), ((), frame(number, b"\2").decode())):
+            self.assertNotIn("schema", self.produce(*file, *options, lines=[line]))
+        self.assertEqual(self.registry.requests, [])
+        self.registry.add(f"{self.name}-key", '"int"')
+        self.assertIn(f"use --key-subject {self.name}-key", self.produce(*file, *self.url, "-k", "1", "-v", "1"))
+
+    def test_data_without_a_schema_id_is_sent_with_a_notice_if_the_registry_fails(self):
+        for status in (401, 503):
+            self.registry.intercept = lambda _, status=status: (status, {})
+            told = self.produce(*self.properties(f"schema.registry.url={self.registry.url}"), "-k", "k", lines=["1"])
+            self.assertEqual(told.count("cannot check whether the topic has one"), 1)
+        self.assertEqual(self.values(), [b"1"] * 2)
+
+    def test_the_version_latest_is_accepted_and_other_words_are_not(self):
+        self.registry.add("s", '"int"')
+        latest = self.registry.add(f"{self.name}-key", '"long"')
+        self.registry.add("s", '"long"')
+        self.produce(*self.url, "--subject", "s", "--schema-version", "latest", "--key-schema-version", "latest", "-k", "0", "-v", "0")
+        self.assertEqual(self.stored(), [(frame(latest, b"\0"), frame(latest, b"\0"), [])])
+        self.assertEqual(self.out("schemas", "show", "s", "--schema-version", "latest", *self.url), b'"long"\n')
+        for wrong in ("0", "1x", "newest", "4294967297"):
+            self.assertIn("or latest", self.produce(*self.url, "--schema-version", wrong, code=2))
+
+    def test_pretty_printed_json_is_rejected_with_a_hint_that_works(self):
+        self.registry.add(f"{self.name}-value", ITEM)
+        for options, value in (((), {"count": 1}), (("--json",), {"value": {"count": 1}})):
+            lines = [json.dumps(value, indent=2)]
+            self.assertIn("jq -c, or use --whole-files", self.produce(*self.url, *options, lines=lines, code=1))
+            self.produce(*self.url, *options, "--whole-files", lines=lines)
+        self.assertIn("jq -c", self.produce("--json", lines=lines, code=1))
+        self.assertNotIn("jq -c", self.produce(*self.url, lines=['{"count":x}'], code=1))
 
     def test_a_schema_id_can_go_into_a_header(self):
         number = self.registry.add(f"{self.name}-value", PAY)
@@ -230,6 +274,38 @@ class Encoding(SchemaTest):
         for path, expected in ((self.file("cart.avsc", CART), 'cart.avsc: invalid Avro schema: the type "Item" is not defined'),
                                (str(self.folder / "absent.avsc"), "absent.avsc")):
             self.assertIn(expected, self.run_cli("consume", self.name, "-e", "--schema-file", path, code=1)[1])
+
+
+class SchemaFiles(SchemaTest):
+    def test_comments_of_an_avro_schema_are_skipped_and_not_registered(self):
+        text = '/* a "licence\n*/ {"type": "enum", // "more\r\n"name": "E", "doc": "\\"http://x/*", /**/ "symbols": ["A"]} // end'
+        self.produce(*self.url, "--register", "--schema-file", self.file("e.avsc", text), lines=['"A"'])
+        self.assertEqual(json.loads(self.registry.schemas[1]["schema"])["doc"], '"http://x/*')
+        self.send(frame(self.registry.add("with comments", text), b"\0"))
+        self.assertEqual(self.consume(*self.url), (['"A"'] * 2, []))
+
+    def test_a_syntax_error_names_its_file_and_line(self):
+        for name, text, expected in (("a.avsc", '/*\n*/{"type":\n  int}', "line 3, column 3"), ("b.avsc", '"int"\n/* open', "line 2, column 1"),
+                                     ("c.json", '{\n"type": "string",\n}', "line 3, column 1"), ("d.json", '{\n"a": 1,\n"a": 1}', "line 2")):
+            self.assertRegex(self.produce("--schema-file", self.file(name, text), code=1), f"{name}: invalid JSON: .* at {expected}")
+
+    def test_an_extension_matches_in_any_case(self):
+        self.produce("--schema-file", self.file("A.AVSC", '"int"'), lines=["1"])
+        self.produce("--schema-file", self.file("a.Json", "{}"), lines=["1"])
+        self.assertEqual(self.values(), [b"\2", b"1"])
+
+    def test_avro_files_whose_schemas_have_no_name_get_distinct_references(self):
+        def enum(name):
+            return {"type": "enum", "name": name, "symbols": ["X"]}
+
+        main = {"type": "record", "name": "Main", "fields": [{"name": each, "type": each} for each in "ABCD"]}
+        schemas = ([enum("A")], ["A", enum("B")], ["null", "A"], {"type": "array", "items": enum("C")}, {"type": "array", "items": enum("D")}, main)
+        files = [f"--schema-file={self.file(f'{index}.avsc', each)}" for index, each in enumerate(schemas)]
+        line = '{"A":"X","B":"X","C":"X","D":"X"}'
+        self.produce(*self.url, *files, "--register", lines=[line])
+        self.produce(*self.url, *files, lines=[line])
+        self.assertEqual(list(self.registry.subjects), ["union", "B", "2.avsc", "array", "D", f"{self.name}-value"])
+        self.assertEqual(self.consume(*self.url), ([line] * 2, []))
 
 
 class Listing(SchemaTest):
@@ -341,6 +417,11 @@ class Protobuf(SchemaTest):
         self.assertEqual(list(self.registry.subjects), ["common/unit.proto", f"{self.name}-value"])
         self.assertEqual(self.consume(*self.url)[0][-1], LINE_JSON)
         self.assertIn("message Unit {", self.out("schemas", "show", "common/unit.proto", *self.url).decode())
+
+    def test_a_syntax_error_in_an_import_names_that_file_and_its_line(self):
+        self.file("bad.proto", 'syntax = "proto3";\n\nmessage {')
+        told = self.produce("--schema-file", self.file("MAIN.PROTO", 'syntax = "proto3"; import "bad.proto"; message M {}'), code=1)
+        self.assertRegex(told, "MAIN.PROTO: the import bad.proto: .*line 3")
 
     def test_deep_schemas_and_messages_are_reported(self):
         deep = self.registry.add("deep", "message A {" * 50_000, "PROTOBUF")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A schema registry on a loopback port, for what the real one of the integration tests lacks: GUIDs, logins and faults."""
+"""A schema registry on a loopback port, for what the real one of the integration tests lacks: GUIDs, rules, logins and faults."""
 
 import http.server
 import json
@@ -52,11 +52,12 @@ class MockRegistry:
         self.server.shutdown()
         self.server.server_close()
 
-    def add(self, subject, schema, kind=None, references=()):
+    def add(self, subject, schema, kind=None, references=(), rule_set=None):
         """Returns the id. `references` are subjects, whose first version is used under the same name."""
         entry = {"schema": schema if isinstance(schema, str) else json.dumps(schema)}
         entry |= {"schemaType": kind} if kind else {}
         entry |= {"references": [{"name": each, "subject": each, "version": 1} for each in references]} if references else {}
+        entry |= {"ruleSet": rule_set} if rule_set else {}
         return self.register(subject, entry)
 
     def register(self, subject, entry):
@@ -85,7 +86,7 @@ class MockRegistry:
         if not (numbers := self.subjects.get(words[1])):
             return missing(40401)
         if body:
-            return next((self.version(words[1], each) for each in numbers if self.schemas[each] == body), missing(40403))
+            return next((self.version(words[1], each) for each in numbers if body.items() <= self.schemas[each].items()), missing(40403))
         if len(words) == 3:
             return 200, list(range(1, len(numbers) + 1))
         index = len(numbers) if words[3] == "latest" else int(words[3])

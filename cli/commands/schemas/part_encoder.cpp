@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/schemas/part_encoder.hpp"
 
+#include <cstdio>
 #include <utility>
 
 #include "cli/schemas/schema_error.hpp"
 #include "cli/schemas/schema_files.hpp"
+#include "cli/text/escapes.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -59,7 +61,7 @@ part_encoder::part_encoder(const schema_options& options, const schema_choice& c
 
 part_encoder::target part_encoder::from_subject() {
   const registry::schema_ptr found = registry_.ask([&](registry::client& from, const std::stop_token& stop) {
-    return from.by_subject(subject(), choice_.version.value_or(registry::latest_version), stop);
+    return from.by_subject(subject(), schema_version_of(choice_.version), stop);
   });
   return {compile_schema(found), {found->id, found->guid}};
 }
@@ -67,8 +69,8 @@ part_encoder::target part_encoder::from_subject() {
 part_encoder::target& part_encoder::from_id(const registry::schema_id& id) {
   target& known = by_id_[id];
   if (!known.schema) {
-    const registry::schema_ptr found =
-        registry_.ask([&](registry::client& from, const std::stop_token& stop) { return from.by_id(id, stop); });
+    const registry::schema_ptr found = registry_.ask(
+        [&](registry::client& from, const std::stop_token& stop) { return from.by_id_in(subject(), id, stop); });
     // A GUID that was asked for is also written.
     known = {compile_schema(found), id.guid.is_zero() ? registry::schema_id{id.number, found->guid} : id};
   }
@@ -113,7 +115,10 @@ part_encoder::target part_encoder::from_files() {
   registry::registered_schema read = read_schema_files({choice_.files, options_.import_paths, choice_.message});
   target out{compile_schema(std::make_shared<registry::registered_schema>(read))};
   (void)out.schema->named(choice_.message);
-  if (choice_.id) out.id = schema_id_of(*choice_.id);
+  if (choice_.id) {
+    out.id = schema_id_of(*choice_.id);
+    if (const compiled_schema* const registered = try_id(out.id)) out.schema->rules = registered->rules;
+  }
   if (choice_.id || !(options_.registers || choice_.subject || registry_.exists())) return out;
   std::map<std::string, std::int32_t> versions;
   const auto with_versions = [&versions](registry::schema& one) -> const registry::schema& {
@@ -124,6 +129,7 @@ part_encoder::target part_encoder::from_files() {
     versions[each.reference.name] = find_or_register(each.reference.subject, with_versions(each.schema))->version;
   const registry::schema_ptr found = find_or_register(subject(), with_versions(read.schema));
   out.id = {found->id, found->guid};
+  out.schema->rules = found->rules;
   return out;
 }
 
@@ -143,6 +149,30 @@ registry::schema_ptr part_encoder::find_or_register(const std::string& subject, 
   });
 }
 
+void part_encoder::check_rules(const target& to, bool is_copy) {
+  for (const registry::schema_rule& rule : to.schema->rules) {
+    if (!rule.applies_to_writing) continue;
+    const auto cause = [&] {
+      return "schema " + registry::schema_id{to.id.number, to.id.number < 0 ? to.id.guid : uuid()}.str() + " has " +
+             describe_rule(rule) + ", which kafka-cli cannot run";
+    };
+    if (rule.is_condition) {
+      if (!std::exchange(has_reported_condition_, true))
+        notice("kafka-cli: produce: " + cause() + ", so records are not checked against it");
+    } else if (!is_copy) {
+      throw schema_error(cause() +
+                         "; write such records with a serializer that runs the rule, or copy them unchanged with "
+                         "consume --no-registry");
+    } else if (!std::exchange(has_reported_copied_rule_, true)) {
+      // Even with --quiet, because an edited field may be stored in clear text.
+      erase_progress();
+      std::fprintf(stderr,
+                   "kafka-cli: produce: warning: %s; it is not applied to anything that was edited after consume\n",
+                   visible(cause()).c_str());
+    }
+  }
+}
+
 part_encoder::encoded part_encoder::encode(const json_value& value, const json_value* description, bool is_for_header) {
   const registry::schema_id described = id_in(description);
   const bool is_described = !choice_.is_given() && is_set(described);
@@ -154,6 +184,9 @@ part_encoder::encoded part_encoder::encode(const json_value& value, const json_v
   if (!is_described && !chosen_.schema) chosen_ = from_subject();
   const target& to = is_described ? from_id(described) : chosen_;
   if (description) check_description(*description, is_set(described) && (is_described || !is_set(to.id)), *to.schema);
+  // A line with a checksum gets here if it was edited. Without one, that cannot be known.
+  check_rules(to, description && description->text_of("hash") == to.schema->hash && !description->find("check") &&
+                      (described == to.id || (described.number >= 0 && described.number == to.id.number)));
   const bool takes_message = choice_.message.empty() && description && !to.schema->named({}).message.empty();
   payload_codec& codec = to.schema->named(takes_message ? description->text_of("message") : choice_.message);
   registry::schema_id id = is_set(to.id) ? to.id : described;

@@ -31,6 +31,8 @@ class part_encoder {
   /// Whether the command line names a schema.
   [[nodiscard]] bool is_chosen() const noexcept { return choice_.is_given(); }
 
+  [[nodiscard]] std::string subject() const { return choice_.subject.value_or(default_subject_); }
+
   /// `description` is the schema that `consume --json` has written next to the value, or null. The command line takes
   /// precedence over it. The result is valid until the next call. Throws a std::exception.
   encoded encode(const json_value& value, const json_value* description, bool is_for_header);
@@ -54,7 +56,8 @@ class part_encoder {
   /// Null without a registry, and, with one notice, if the lookup fails.
   [[nodiscard]] const compiled_schema* try_id(const registry::schema_id& id);
   [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
-  [[nodiscard]] std::string subject() const { return choice_.subject.value_or(default_subject_); }
+  /// Throws schema_error if a serializer would change the data. `is_copy`: the data may have been changed already.
+  void check_rules(const target& to, bool is_copy);
 
   const schema_options& options_;
   const schema_choice& choice_;
@@ -66,6 +69,8 @@ class part_encoder {
   std::string bytes_;
   bool has_reported_lookup_ = false;
   bool has_reported_mismatch_ = false;
+  bool has_reported_condition_ = false;
+  bool has_reported_copied_rule_ = false;
   bool is_registry_unavailable_ = false;
 };
 

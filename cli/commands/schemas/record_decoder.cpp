@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/schemas/record_decoder.hpp"
 
+#include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "cli/commands/schemas/original_bytes.hpp"
@@ -15,10 +17,23 @@ namespace {
 
 /// For how long records are not delayed again after the registry was unavailable.
 constexpr std::chrono::seconds registry_pause{30};
+/// A node of a registry may not know a new schema yet. The backoff for an id doubles up to registry_pause.
+constexpr std::chrono::seconds first_id_backoff{1};
+/// Between the retries for any ids, so that many missing ids do not slow down reading.
+constexpr std::chrono::milliseconds retry_spacing{100};
 constexpr std::size_t notices_max = 100;
 /// Binary data that only looks like frames could have another id in each record.
 constexpr std::size_t missing_ids_max = 100;
 constexpr std::size_t known_ids_max = 100'000;
+
+std::string place_of_record(const shown_record& record) {
+  return to_string(topic_partition{std::string(record.topic), record.partition}) + " offset " +
+         std::to_string(record.offset);
+}
+
+[[noreturn]] void stop_at_record(const shown_record& record, const std::string& cause) {
+  throw std::runtime_error("stopped at " + place_of_record(record) + ": " + cause);
+}
 
 }  // namespace
 
@@ -43,13 +58,21 @@ record_decoder::record_decoder(const cluster_options& cluster, const schema_opti
     of->file_type = source->schema.type;
     if (!choice->message.empty()) of->message = &of->file->named(choice->message);
   }
+  if (!options.stops_on_error) return;
+  const bool uses_registry = (key_.is_wanted || value_.is_wanted) && registry_.exists();
+  if (!uses_registry && !key_.file && !value_.file)
+    throw usage_error(
+        "--stop-on-decode-error requires that records are decoded; use --registry URL or --schema-file FILE");
+  value_.is_required = value_.is_required || (value_.is_wanted && uses_registry);
+  value_.stops = true;
+  key_.stops = from_registry.needs_keys || key_.file;
 }
 
 bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, std::string_view& description) {
   const auto id_header = record.headers.empty() ? std::nullopt : record.headers.find(of.header);
   const auto frame = registry::read_frame(data, id_header);
   try {
-    if (of.file ? decode_with_file(of, data.view(), frame) : frame && decode_with_registry(of, *frame)) {
+    if (of.file ? decode_with_file(of, data.view(), frame) : frame && decode_with_registry(of, record, *frame)) {
       description = of.description;
       if (of.use == registry_use::decode_with_original) {
         of.description_with_original.clear();
@@ -67,18 +90,20 @@ bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, st
     }
   } catch (const schema_error& wrong) {
     const std::string schema = of.file || !frame ? "the schema file" : "schema " + frame->id.str();
+    const std::string cause = std::string("the ") + of.name + " does not fit " + schema + ": " + wrong.what();
+    if (of.stops) stop_at_record(record, cause);
     report(of.name + schema + std::string(wrong.problem()),
-           to_string(topic_partition{std::string(record.topic), record.partition}) + " offset " +
-               std::to_string(record.offset) + ": the " + of.name + " does not fit " + schema + ": " + wrong.what() +
-               "; such " + of.name + "s are shown unchanged");
+           place_of_record(record) + ": " + cause + "; such " + of.name + "s are shown unchanged");
   } catch (const error& failure) {
     if (failure == client_errc::closed) return false;
     throw;
   }
   if (of.is_required || (frame && of.is_wanted)) description = undecoded_schema;
   if (frame || of.file) return true;
-  if (of.is_required) {
-    report("no frame", "values without a schema ID are shown unchanged");
+  if (of.is_required && of.stops) stop_at_record(record, "the value has no schema ID");
+  if (of.is_required || of.has_found_id) {
+    if (!std::exchange(of.has_reported_plain, true))
+      report(std::string("no frame ") + of.name, std::string(of.name) + "s without a schema ID are shown unchanged");
   } else if (constexpr std::size_t searched_max = 1000; ++unframed_records_ == searched_max) {
     // Searching the headers of every record takes time, which is wasted without a registry.
     try {
@@ -111,9 +136,10 @@ bool record_decoder::decode_with_file(part& of, std::string_view data, const std
   return true;
 }
 
-bool record_decoder::decode_with_registry(part& of, const registry::frame& frame) {
-  const auto found = schemas_.find(frame.id);
-  const known_schema* const known = found != schemas_.end() ? &found->second : look_up(of, frame.id);
+bool record_decoder::decode_with_registry(part& of, const shown_record& record, const registry::frame& frame) {
+  const known_schema* const known = find_schema(of, record.topic, frame.id);
+  if (known && !known->compiled && of.stops)
+    stop_at_record(record, "schema " + frame.id.str() + " of the " + of.name + " cannot be used: " + known->failure);
   if (!known || !known->compiled) return false;
   of.has_found_id = true;
   decode_frame(of, *known->compiled, known->is_protobuf, frame);
@@ -159,30 +185,67 @@ bool record_decoder::has_registry(part& of) {
   return false;
 }
 
-const record_decoder::known_schema* record_decoder::look_up(part& of, const registry::schema_id& id) {
-  if (!of.is_wanted || !has_registry(of) || std::chrono::steady_clock::now() < ask_again_at_) return nullptr;
-  if (schemas_.size() == known_ids_max) std::erase_if(schemas_, [](const auto& one) { return !one.second.compiled; });
-  const std::string unchanged = std::string(of.name) + "s with schema " + id.str() + " are shown unchanged: ";
+const record_decoder::known_schema* record_decoder::find_schema(part& of, std::string_view topic,
+                                                                const registry::schema_id& id) {
+  const auto found = of.schemas.find(std::tuple(id, topic));
+  known_schema* const earlier = found != of.schemas.end() ? &found->second : nullptr;
+  if (earlier && (earlier->compiled || clock::now() < std::max(earlier->retry_at, next_retry_at_))) return earlier;
+  if (!of.is_wanted || !has_registry(of)) return nullptr;
+  if (clock::now() < unavailable_.retry_at) return &unavailable_;
+  std::optional<known_schema> known = look_up(of, topic, id, earlier ? earlier->backoff : std::chrono::seconds());
+  if (!known) return &unavailable_;
+  if (earlier) {
+    if (known->compiled) {
+      report("found " + id.str(), "schema " + id.str() + " is now available, and is used for the following records");
+    } else {
+      next_retry_at_ = clock::now() + retry_spacing;
+    }
+    *earlier = std::move(*known);
+    return earlier;
+  }
+  const bool is_missing = known->backoff.count() > 0;
+  if (is_missing && !of.has_found_id && ++of.missing_ids == missing_ids_max) of.is_wanted = false;
+  if (of.schemas.size() == known_ids_max)
+    std::erase_if(of.schemas, [](const auto& one) { return !one.second.compiled; });
+  return &of.schemas.emplace(std::tuple(id, std::string(topic)), std::move(*known)).first->second;
+}
+
+std::optional<record_decoder::known_schema> record_decoder::look_up(part& of, std::string_view topic,
+                                                                    const registry::schema_id& id,
+                                                                    std::chrono::seconds backoff) {
+  const std::string these = std::string(of.name) + "s with schema " + id.str();
+  std::string cause = id.str();
   known_schema known;
   try {
-    const registry::schema_ptr source =
-        registry_.ask([&](registry::client& from, const std::stop_token& stop) { return from.by_id(id, stop); });
+    const registry::schema_ptr source = registry_.ask([&](registry::client& from, const std::stop_token& stop) {
+      return from.by_id_in(std::string(topic) + '-' + of.name, id, stop);
+    });
     known = {compile_schema(source), source->schema.type == registry::schema_type::protobuf};
+    for (const registry::schema_rule& rule : source->rules) {
+      if (rule.applies_to_reading && !rule.is_condition)
+        report("rule " + id.str(),
+               these + " are shown as they are stored, because kafka-cli cannot run " + describe_rule(rule));
+    }
+    return known;
   } catch (const schema_error& wrong) {
-    report(id.str(), unchanged + wrong.what());
+    known.failure = wrong.what();
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
     if (failure == client_errc::timed_out) {
-      ask_again_at_ = std::chrono::steady_clock::now() + registry_pause;
-      report("unavailable",
-             "records with unknown schemas are shown unchanged until the registry responds: " + failure.cause());
-      return nullptr;
+      unavailable_ = {.failure = failure.cause(), .retry_at = clock::now() + registry_pause};
+      if (!of.stops)
+        report("unavailable",
+               "records with unknown schemas are shown unchanged until the registry responds: " + failure.cause());
+      return std::nullopt;
     }
     const bool concerns_all = failure == client_errc::authentication_failed;
-    report(concerns_all ? "rejected" : id.str(), unchanged + failure.cause());
-    if (!of.has_found_id && ++of.missing_ids == missing_ids_max) of.is_wanted = false;
+    if (concerns_all) cause = "rejected";
+    known.failure = failure.cause();
+    known.backoff = concerns_all ? registry_pause : std::clamp(2 * backoff, first_id_backoff, registry_pause);
+    if (failure != client_errc::limit_exceeded) known.retry_at = clock::now() + known.backoff;
   }
-  return &schemas_.emplace(id, std::move(known)).first->second;
+  if (!of.stops) report(cause, these + " are shown unchanged: " + known.failure);
+  return known;
 }
 
 void record_decoder::report(const std::string& cause, const std::string& line) {

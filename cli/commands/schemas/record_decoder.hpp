@@ -3,12 +3,14 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "cli/commands/schemas/schema_options.hpp"
@@ -18,7 +20,7 @@
 namespace kafka::cli {
 
 /// Replaces keys and values that have a schema by their JSON. Leaves the others unchanged, and prints one notice for
-/// each cause. Not thread-safe.
+/// each cause, unless --stop-on-decode-error is given. Not thread-safe.
 class record_decoder {
  public:
   /// What the registry is used for in keys, or in values, that have no schema file.
@@ -33,6 +35,8 @@ class record_decoder {
   struct parts {
     registry_use key = registry_use::decode;
     registry_use value = registry_use::decode;
+    /// Whether keys are printed or searched.
+    bool needs_keys = true;
   };
 
   /// The options must outlive this. Reads the schema files. Throws usage_error, and what read_schema_files throws.
@@ -40,6 +44,7 @@ class record_decoder {
                  interrupts& interrupted);
 
   /// The record's key and value are valid until the next call. Returns false if a signal ended a wait for the registry.
+  /// With --stop-on-decode-error, throws std::runtime_error if the record cannot be decoded.
   bool decode(shown_record& record) {
     return (!key_.may_have_schema(record.key, record.headers) || decode(key_, record, record.key, record.key_schema)) &&
            (!value_.may_have_schema(record.value, record.headers) ||
@@ -47,12 +52,23 @@ class record_decoder {
   }
 
  private:
+  using clock = std::chrono::steady_clock;
+
+  struct known_schema {
+    /// Null if the schema is missing or invalid.
+    std::unique_ptr<compiled_schema> compiled = {};
+    bool is_protobuf = false;
+    /// Why it is null, and when the registry may know better.
+    std::string failure = {};
+    clock::time_point retry_at = clock::time_point::max();
+    std::chrono::seconds backoff = {};
+  };
   /// The state for keys, or for values.
   struct part {
     [[nodiscard]] bool may_have_schema(bytes_view data, const header_range& headers) const noexcept {
       if (data.is_null()) return false;
-      return is_required ||
-             (is_wanted && (!headers.empty() || (!data.empty() && static_cast<unsigned char>(data.data()[0]) <= 1)));
+      return is_required || (is_wanted && (has_found_id || !headers.empty() ||
+                                           (!data.empty() && static_cast<unsigned char>(data.data()[0]) <= 1)));
     }
 
     const char* name;
@@ -61,6 +77,10 @@ class record_decoder {
     bool is_wanted = false;
     /// Whether the command line says that it has a schema.
     bool is_required = false;
+    /// Whether one that cannot be decoded ends the command.
+    bool stops = false;
+    /// By id and topic, because topics may belong to different contexts.
+    std::map<std::tuple<registry::schema_id, std::string>, known_schema, std::less<>> schemas = {};
     std::unique_ptr<compiled_schema> file = {};
     registry::schema_type file_type = registry::schema_type::avro;
     /// Set if the command line names the message.
@@ -68,6 +88,7 @@ class record_decoder {
     /// Whether the last Avro payload that began like a frame had none.
     bool prefers_bare = false;
     bool has_found_id = false;
+    bool has_reported_plain = false;
     std::size_t missing_ids = 0;
     std::string json = {};
     /// For shown_record, and what it was made for.
@@ -78,22 +99,20 @@ class record_decoder {
     registry::schema_id described_id = {};
     bool is_described_complete = true;
   };
-  struct known_schema {
-    /// Null if the schema is missing or invalid.
-    std::unique_ptr<compiled_schema> compiled = {};
-    bool is_protobuf = false;
-  };
 
   bool decode(part& of, shown_record& record, bytes_view& data, std::string_view& description);
   /// These return whether `of.json` has the result, and throw schema_error.
   bool decode_with_file(part& of, std::string_view data, const std::optional<registry::frame>& frame);
-  bool decode_with_registry(part& of, const registry::frame& frame);
+  bool decode_with_registry(part& of, const shown_record& record, const registry::frame& frame);
   void decode_frame(part& of, compiled_schema& schema, bool is_protobuf, registry::frame frame);
   void decode_payload(part& of, const compiled_schema& schema, payload_codec& codec, std::string_view payload,
                       const registry::schema_id& id);
 
-  /// Null if the registry cannot be asked now.
-  const known_schema* look_up(part& of, const registry::schema_id& id);
+  /// Null if the registry is not used.
+  const known_schema* find_schema(part& of, std::string_view topic, const registry::schema_id& id);
+  /// `backoff`: that of the last failure for this id, or zero. Empty if the registry is unavailable.
+  std::optional<known_schema> look_up(part& of, std::string_view topic, const registry::schema_id& id,
+                                      std::chrono::seconds backoff);
   bool has_registry(part& of);
   /// Prints `line` unless that was done for this cause.
   void report(const std::string& cause, const std::string& line);
@@ -101,9 +120,10 @@ class record_decoder {
   registry_session registry_;
   part key_{"key", registry::key_schema_header};
   part value_{"value", registry::value_schema_header};
-  std::map<registry::schema_id, known_schema> schemas_;
   std::vector<std::int32_t> indexes_;
-  std::chrono::steady_clock::time_point ask_again_at_;
+  /// Stands for all unknown schemas until its `retry_at`.
+  known_schema unavailable_{.retry_at = {}};
+  clock::time_point next_retry_at_;
   std::set<std::string> reported_;
   std::size_t unframed_records_ = 0;
 };

@@ -37,6 +37,7 @@ record_encoder::record_encoder(const cluster_options& cluster, const schema_opti
                                bool has_json_lines, interrupts& interrupted)
     : id_in_header_(checked(options).id_in_header),
       registry_(cluster, options.registry, interrupted),
+      adviser_(cluster, options.registry, interrupted, registry_session::need::advice),
       key_{"key",
            "key_schema",
            registry::key_schema_header,
@@ -49,6 +50,7 @@ record_encoder::record_encoder(const cluster_options& cluster, const schema_opti
              options.value.is_given() || options.registry.url} {
   if (options.id_in_header && !has_json_lines && !key_.is_default && !value_.is_default)
     throw usage_error("--schema-id-in-header requires a schema");
+  if (notices_are_silent()) key_.awaits_plain = value_.awaits_plain = false;
 }
 
 void record_encoder::find_nested(part& of, const json_value& line) {
@@ -124,6 +126,36 @@ bool record_encoder::copy_part(part& of, bytes_view& data) {
   of.encoder.check_copy(*of.description);
   data = bytes_view(of.original);
   return true;
+}
+
+void record_encoder::check_plain(part& of, bytes_view data, const message& record) {
+  const std::string name = of.name;
+  const auto report_failure = [&](const std::string& cause) {
+    key_.awaits_plain = value_.awaits_plain = false;
+    notice("kafka-cli: produce: " + name +
+           "s are sent without a schema; cannot check whether the topic has one: " + cause);
+  };
+  try {
+    if (!adviser_.exists()) key_.awaits_plain = value_.awaits_plain = false;
+    if (!of.awaits_plain || data.is_null() || registry::read_frame(data) ||
+        std::ranges::any_of(record.headers, [&](const header& one) { return one.key == of.header; }))
+      return;
+    of.awaits_plain = false;
+    const std::string subject = of.encoder.subject();
+    (void)adviser_.ask([&](registry::client& from, const std::stop_token& stop) {
+      return from.by_subject(subject, registry::latest_version, stop);
+    });
+    notice("kafka-cli: produce: warning: " + name +
+           "s are sent without a schema, although the registry has the subject " + subject + "; to encode them, use " +
+           (&of == &key_ ? "--key-subject " : "--subject ") + subject);
+  } catch (const error& failure) {
+    if (failure == client_errc::closed) throw;
+    if (failure.code() != registry::errc::subject_not_found && failure.code() != registry::errc::version_not_found &&
+        failure.code() != registry::errc::schema_not_found)
+      report_failure(failure.cause());
+  } catch (const usage_error& wrong) {
+    report_failure(wrong.what());
+  }
 }
 
 void record_encoder::encode_parts(message& record) {

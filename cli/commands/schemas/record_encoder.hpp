@@ -23,6 +23,9 @@ class record_encoder {
   /// Whether the command line asks to encode values.
   [[nodiscard]] bool encodes_values() const noexcept { return value_.is_default; }
 
+  /// Another program encodes the values afterwards, so there is no notice if they have no schema id.
+  void leave_values_to_program() noexcept { value_.awaits_plain = false; }
+
   /// For a line of `produce --json`. Takes out the key and value that have to be encoded, and returns a line in which
   /// they are null. `line` must stay valid until encode() has returned. Throws schema_error.
   [[nodiscard]] std::string_view take_nested(std::string_view line);
@@ -35,6 +38,8 @@ class record_encoder {
   /// next call. Throws a std::exception that says whether the key or the value does not fit, and where.
   void encode(message& record) {
     if (key_.is_default || value_.is_default || key_.description || value_.description) encode_parts(record);
+    if (key_.awaits_plain) check_plain(key_, record.key, record);
+    if (value_.awaits_plain) check_plain(value_, record.value, record);
   }
 
  private:
@@ -45,6 +50,8 @@ class record_encoder {
     part_encoder encoder;
     /// Whether the command line asks for encoding.
     bool is_default = false;
+    /// Whether the first one without a schema id is still to be checked.
+    bool awaits_plain = !is_default;
     // Of the current line.
     const json_value* nested = nullptr;
     const json_value* description = nullptr;
@@ -58,11 +65,14 @@ class record_encoder {
   void encode_part(part& of, bytes_view& data);
   /// For a part with a description. Returns false if it has to be encoded; otherwise `data` is what to send.
   bool copy_part(part& of, bytes_view& data);
+  /// Prints a notice if `data` has no schema id although the topic has a subject for it.
+  void check_plain(part& of, bytes_view data, const message& record);
   /// Throws schema_error if the cell only begins like JSON.
   bool is_json_cell(std::string_view text);
 
   const bool id_in_header_;
   registry_session registry_;
+  registry_session adviser_;
   part key_;
   part value_;
   json_value line_;

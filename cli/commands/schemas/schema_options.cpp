@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/schemas/schema_options.hpp"
 
+#include <charconv>
+
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -20,9 +22,8 @@ void declare_schema_files(const command& of, schema_options& to, const char* pur
 
 }  // namespace
 
-void declare_registry(const command& of, registry_options& to, bool has_records) {
-  const option url =
-      of.add("--registry", to.url, "URL of the schema registry (default: schema.registry.url of the properties)");
+void declare_registry(const command& of, registry_options& to, bool has_records, const char* doc) {
+  const option url = of.add("--registry", to.url, doc);
   if (!has_records) return;
   url.under(schema_heading);
   of.flag("--no-registry", to.is_off, "Ignore schema.registry.url of the properties")
@@ -36,18 +37,25 @@ void declare_decoding(const command& consume, schema_options& to) {
       consume, to,
       "Decode values with this file instead of a registry: .avsc, .proto or a Protobuf descriptor set. "
       "Repeat the option for .avsc files that use each other, with the main one last.");
+  consume
+      .flag("--stop-on-decode-error", to.stops_on_error,
+            "Exit with code 1 at a record that cannot be decoded with its schema, instead of printing it unchanged. "
+            "With --group, only the records before it are committed.")
+      .under(schema_heading);
 }
 
 void declare_encoding(const command& produce, schema_options& to) {
-  declare_registry(produce, to.registry, true);
+  declare_registry(
+      produce, to.registry, true,
+      "Encode JSON values with a schema of the registry at this URL. schema.registry.url of the properties "
+      "names the registry for the other schema options, but encodes nothing by itself.");
   const option subject =
       produce
           .add("--subject", to.value.subject,
                "Encode JSON values with the schema of this subject (default with --registry: TOPIC-value)")
           .under(schema_heading);
   const option version =
-      produce.add("--schema-version", to.value.version, "The version of the subject (default: the latest)")
-          .whole_from(1)
+      produce.add("--schema-version", to.value.version, "The version of the subject: a number, or latest (the default)")
           .under(schema_heading);
   const option id =
       produce.add("--schema-id", to.value.id, "Encode JSON values with the schema that has this ID or GUID")
@@ -56,9 +64,8 @@ void declare_encoding(const command& produce, schema_options& to) {
           .under(schema_heading);
   const option key_subject =
       produce.add("--key-subject", to.key.subject, "Like --subject, but for keys").under(schema_heading);
-  const option key_version = produce.add("--key-schema-version", to.key.version, "Like --schema-version, but for keys")
-                                 .whole_from(1)
-                                 .under(schema_heading);
+  const option key_version =
+      produce.add("--key-schema-version", to.key.version, "Like --schema-version, but for keys").under(schema_heading);
   const option key_id = produce.add("--key-schema-id", to.key.id, "Like --schema-id, but for keys")
                             .excludes(key_subject)
                             .excludes(key_version)
@@ -80,6 +87,15 @@ registry::schema_id schema_id_of(const std::string& text) {
   const auto id = registry::schema_id::parse(text);
   if (!id) throw usage_error('"' + text + "\" is neither a schema ID nor a GUID");
   return *id;
+}
+
+std::int32_t schema_version_of(const std::optional<std::string>& text) {
+  if (!text || *text == "latest") return registry::latest_version;
+  std::int32_t number = 0;
+  const char* const end = text->data() + text->size();
+  if (std::from_chars(text->data(), end, number).ptr != end || number < 1)
+    throw usage_error("a schema version is a whole number from 1, or latest, but not \"" + *text + '"');
+  return number;
 }
 
 }  // namespace kafka::cli

@@ -14,7 +14,7 @@ struct schemas_options {
   cluster_options cluster = {};
   registry_options registry = {};
   std::optional<std::string> subject = {};
-  std::optional<std::int32_t> version = {};
+  std::optional<std::string> version = {};
   std::optional<std::string> id = {};
   bool json = false;
 };
@@ -77,7 +77,7 @@ void show_schema(const schemas_options& options, context& work) {
   registry_session session(options.cluster, options.registry, work.interrupted);
   const registry::schema_ptr one = session.ask([&](registry::client& from, const std::stop_token& stop) {
     return options.id ? from.by_id(schema_id_of(*options.id), stop)
-                      : from.by_subject(*options.subject, options.version.value_or(registry::latest_version), stop);
+                      : from.by_subject(*options.subject, schema_version_of(options.version), stop);
   });
   std::string& out = work.out.text;
   if (options.json) {
@@ -111,7 +111,7 @@ void declare_schemas(command_set& program) {
   const command show = program.add("schemas show", "Print a schema", schemas_examples);
   const option subject = show.add("SUBJECT", shown->subject, "The subject");
   const option version =
-      show.add("--schema-version", shown->version, "The version of the subject (default: the latest)").whole_from(1);
+      show.add("--schema-version", shown->version, "The version of the subject: a number, or latest (the default)");
   show.add("--schema-id", shown->id, "Print the schema with this ID or GUID").excludes(subject).excludes(version);
   declare_registry(show, shown->registry, false);
   show.flag("--json", shown->json, "Print a JSON object with subject, version, ID, type, schema and references");
