@@ -4,6 +4,7 @@
 Usage: cli_doctor_test.py KAFKA_CLI [unittest's own arguments]
 """
 
+import contextlib
 import json
 import os
 import signal
@@ -74,6 +75,24 @@ class Doctor(CliTest):
                 self.assertIn("a plaintext port", found[1]["text"])
             server.join(PATIENCE)
             self.assertFalse(server.is_alive())
+
+    def test_doctor_advises_to_check_a_port_forward_that_closes_connections_before_it_advises_to_turn_tls_off(self):
+        def serve(listener):
+            with contextlib.suppress(OSError):
+                while True:
+                    with listener.accept()[0] as client:
+                        client.recv(65536)
+
+        forward = self.enterContext(socket.create_server(("127.0.0.1", 0)))
+        threading.Thread(target=serve, args=(forward,), daemon=True).start()
+        address = f"127.0.0.1:{forward.getsockname()[1]}"
+        for protocol in ("SSL", "PLAINTEXT"):
+            with self.subTest(protocol):
+                setting = ("-X", f"security.protocol={protocol}")
+                mapped = self.findings("-b", "kafka.invalid:9093", "--address-map", f"kafka.invalid={address}", *setting, code=1)[-1]
+                self.assertRegex(mapped["mend"], f"^check that {address} in broker.address.map .* a running broker")
+                self.assertNotIn("PLAINTEXT", mapped["mend"])
+                self.assertRegex(self.findings("-b", address, *setting, code=1)[-1]["mend"], "^if this is a port forward")
 
     def test_doctor_tries_rejected_credentials_only_once(self):
         properties = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=PLAIN", "sasl.username=me", "sasl.password=hidden")

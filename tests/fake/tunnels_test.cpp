@@ -40,8 +40,9 @@ struct dead_port {
 
 /// Two brokers that advertise `host` with the ports 9091 and 9092. Each leads one partition of topic t.
 struct hidden_cluster {
-  explicit hidden_cluster(const std::string& host = "kafka.invalid", const fake_security& security = {})
-      : cluster({.nodes = 2, .security = security}),
+  explicit hidden_cluster(const std::string& host = "kafka.invalid", const fake_security& security = {},
+                          const std::string& version = "4.4")
+      : cluster({.nodes = 2, .broker_version = version, .security = security}),
         first(host_port{host, 9091}.text()),
         second(host_port{host, 9092}.text()) {
     cluster.create_topic("t", 2);
@@ -55,6 +56,13 @@ struct hidden_cluster {
 
   void use_map() {
     connection.address_map = first + "=" + local(cluster.port(1)) + "," + second + "=" + local(cluster.port(2));
+  }
+  void use_swapped_map() {
+    connection.address_map = first + "=" + local(cluster.port(2)) + "," + second + "=" + local(cluster.port(1));
+  }
+  void deny_describe_configs() {
+    cluster.control(api_key::describe_configs,
+                    [](fake_request& one) { return one.fail(broker_errc::cluster_authorization_failed); });
   }
   void use_proxy(test::socks_server_options options = {}) {
     options.ports = {{first, cluster.port(1)}, {second, cluster.port(2)}};
@@ -288,6 +296,49 @@ TEST_CASE_METHOD(hidden_cluster, "a diagnosis reports a map entry that leads to 
   connection.address_map = "kafka.invalid=" + local(cluster.port(1));
   CHECK_FALSE(examine(first));
   CHECK_THAT(finding_of(diagnosis_step::api_versions, verdict::failed).mend, Contains("leads to a different broker"));
+}
+
+TEST_CASE("a diagnosis reports both entries of a swapped map, whichever brokers are bootstrap servers") {
+  const auto [version, may_describe] =
+      GENERATE(table<std::string, bool>({{"3.9", true}, {"4.4", true}, {"4.4", false}}));
+  const auto protocol = GENERATE(security_protocol::plaintext, security_protocol::sasl_plaintext);
+  hidden_cluster hidden("kafka.invalid", {.protocol = protocol}, version);
+  if (protocol == security_protocol::sasl_plaintext) {
+    hidden.connection.security.mechanism = "OAUTHBEARER";
+    hidden.connection.security.token_provider = [](const token_request&, const token_answer& answer) {
+      answer({}, {"token", std::chrono::system_clock::now() + 1h});
+    };
+  }
+  if (!may_describe) hidden.deny_describe_configs();
+  for (const std::string& servers : {hidden.first, hidden.first + "," + hidden.second}) {
+    CAPTURE(version, may_describe, protocol, servers);
+    hidden.use_map();
+    CHECK(hidden.examine(servers));
+    CHECK(std::ranges::all_of(hidden.findings, [](const finding& each) { return each.verdict == verdict::ok; }));
+    hidden.use_swapped_map();
+    CHECK_FALSE(hidden.examine(servers));
+    CHECK(std::ranges::count_if(hidden.findings, [](const finding& each) {
+            return each.verdict == verdict::failed && each.mend.ends_with("leads to a different broker");
+          }) == 2);
+  }
+}
+
+TEST_CASE("a diagnosis warns of a map entry that the broker cannot confirm") {
+  hidden_cluster hidden("kafka.invalid", {}, "3.9");
+  hidden.deny_describe_configs();
+  hidden.use_swapped_map();
+  CHECK(hidden.examine(hidden.first));
+  CHECK_THAT(hidden.finding_of(diagnosis_step::api_versions, verdict::warning).mend,
+             Contains("broker.address.map leads to broker 1"));
+}
+
+TEST_CASE("a diagnosis reports two brokers that advertise the same address") {
+  hidden_cluster hidden("kafka.invalid", {}, GENERATE("3.9", "4.4"));
+  for (const std::int32_t node : {1, 2})
+    hidden.cluster.set_advertised_address(node, "127.0.0.1", hidden.cluster.port(1));
+  CHECK_FALSE(hidden.examine(local(hidden.cluster.port(GENERATE(1, 2)))));
+  CHECK_THAT(hidden.finding_of(diagnosis_step::api_versions, verdict::failed).mend,
+             Contains("advertised.listeners of broker 2"));
 }
 
 }  // namespace

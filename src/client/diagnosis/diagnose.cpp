@@ -39,6 +39,8 @@ using step = diagnosis_step;
 constexpr std::int16_t creates_nothing_since = 4;
 constexpr std::int16_t topic_rights_since = 8;
 constexpr std::int16_t group_rights_since = 3;
+/// From this version of ApiVersions on, a broker checks that it is the one that the client expects (KIP-1242).
+constexpr std::int16_t checks_identity_since = 5;
 /// The last version that returns authorized operations for a group that does not exist yet, and the last with a single
 /// key.
 constexpr std::int16_t describe_groups_last = 5;
@@ -99,10 +101,7 @@ class diagnosis {
     for (const node& server : bootstrap_) works = examine(server) || works;
     if (!works) return false;
     // Each broker leads some partitions, so clients need all of them.
-    for (const node& server : brokers_) {
-      const auto known = worked_.find(address_of(server));
-      works = (known == worked_.end() ? examine(server) : known->second) && works;
-    }
+    for (const node& server : brokers_) works = examine_broker(server) && works;
     report_address_map();
     if (!options_.group.empty()) works = examine_group() && works;
     return works && topic_works_;
@@ -145,6 +144,16 @@ class diagnosis {
     if (loop_.until([&] { return pending == 0; }, after(used_.connect_timeout))) bootstrap_ = std::move(servers);
   }
 
+  /// A bootstrap server at the broker's address has passed all checks, except whether it is this broker.
+  bool examine_broker(const node& broker) {
+    const std::string address = address_of(broker);
+    if (const auto known = worked_.find(address); known != worked_.end() && !known->second) return false;
+    for (const entry_point& each : entry_points_) {
+      if (address_of(each.server) == address) return examine_identity(broker, *each.connection, false);
+    }
+    return examine(broker);
+  }
+
   /// Checks one server, from the look-up of its name to what it knows of its cluster.
   bool examine(const node& server) {
     if (loop_.is_late() || proxy_rejected_login_) {
@@ -158,7 +167,9 @@ class diagnosis {
     contact made = reach(server);
     const net::route route = route_to(server);
     report_visit(made.visit, route);
-    const bool works = made.is_connected() && examine_cluster(made);
+    // A broker does not check its identity before a login.
+    const bool works = made.is_connected() && examine_cluster(made) &&
+                       (server.id < 0 || examine_identity(server, *made.connection, !connecting_.login));
     worked_.emplace(address_of(server), works);
     if (works && !first_) first_ = made.connection.get();
     if (works && server.id < 0) entry_points_.push_back({server, std::move(made.connection)});
@@ -187,26 +198,54 @@ class diagnosis {
     }
   }
 
-  /// Metadata does not say which broker sent it. But a broker describes only its own configuration, and rejects that
-  /// request for any other id.
-  void identify_entry_points() {
-    if (std::exchange(has_identified_, true)) return;
+  /// Whether the advertised address leads to this broker, as far as that can be found out. `was_named`: the handshake
+  /// of this connection has told the broker which one is expected.
+  bool examine_identity(const node& broker, probe& reached, bool was_named) {
+    const auto& versions = reached.conversation().greeting().versions();
+    const bool can_check =
+        used_.check_cluster && !cluster_id_.empty() && versions.at_least(api_key::api_versions, checks_identity_since);
+    if (brokers_.size() == 1 || (can_check && was_named) || identify(reached, {broker})) return true;
+    server_visit visit{.server = broker};
+    if (const auto other = identify(reached, brokers_); other && *other != broker.id) {
+      visit.failure = {
+          broker_errc::rebootstrap_required,
+          "the broker at this address is node " + std::to_string(*other) + ", not node " + std::to_string(broker.id)};
+    } else if (can_check) {
+      (void)connect(visit, true);
+      if (!visit.failed && visit.login_skipped.empty()) return true;
+    }
+    const net::route route = route_to(broker);
+    if (visit.failure == broker_errc::rebootstrap_required) {
+      report_visit({.server = broker, .failed = step::api_versions, .failure = visit.failure}, route);
+      return false;
+    }
+    if (route.is_mapped) report_(warn_of_unverified_entry(address_of(broker), broker.id, route.target));
+    return true;
+  }
+
+  /// Which of these brokers is at the other end. Metadata does not say which broker sent it. But a broker describes
+  /// only its own configuration, and rejects that request for any other id.
+  std::optional<std::int32_t> identify(probe& reached, const std::vector<node>& candidates) const {
     protocol::describe_configs_request question;
-    for (const node& each : brokers_) {
+    for (const node& each : candidates) {
       question.resources.push_back({.resource_type = static_cast<std::int8_t>(config_resource::kind::broker),
                                     .resource_name = std::to_string(each.id),
                                     .configuration_keys = std::vector<std::string>{"node.id"}});
     }
-    for (entry_point& each : entry_points_) {
-      if (brokers_.size() == 1) each.broker_id = brokers_.front().id;
-      protocol::describe_configs_response response;
-      if (each.broker_id || each.connection->ask(question, used_.connect_timeout, response)) continue;
-      std::erase_if(response.results, [](const auto& result) { return result.error_code != 0; });
-      if (response.results.size() != 1) continue;
-      for (const node& broker : brokers_) {
-        if (std::to_string(broker.id) == response.results.front().resource_name) each.broker_id = broker.id;
-      }
+    protocol::describe_configs_response response;
+    if (reached.ask(question, used_.connect_timeout, response)) return std::nullopt;
+    std::erase_if(response.results, [](const auto& result) { return result.error_code != 0; });
+    if (response.results.size() != 1) return std::nullopt;
+    for (const node& each : candidates) {
+      if (std::to_string(each.id) == response.results.front().resource_name) return each.id;
     }
+    return std::nullopt;
+  }
+
+  void identify_entry_points() {
+    if (std::exchange(has_identified_, true)) return;
+    for (entry_point& each : entry_points_)
+      each.broker_id = brokers_.size() == 1 ? brokers_.front().id : identify(*each.connection, brokers_);
   }
 
   void report_address_map() {
@@ -259,8 +298,9 @@ class diagnosis {
     return best;
   }
 
-  /// Connects to the server and logs in; null if its name has no address.
-  std::unique_ptr<probe> connect(server_visit& visit) {
+  /// Connects to the server and logs in; null if its name has no address. `verifies`: the broker is asked to check its
+  /// identity after the login, too.
+  std::unique_ptr<probe> connect(server_visit& visit, bool verifies = false) {
     stopwatch watch;
     const net::route route = route_to(visit.server);
     const net::resolution found = look_up(route.first_hop.host);
@@ -290,9 +330,9 @@ class diagnosis {
     const bool knows_cluster = used_.check_cluster && visit.server.id >= 0;
     auto& memory = memories_[address_of(visit.server)];
     if (!memory) memory = std::make_shared<net::endpoint_memory>();
-    auto made = std::make_unique<probe>(loop_, options, visit.server,
-                                        net::broker_identity{knows_cluster ? cluster_id_ : "", visit.server.id},
-                                        found.addresses, memory);
+    auto made = std::make_unique<probe>(
+        loop_, options, visit.server, net::broker_identity{knows_cluster ? cluster_id_ : "", visit.server.id, verifies},
+        found.addresses, memory);
     const bool is_over = loop_.until([&] {
       update_progress(*made, options->login != nullptr, visit, watch);
       return made->end() || made->conversation().is_ready();
@@ -309,7 +349,9 @@ class diagnosis {
     }
     // A broker without a Kerberos principal says nothing about the others, and locks no account.
     const bool lacks_principal = login_.kerberos && error_parts::remedy_of(visit.failure) == remedy::host_name;
-    if (visit.failed == step::login && !lacks_principal) login_failed_at_ = address_of(visit.server);
+    const bool is_other_broker = visit.failure == broker_errc::rebootstrap_required;
+    if (visit.failed == step::login && !lacks_principal && !is_other_broker)
+      login_failed_at_ = address_of(visit.server);
     return made;
   }
 

@@ -83,7 +83,7 @@ std::string mend_setting(remedy wanted, step failed, const node& server, const s
     }
     if (has_tls(used)) {
       return std::string("use the TLS port, or set security.protocol to ") +
-             (has_login(used) ? "SASL_PLAINTEXT" : "PLAINTEXT");
+             (has_login(used) ? "SASL_PLAINTEXT, which does not encrypt the login or the records" : "PLAINTEXT");
     }
     return std::string("set security.protocol to ") +
            (has_login(used) || has_credentials(used) ? "SASL_SSL" : "SSL (SASL_SSL if the cluster requires SASL)");
@@ -332,9 +332,13 @@ finding explain_failure(diagnosis_step failed, const node& server, const error& 
   const std::string subject = address_of(server);
   const error own = error_parts::without_subject(why);
   const std::string problem(error_parts::problem_of(own));
-  const std::string mend = mend_setting(error_parts::remedy_of(why), failed, server, used);
-  return about(failed, subject, verdict::failed, problem.empty() ? why.message() : problem,
-               mend.empty() ? mend_step(failed, server, why, used) : mend);
+  std::string mend = mend_setting(error_parts::remedy_of(why), failed, server, used);
+  if (mend.empty()) mend = mend_step(failed, server, why, used);
+  // A port forward accepts the connection first, and closes it if it cannot reach the broker.
+  if ((failed == step::tls || failed == step::api_versions) && why == client_errc::connection_lost)
+    mend.insert(0,
+                "if this is a port forward or a load balancer, check that the broker behind it is running; otherwise ");
+  return about(failed, subject, verdict::failed, problem.empty() ? why.message() : problem, std::move(mend));
 }
 
 finding explain_missing_token(const node& server, const error& why, const security_config& used) {

@@ -26,10 +26,21 @@ std::string advise_on_route(diagnosis_step failed, const error& why, const host_
   const std::string check = "check that " + target.text() + " in broker.address.map is correct, and that ";
   if (is_unreachable) return check + "the broker or the port forward is running there";
   // A port forward accepts the connection first, and closes it if it cannot reach the broker.
-  if (failed == diagnosis_step::api_versions && why == client_errc::connection_lost) {
+  const bool is_first_exchange = failed == diagnosis_step::tls || failed == diagnosis_step::api_versions;
+  if (is_first_exchange && why == client_errc::connection_lost) {
     return check + "it leads to a running broker whose listener matches security.protocol";
   }
   return {};
+}
+
+finding warn_of_unverified_entry(const std::string& subject, std::int32_t broker_id, const host_port& target) {
+  const std::string id = std::to_string(broker_id);
+  return {.step = diagnosis_step::api_versions,
+          .subject = subject,
+          .verdict = verdict::warning,
+          .text = "the broker at " + target.text() + " did not confirm that it is node " + id,
+          .mend = "check that this entry of broker.address.map leads to broker " + id +
+                  ", or run the check as a user with the DescribeConfigs permission on the cluster"};
 }
 
 std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,

@@ -2,6 +2,7 @@
 // The part of a diagnosis that concerns broker.address.map and socks5.proxy. Pure.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -18,6 +19,10 @@ namespace kafka::client {
 /// if the advice for a direct connection applies.
 [[nodiscard]] std::string advise_on_route(diagnosis_step failed, const error& why, const host_port& target,
                                           bool is_mapped, bool is_proxied);
+
+/// For a mapped address that leads to a broker of the right cluster, but perhaps to another one than `broker_id`.
+[[nodiscard]] finding warn_of_unverified_entry(const std::string& subject, std::int32_t broker_id,
+                                               const host_port& target);
 
 struct unreachable_broker {
   host_port advertised = {};

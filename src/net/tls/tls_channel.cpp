@@ -352,8 +352,8 @@ error tls_channel::ended_early() const {
     return {client_errc::connection_lost, who + " closed the connection during the TLS handshake"};
   return error_parts::mended_by(
       remedy::protocol,
-      {client_errc::connection_lost,
-       who + " closed the connection without responding to the TLS handshake: this is probably a plaintext port"},
+      {client_errc::connection_lost, who + " closed the connection without responding to the TLS handshake: this is "
+                                           "probably a plaintext port, or a port forward whose target is down"},
       " (" + setting_for(state_->peer(), "security.protocol") + ")");
 }
 

@@ -81,7 +81,9 @@ TEST_CASE("a diagnosis reports the problem and the fix separately") {
                               lost("the broker closed the connection: this is probably a plaintext port"),
                               " (security.protocol)"),
        tls, "the broker closed the connection: this is probably a plaintext port",
-       "use the TLS port, or set security.protocol to SASL_PLAINTEXT"},
+       "if this is a port forward or a load balancer, check that the broker behind it is running; otherwise use the "
+       "TLS "
+       "port, or set security.protocol to SASL_PLAINTEXT, which does not encrypt the login or the records"},
       {step::api_versions,
        error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, "a TLS alert: the port uses TLS"},
                               "; set security.protocol, or use the plaintext port"),
