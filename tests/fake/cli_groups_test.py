@@ -153,6 +153,25 @@ class Groups(GroupsTest):
         self.assertIsNone(shown["lag"])
         self.assertEqual(shown["partitions"][2], {"topic": topic, "partition": 2, "committed": None, "end": 2, "lag": None, "unread": 2})
 
+    def test_lag_does_not_count_deleted_records(self):
+        topic = self.filled(partitions=1)
+        groups = {"overtaken": (), "overtaken-share": ("--share",)}
+        for group, kind in groups.items():
+            self.reset(group, *kind, "-t", topic, "--to-offset", "2", "--yes")
+        self.run_cli("records", "delete", topic, "--before", "2", "--yes")
+        self.assertEqual(self.run_cli("groups", "lag", "overtaken", "-s"), (b"overtaken\t8\n", ""))
+        for start in (7, 10):
+            self.run_cli("records", "delete", topic, "--before", str(start), "--yes")
+            for group in groups:
+                out, notices = self.run_cli("groups", "lag", group, "-s")
+                self.assertEqual(out.decode(), f"{group}\t{10 - start}\n")
+            self.assertEqual(self.lag("overtaken"), [["2", "10", str(10 - start)]])
+            out, notices = self.run_cli("groups", "lag", "overtaken", "--json", "--time")
+            self.assertIn(f"before the start of the log in {topic}-0", notices)
+            (shown,) = json.loads(out)["partitions"]
+            self.assertEqual((shown["deleted"], shown["lag_seconds"] > 0), (start - 2, start < 10))
+        self.assertEqual(self.rows("groups", "lag", "overtaken", "--lag", ">0"), [])
+
     def test_the_total_of_a_group_that_reads_one_partition_is_its_known_lag(self):
         topic = self.filled()
         self.reset("north", "-t", f"{topic}:0", "--to-offset", "4", "--yes")

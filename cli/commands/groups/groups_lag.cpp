@@ -49,13 +49,18 @@ struct partition_lag {
   std::optional<std::int64_t> unread;
   /// With --time: the age of the oldest record that the group has not finished.
   std::optional<std::int64_t> seconds = {};
+  /// The number of offsets from the committed one to the start of the log.
+  std::int64_t deleted = 0;
 
   /// Nothing is committed, or an offset beyond the end, as after a truncation.
   [[nodiscard]] bool needs_reset() const { return end && (!committed || *committed > *end); }
   /// Not known for unread records: the settings of the members decide whether they will be read or skipped.
   [[nodiscard]] std::optional<std::int64_t> lag() const {
-    if (unfinished) return unfinished;
-    if (committed && end && *committed <= *end) return *end - *committed;
+    if (unfinished && deleted == 0) return unfinished;
+    if (committed && end && *committed <= *end) {
+      const std::int64_t left = *end - *committed - deleted;
+      return std::min(left, unfinished.value_or(left));
+    }
     return unread == 0 ? unread : std::nullopt;
   }
   /// What filters compare, so that they do not hide unread records.
@@ -224,19 +229,40 @@ void look_up_ends(admin_session& admin, std::vector<group_lag>& groups, failures
     partitions.erase(where);
   }
   auto ends = offsets_at(admin, partitions, position::newest(), wrong);
-  std::set<topic_partition> to_reset;
+  std::set<topic_partition> behind;
   for (group_lag& group : groups) {
     for (auto& [where, each] : group.partitions) {
       each.end = ends[where];
-      if (each.needs_reset()) to_reset.insert(where);
+      if (each.end && each.committed != each.end) behind.insert(where);
     }
   }
-  auto starts = offsets_at(admin, to_reset, position::oldest(), wrong);
+  auto starts = offsets_at(admin, behind, position::oldest(), wrong);
   for (group_lag& group : groups) {
     for (auto& [where, each] : group.partitions) {
-      if (each.end && each.needs_reset() && starts[where])
-        each.unread = std::max<std::int64_t>(0, *each.end - *starts[where]);
+      const std::optional<std::int64_t> start = starts[where];
+      if (!each.end || !start) continue;
+      // The start was requested later, so it may have passed the end.
+      const std::int64_t first = std::min(*start, *each.end);
+      if (each.needs_reset()) each.unread = *each.end - first;
+      if (each.committed && *each.committed < first) each.deleted = first - *each.committed;
     }
+  }
+}
+
+/// `noticed` keeps --watch from repeating a notice.
+void report_deleted(const std::vector<group_lag>& groups, std::set<std::string>& noticed) {
+  for (const group_lag& group : groups) {
+    std::int64_t deleted = 0;
+    std::vector<topic_partition> partitions;
+    for (const auto& [where, each] : group.partitions) {
+      deleted += each.deleted;
+      if (each.deleted > 0) partitions.push_back(where);
+    }
+    if (partitions.empty() || !noticed.insert("deleted from " + group.group).second) continue;
+    notice("group " + group.group + ": the committed offset is before the start of the log in " +
+           to_string(partitions.front()) +
+           (partitions.size() > 1 ? " and " + std::to_string(partitions.size() - 1) + " more" : "") +
+           "; the lag does not include " + std::to_string(deleted) + " deleted");
   }
 }
 
@@ -362,6 +388,7 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
     append_json_number(out, "lag", each.lag());
     if (options.with_time) append_json_number(out, "lag_seconds", each.seconds);
     if (each.unread) append_json_number(out, "unread", each.unread);
+    if (each.deleted > 0) append_json_number(out, "deleted", each.deleted);
     if (each.owner) {
       append_json_text(out, "member_id", each.owner->member_id);
       append_json_text(out, "host", each.owner->host);
@@ -382,6 +409,7 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   keep_topics(options.topics, groups);
   add_unread_partitions(admin, groups, wrong);
   look_up_ends(admin, groups, wrong);
+  report_deleted(groups, noticed);
   if (options.with_time) look_up_times(options.cluster, groups, work.interrupted, wrong);
   if (options.by_topic || options.totals_only)
     return show_totals(totals_of(groups, options), options, work.out, noticed);
@@ -429,6 +457,8 @@ void declare_groups_lag(command_set& program) {
       "The lag of a non-empty partition is unknown if its committed offset is missing or greater than the end "
       "offset. In that case, --lag treats all records in the partition as lag, and the JSON field \"unread\" "
       "holds their number.\n"
+      "Records that were deleted, for example by retention, are not lag. If the committed offset is before the start "
+      "of the log, a notice says so, and the partition's JSON field \"deleted\" holds the difference.\n"
       "A total is the sum of the known lags. Unread records are counted beside it: in a column on a terminal, in the "
       "JSON field \"unread\", and otherwise in a notice. --lag shows a total that meets the condition with or without "
       "them. A total is unknown if it would be 0 while there are unread records, or if a partition with a committed "
