@@ -26,7 +26,7 @@ CLI::Option* add_to(CLI::App& app, const char* names, std::optional<Value>& to, 
 
 /// What the value of an option, or a word in its place, names.
 completion::live names_of(std::string_view name) {
-  for (const std::string_view topic : {"--topic", "TOPIC", "NAME", "RESOURCE", "LEFT", "RIGHT"}) {
+  for (const std::string_view topic : {"--topic", "--like", "TOPIC", "NAME", "RESOURCE", "LEFT", "RIGHT"}) {
     if (name == topic) return completion::live::topics;
   }
   if (name == "--profile" || name == "PROFILE") return completion::live::profiles;

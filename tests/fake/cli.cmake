@@ -10,6 +10,7 @@ function(add_cli_test name program selected)
 endfunction()
 foreach(test IN ITEMS
     cli_admin_test.Configs cli_admin_test.Records cli_admin_test.Completion cli_admin_test.SeveralTopics
+    cli_admin_test.TopicsLikeOthers
     cli_cluster_test.Access cli_cluster_test.Brokers cli_cluster_test.OpenTransactions cli_cluster_test.LiveTables
     cli_documented_test.WorkingDay cli_documented_test.Examples
     cli_test.Topics cli_test.OldWords cli_test.Produce cli_test.Consume cli_test.Kcat cli_test.Endings cli_test.Interruptions

@@ -145,6 +145,36 @@ class Completion(CliTest):
         self.assertEqual(done.stdout, "list\n")
 
 
+class TopicsLikeOthers(CliTest):
+    def shape(self, topic):
+        """The number of replicas of each partition, and the topic's own settings."""
+        partitions = json.loads(self.out("topics", "describe", topic, "--json"))["partitions"]
+        settings = map(json.loads, self.out("configs", "get", topic, "--json").splitlines())
+        return [len(each["replicas"]) for each in partitions], {each["key"]: each["value"] for each in settings}
+
+    def test_partitions_replicas_and_own_settings_are_copied_unless_options_override_them(self):
+        self.run_cli("topics", "create", "model", "-p", "4", "-r", "2", "--config", "retention.ms=1h", "--config", "cleanup.policy=compact,delete")
+        self.run_cli("topics", "create", "twin", "triplet", "--like", "model")
+        for name in ("twin", "triplet"):
+            self.assertEqual(self.shape(name), ([2] * 4, {"retention.ms": "3600000", "cleanup.policy": "compact,delete"}))
+        self.run_cli("topics", "create", "cousin", "--like", "model", "-p", "1", "-r", "3", "--config", "retention.ms=5", "--config", "segment.ms=9")
+        self.assertEqual(self.shape("cousin"), ([3], {"retention.ms": "5", "segment.ms": "9", "cleanup.policy": "compact,delete"}))
+
+    def test_a_missing_model_is_an_error_and_nothing_is_created(self):
+        self.assertRegex(self.run_cli("topics", "create", "orphan", "--like", "absent", code=1)[1], "--like.*absent")
+        self.run_cli("topics", "create", "orphan", "--like", "", code=1)
+        self.assertEqual({"orphan", "absent"} & set(self.out("topics", "list").decode().split()), set())
+
+    def test_throttles_and_uneven_replicas_are_not_copied_and_get_a_notice(self):
+        self.run_cli("topics", "create", "moved", "-p", "3", "-r", "2", "--config", "leader.replication.throttled.replicas=0:1")
+        plan = {"version": 1, "partitions": [{"topic": "moved", "partition": 0, "replicas": [1, 2, 3]}]}
+        self.run_cli("reassign", "start", "-", "--yes", stdin=json.dumps(plan).encode())
+        told = self.run_cli("topics", "create", "settled", "--like", "moved")[1]
+        self.assertEqual(self.shape("settled"), ([2] * 3, {}))
+        self.assertIn("different numbers of replicas; using 2", told)
+        self.assertIn("leader.replication.throttled.replicas is not copied", told)
+
+
 class SeveralTopics(CliTest):
     def test_the_first_separator_ends_a_header_name(self):
         name = self.topic()

@@ -1,4 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+#include <map>
+#include <optional>
+
 #include "cli/commands/admin/setting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/session/admin_session.hpp"
@@ -17,21 +21,63 @@ struct topics_create_options {
   /// `key=value` of the topic's configuration.
   std::vector<std::string> configs;
   bool if_not_exists = false;
+  /// The topic that provides what the other options leave open.
+  std::optional<std::string> like;
 };
 
-void create_topics(const topics_create_options& options, context& work) {
-  std::vector<std::pair<std::string, std::string>> configs;
-  configs.reserve(options.configs.size());
-  for (const std::string& each : options.configs) configs.push_back(parse_setting("--config: ", each));
-  std::vector<new_topic> wanted;
-  for (const std::string& name : options.topics) {
-    new_topic& one = wanted.emplace_back();
-    one.name = name;
-    one.partitions = options.partitions;
-    one.replication_factor = options.replication_factor;
-    one.configs = configs;
+/// The most common number of replicas; of equally common ones, the largest.
+std::int16_t replication_factor_of(admin_session& admin, const topic_description& topic) {
+  std::map<std::int32_t, std::size_t> replicas;
+  std::vector<topic_partition> partitions;
+  for (const partition_description& each : topic.partitions) {
+    replicas[each.partition] = each.replicas.size();
+    partitions.push_back({topic.name, each.partition});
   }
+  // During a reassignment, metadata lists both the old and the new replicas. Not every user may ask which are which.
+  error ignored;
+  for (const reassignment& each : admin->list_reassignments(partitions, ignored))
+    replicas[each.partition.partition] = each.replicas.size() - each.removing.size();
+  std::map<std::size_t, int, std::greater<>> counts;
+  for (const auto& [partition, count] : replicas) ++counts[count];
+  const auto common = std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
+  if (common == counts.end())
+    throw error(broker_errc::leader_not_available, "--like: " + topic.name + " has no partitions yet");
+  if (counts.size() > 1) {
+    notice("the partitions of " + topic.name + " have different numbers of replicas; using " +
+           std::to_string(common->first));
+  }
+  return static_cast<std::int16_t>(common->first);
+}
+
+/// Fills in what `wanted` leaves open.
+void complete_from(admin_session& admin, const std::string& source, new_topic& wanted) {
+  const std::vector<topic_description> topics = admin->describe_topics({source});
+  const topic_description& topic = topics.at(0);
+  if (topic.failure) throw topic.failure.with_context("--like");
+  const std::vector<config_description> configs = admin->describe_configs({{config_resource::kind::topic, source}});
+  if (configs.at(0).failure) throw configs[0].failure.with_context("--like");
+  if (wanted.partitions < 0) wanted.partitions = static_cast<std::int32_t>(topic.partitions.size());
+  if (wanted.replication_factor < 0) wanted.replication_factor = replication_factor_of(admin, topic);
+  for (const config_entry& each : configs[0].entries) {
+    const auto is_same = [&each](const auto& given) { return given.first == each.name; };
+    if (each.source != config_source::topic || std::ranges::any_of(wanted.configs, is_same)) continue;
+    if (!each.value) {
+      notice(each.name + " is not copied, because brokers do not report its value");
+    } else if (each.name.ends_with(".replication.throttled.replicas")) {
+      notice(each.name + " is not copied, because it names the replicas of " + source);
+    } else {
+      wanted.configs.emplace_back(each.name, *each.value);
+    }
+  }
+}
+
+void create_topics(const topics_create_options& options, context& work) {
+  new_topic model{.name = {}, .partitions = options.partitions, .replication_factor = options.replication_factor};
+  for (const std::string& each : options.configs) model.configs.push_back(parse_setting("--config: ", each));
   admin_session admin(options.cluster, work.interrupted);
+  if (options.like) complete_from(admin, *options.like, model);
+  std::vector<new_topic> wanted;
+  for (const std::string& name : options.topics) wanted.emplace_back(model).name = name;
   failures wrong;
   for (const topic_result& each : admin->create_topics(wanted)) {
     if (options.if_not_exists && each.failure == broker_errc::topic_already_exists) {
@@ -50,7 +96,8 @@ void declare_topics_create(command_set& program) {
   const command create =
       program.add("topics create", "Create topics and wait until they are ready to use",
                   "Examples:\n"
-                  "  kafka-cli topics create orders --partitions 6 --replication-factor 3 --config retention.ms=1h\n");
+                  "  kafka-cli topics create orders --partitions 6 --replication-factor 3 --config retention.ms=1h\n"
+                  "  kafka-cli topics create orders-retry --like orders --partitions 1\n");
   create.add("NAME,-t,--topic", options->topics, "Topic names").required();
   create.add("-p,--partitions", options->partitions, "Number of partitions (default: the broker's setting)")
       .whole_from(1);
@@ -61,6 +108,9 @@ void declare_topics_create(command_set& program) {
   create.repeatable(
       "--config", options->configs,
       "Set a topic property, as key=value (repeatable). Keys ending in .ms also accept durations such as 7d.");
+  create.add("--like", options->like,
+             "Copy the number of partitions, the replication factor and the settings of this topic. Other options "
+             "override them.");
   create.flag("--if-not-exists", options->if_not_exists, "Skip topics that already exist");
   create.runs(create_topics, options);
 }
