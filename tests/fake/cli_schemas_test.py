@@ -8,7 +8,6 @@ import csv
 import json
 import os
 import subprocess
-from pathlib import Path
 
 from cli_test import PATIENCE
 from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, guid_of, main
@@ -444,9 +443,15 @@ class Protobuf(SchemaTest):
 
 class ProtobufExample(SchemaTest):
     def test_the_example_and_kafka_cli_read_the_record_that_the_example_writes(self):
-        command = [os.environ["KAFKA_EXAMPLE"], self.fake.brokers, self.registry.url, Path(__file__).parents[2] / "examples" / "order.proto"]
+        command = [os.environ["KAFKA_EXAMPLE"], self.fake.brokers, self.registry.url]
         self.assertEqual(subprocess.run(command, capture_output=True, env=self.environment(), timeout=PATIENCE, check=True).stdout, b"3 apples\n")
         self.assertEqual(self.out("consume", "orders", "-e", *self.url), b'{"item":"apples","count":3}\n')
+        refund = self.registry.add("refunds", 'syntax = "proto3"; package shop; message Refund { string customer = 1; }', "PROTOBUF")
+        for partition in json.loads(self.out("topics", "describe", "orders", "--json"))["partitions"]:
+            self.run_cli("produce", "orders", *self.url, "--schema-id", str(refund), "--schema-id-in-header", "-p", str(partition["partition"]),
+                         "-v", '{"customer":"ann"}')
+        done = subprocess.run(command, capture_output=True, env=self.environment(), timeout=PATIENCE, check=False)
+        self.assertRegex(done.stderr, rb"orders-\d+ at offset \d.*expected shop.Order, but found shop.Refund")
 
 
 if __name__ == "__main__":

@@ -128,6 +128,33 @@ class Schemas(ClusterTest):
                 self.check_both_directions(f"protobuf-{name}", ProtobufSerializer(kind, self.registry), reader, value, text, "--message", name)
                 self.check_registered(f"protobuf-files-{name}", reader, value, text, "--schema-file", order, "--message", name)
 
+    def serde(self, *arguments, data):
+        program = Path(self.cli).with_name("protobuf_serde_program")
+        return subprocess.check_output([program, self.url, *arguments], input=data.hex() + "\n", text=True, timeout=PATIENCE).strip()
+
+    def test_protobuf_serde_and_the_peer_write_the_same_bytes_and_read_them(self):
+        protos = Path(__file__).parents[1] / "fake" / "protos"
+        subprocess.run(["protoc", "-I", protos, "--include_imports", "-o", self.folder / "store", protos / "store.proto"], check=True)
+        pool = descriptor_pool.DescriptorPool()
+        for each in descriptor_pb2.FileDescriptorSet.FromString((self.folder / "store").read_bytes()).file:
+            for message in [*each.message_type, *(nested for outer in each.message_type for nested in outer.nested_type)]:
+                for field in message.field:
+                    field.ClearField("json_name")  # as in generated code
+            pool.Add(each)
+        texts = {"Order": '{"prices":{"tea":{"unit":{"cents":"5"}}},"at":"2026-01-01T00:00:00Z"}', "Order.Line": '{"unit":{"cents":"5"}}',
+                 "Refund": '{"customer":"ann"}'}
+        for name, text in texts.items():
+            with self.subTest(name):
+                kind = message_factory.GetMessageClass(pool.FindMessageTypeByName(f"typed.store.{name}"))
+                value, context = json_format.Parse(text, kind()), SerializationContext("typed", "value")
+                ours = bytes.fromhex(self.serde(name, "register", "typed-value", data=value.SerializeToString()))
+                self.assertEqual(ProtobufDeserializer(kind, schema_registry_client=self.registry)(ours, context), value)
+                self.assertEqual(ProtobufSerializer(kind, self.registry, {"auto.register.schemas": False})(value, context), ours)
+                theirs = ProtobufSerializer(kind, self.registry)(value, SerializationContext("typed-by-peer", "value"))
+                self.assertEqual(self.serde(name, "find", "typed-by-peer-value", data=value.SerializeToString()), theirs.hex())
+                self.assertEqual(self.serde(name, "read", data=theirs), value.SerializeToString().hex())
+                self.assertIn(f"but found typed.store.{name} ", self.serde("Unit", "read", data=theirs))
+
     def test_json_schema_with_a_reference(self):
         count = DRAFT | {"type": "integer", "minimum": 1}
         cart = DRAFT | {"title": "Cart", "type": "object", "properties": {"counts": {"type": "array", "items": {"$ref": "count.json"}}}}

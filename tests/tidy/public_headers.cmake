@@ -1,26 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
 # The public headers compile alone, with libc++ and with MinGW. `scripts/test --on TARGET` checks everything else.
 file(GLOB headers CONFIGURE_DEPENDS RELATIVE "${PROJECT_SOURCE_DIR}/include" "${PROJECT_SOURCE_DIR}/include/kafka/*.hpp")
+find_path(KAFKA_PROTOBUF_HEADERS google/protobuf/descriptor.pb.h)
+mark_as_advanced(KAFKA_PROTOBUF_HEADERS)
+if(NOT KAFKA_PROTOBUF_HEADERS)
+  message(STATUS "The headers that need Protobuf are not checked")
+  list(FILTER headers EXCLUDE REGEX "/protobuf_")
+endif()
 set(ours "")
 set(others "")
 foreach(header IN LISTS headers)
   string(APPEND ours "#include <${header}>\n")
-  file(STRINGS "${PROJECT_SOURCE_DIR}/include/${header}" lines REGEX "^#include <(boost/.*|[a-z_]+)>")
+  file(STRINGS "${PROJECT_SOURCE_DIR}/include/${header}" lines REGEX "^#include <(boost/.*|google/.*|[a-z_]+)>")
   list(APPEND others ${lines})
 endforeach()
 list(REMOVE_DUPLICATES others)
 list(JOIN others "\n" others)
 
-# Boost gets a folder of its own, because MinGW must not see the other headers of this system.
+# Boost and Protobuf get a folder of their own, because MinGW must not see the other headers of this system.
 get_target_property(boost_folders Boost::headers INTERFACE_INCLUDE_DIRECTORIES)
 list(GET boost_folders 0 boost_folder)
-file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/only_boost")
-file(CREATE_LINK "${boost_folder}/boost" "${CMAKE_CURRENT_BINARY_DIR}/only_boost/boost" SYMBOLIC)
+file(MAKE_DIRECTORY "${CMAKE_CURRENT_BINARY_DIR}/libraries")
+file(CREATE_LINK "${boost_folder}/boost" "${CMAKE_CURRENT_BINARY_DIR}/libraries/boost" SYMBOLIC)
+foreach(library IN ITEMS google absl)
+  if(EXISTS "${KAFKA_PROTOBUF_HEADERS}/${library}")
+    file(CREATE_LINK "${KAFKA_PROTOBUF_HEADERS}/${library}" "${CMAKE_CURRENT_BINARY_DIR}/libraries/${library}" SYMBOLIC)
+  endif()
+endforeach()
 
 # check_syntax(NAME COMPILER ARGUMENT...): as a user compiles, without src/ and without precompiled headers.
 function(check_syntax name)
   tidy_check(${name} ${cached} --reads include "${boost_folder}/boost/version.hpp" -- ${ARGN} -std=c++20 -fsyntax-only
-    ${KAFKA_WARNINGS} -Werror "-I${PROJECT_SOURCE_DIR}/include" -isystem "${CMAKE_CURRENT_BINARY_DIR}/only_boost")
+    ${KAFKA_WARNINGS} -Werror "-I${PROJECT_SOURCE_DIR}/include" -isystem "${CMAKE_CURRENT_BINARY_DIR}/libraries")
 endfunction()
 
 # compiles(NAME SOURCE_TEXT COMPILER OPTION...)

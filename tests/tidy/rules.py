@@ -21,6 +21,7 @@ def _matches(pattern, text):
 # All of src/ may include src/system.
 _LAW = (
     (r"include/kafka/async(_abi|_admin|_consumer|_producer|_registry|_share_consumer)?\.hpp", dict(ours=(), boost=("asio", "system", "version"), system=())),
+    (r"include/kafka/protobuf_", dict(ours=(), boost=(), system=("protobuf",))),
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
@@ -45,6 +46,8 @@ _LAW = (
     (r"bench/program/single/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/text/name_filter", dict(ours=("base",), boost=(), system=())),
+    (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
+    (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
     (r"examples/", dict(ours=(), boost=None, system=())),
@@ -81,7 +84,7 @@ _SYSTEM = (
     ("zlib", r"zlib\.h"), ("lz4", r"lz4\w*\.h"), ("zstd", r"zstd\w*\.h"), ("zdict", r"zdict\.h"), ("snappy", r"snappy[\w-]*\.h"),
     ("intrin", r"\w*intrin\.h|arm_acle\.h|sys/auxv\.h|cpuid\.h"), ("openssl", r"openssl/.*"), ("CLI", r"CLI/.*"),
     ("posix", r"(sys|linux|netinet|arpa|net)/.*|(unistd|netdb|fcntl|poll|signal|pthread|termios|dirent)\.h"),
-    ("catch", r"catch2/.*"),
+    ("catch", r"catch2/.*"), ("protobuf", r"google/protobuf/.*"),
 )
 
 
@@ -103,6 +106,8 @@ def _include_fault(tree, name, law, quoted, target):
         return "names no folder of src/"
     if target.startswith("kafka/"):
         header = target[6:].removesuffix(".hpp")
+        if header.startswith("protobuf_") and "protobuf" not in law["system"]:
+            return f"may not include <{target}>, which needs Protobuf"
         allowed = _first(_PUBLIC_BY_FLOOR, name, _FACADES)
         return f"may not include the facade <{target}>" if header in _FACADES and header not in allowed else None
     if target.startswith("boost/"):

@@ -55,6 +55,8 @@ REFUSED = {
         ("src/protocol/a.cpp", "#include <openssl/evp.h>\n"),
         ("src/base/a.cpp", "#include <boost/endian/conversion.hpp>\n"),
         ("include/kafka/producer.hpp", "#include <boost/asio/any_io_executor.hpp>\n"),
+        ("include/kafka/kafka.hpp", "#include <kafka/protobuf_serde.hpp>\n"),
+        ("src/registry/a.cpp", "#include <google/protobuf/descriptor.h>\n"),
         ("include/kafka/types.hpp", '#include "base/shared_bytes.hpp"\n'),
         ("include/kafka/types.hpp", '#include "kafka/error.hpp"\n'),
         ("cli/main.cpp", '#include "protocol/reader.hpp"\n'),

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+// Writes and reads the messages that protoc generates, in the format of Confluent's serializers. Link against
+// asio_kafka::registry and Protobuf 3.21 or newer. No other header includes this one.
+#pragma once
+
+#include <google/protobuf/descriptor.h>
+
+#include <climits>
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <kafka/error.hpp>
+#include <kafka/language.hpp>
+#include <kafka/protobuf_outline.hpp>
+#include <kafka/record.hpp>
+#include <kafka/registry.hpp>
+#include <kafka/schema_frame.hpp>
+
+KAFKA_BEGIN_EXPORTS
+namespace kafka::registry {
+
+/// Only serialize uses these settings.
+struct serde_config {
+  /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`.
+  std::string subject = {};
+  /// Whether to register the file and its imports if the registry lacks them. Otherwise that is an error.
+  bool auto_register = false;
+};
+
+/// Converts between the generated message type T and keys or values. Thread-safe.
+///
+/// The first serialize, and the first deserialize for each schema id, block while they ask the registry. They fail like
+/// the calls of registry::client, and a later call tries again. Calls throw kafka::error, or store it in their `error&`
+/// and return an empty result.
+template <class T>
+class protobuf_serde {
+ public:
+  /// Does not connect. `schemas` must outlive this object.
+  explicit protobuf_serde(client& schemas KAFKA_BORROWED, serde_config settings = {})
+      : schemas_(schemas), settings_(std::move(settings)) {}
+
+  /// The schema id, the message indexes and the payload. The schema is T's file. Each import has its path as its
+  /// subject, except those below `google/protobuf/`, `google/type/` and `confluent/`, which registries have built in.
+  /// Errors: also invalid_config without a subject, and invalid_argument if a required field is not set.
+  [[nodiscard]] std::string serialize(const T& message, const std::stop_token& stop = {}) {
+    error failure;
+    std::string out = serialize(message, failure, stop);
+    if (failure) throw error(std::move(failure));
+    return out;
+  }
+  [[nodiscard]] std::string serialize(const T& message, error& failure, const std::stop_token& stop = {}) {
+    failure = {};
+    if (!message.IsInitialized()) {
+      failure = {client_errc::invalid_argument,
+                 name_ + " lacks required fields: " + message.InitializationErrorString()};
+      return {};
+    }
+    std::string out = prefix(failure, stop);
+    if (!failure && !message.AppendPartialToString(&out))
+      failure = {client_errc::record_too_large, name_ + " is larger than 2 GiB"};
+    if (failure) out.clear();
+    return out;
+  }
+
+  /// Reads the record's value, which any version of T's schema may have written. Errors: also invalid_argument if the
+  /// value is null, has no schema id, is malformed, or is not a Protobuf message with T's full name.
+  [[nodiscard]] T deserialize(const record_view& record, const std::stop_token& stop = {}) {
+    error failure;
+    T out = deserialize(record, failure, stop);
+    if (failure) throw error(std::move(failure));
+    return out;
+  }
+  [[nodiscard]] T deserialize(const record_view& record, error& failure, const std::stop_token& stop = {}) {
+    T out = deserialize(record.value(), record.headers().find(value_schema_header), failure, stop);
+    if (failure) {
+      const topic_partition where{std::string(record.topic()), record.partition()};
+      failure = failure.with_context(to_string(where) + " at offset " + std::to_string(record.offset()));
+      failure = failure.with_partition(where);
+    }
+    return out;
+  }
+
+  /// The same for any key or value and its schema id header:
+  /// `deserialize(record.key(), record.headers().find(key_schema_header))`.
+  [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, const std::stop_token& stop = {}) {
+    error failure;
+    T out = deserialize(data, header, failure, stop);
+    if (failure) throw error(std::move(failure));
+    return out;
+  }
+  [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, error& failure,
+                              const std::stop_token& stop = {}) {
+    T out;
+    std::optional<frame> framed = read_frame(data, header);
+    failure = framed ? check_type(*framed, stop) : mismatch(data.is_null() ? "null" : "data without a schema id");
+    if (!framed || failure) return out;
+    const std::string_view payload = framed->payload;
+    if (payload.size() > INT_MAX || !out.ParsePartialFromArray(payload.data(), static_cast<int>(payload.size()))) {
+      failure = mismatch("a malformed payload");
+    } else if (!out.IsInitialized()) {
+      failure = mismatch("one without the required fields " + out.InitializationErrorString());
+    }
+    if (failure) out.Clear();
+    return out;
+  }
+
+ private:
+  using outline = kafka::client::protobuf_outline;
+  using file_descriptor = google::protobuf::FileDescriptor;
+  /// Beyond this many schema ids, the outlines are made again from the client's cache.
+  static constexpr std::size_t outlines_max = 1000;
+
+  [[nodiscard]] error mismatch(const std::string& found) const {
+    return {client_errc::invalid_argument, "expected " + name_ + ", but found " + found};
+  }
+
+  /// Takes the message indexes from the frame.
+  error check_type(frame& framed, const std::stop_token& stop) {
+    std::unique_lock lock(mutex_);
+    auto known = outlines_.find(framed.id);
+    if (known == outlines_.end()) {
+      lock.unlock();
+      error failure;
+      const schema_ptr written = schemas_.by_id(framed.id, failure, stop);
+      if (failure) return failure;
+      if (written->schema.type != schema_type::protobuf)
+        return mismatch("data of the " + std::string(to_string(written->schema.type)) + " schema " + framed.id.str());
+      outline made(*written);
+      lock.lock();
+      if (outlines_.size() >= outlines_max) outlines_.clear();
+      known = outlines_.try_emplace(framed.id, std::move(made)).first;
+    }
+    if (!take_message_indexes(framed, indexes_)) return mismatch("malformed message indexes");
+    if (!known->second.name_at(indexes_, found_name_))
+      return mismatch("a message that schema " + framed.id.str() + " does not have");
+    return found_name_ == name_ ? error() : mismatch(found_name_ + " of schema " + framed.id.str());
+  }
+
+  /// What precedes each payload.
+  std::string prefix(error& failure, const std::stop_token& stop) {
+    if (const std::lock_guard lock(mutex_); !prefix_.empty()) return prefix_;
+    if (settings_.subject.empty()) {
+      failure = {client_errc::invalid_config, "serde_config::subject is needed to serialize " + name_};
+      return {};
+    }
+    std::map<const file_descriptor*, std::int32_t> versions;
+    schema_ptr own = resolve(*T::descriptor()->file(), settings_.subject, versions, failure, stop);
+    // Readers count the messages in the schema as the registry returns it, and it may have rewritten ours.
+    if (own) own = schemas_.by_id({own->id}, failure, stop);
+    if (!own) return {};
+    const std::vector<std::int32_t> indexes = outline(*own).indexes_of(name_);
+    if (indexes.empty()) {
+      failure = error(errc::unexpected_response, "schema " + std::to_string(own->id) + " has no message " + name_);
+      return {};
+    }
+    std::string out;
+    append_frame(out, {own->id}, indexes);
+    const std::lock_guard lock(mutex_);
+    return prefix_ = out;
+  }
+
+  /// Finds or registers the file after its imports. `versions` has the imports that are done.
+  schema_ptr resolve(const file_descriptor& file, const std::string& subject,
+                     std::map<const file_descriptor*, std::int32_t>& versions, error& failure,
+                     const std::stop_token& stop) {
+    schema wanted{schema_type::protobuf, outline::text_of(file)};
+    for (int at = 0; at < file.dependency_count(); ++at) {
+      const file_descriptor* const imported = file.dependency(at);
+      const std::string path(imported->name());
+      if (path.starts_with("google/protobuf/") || path.starts_with("google/type/") || path.starts_with("confluent/"))
+        continue;
+      if (!versions.contains(imported)) {
+        const schema_ptr found = resolve(*imported, path, versions, failure, stop);
+        if (!found) return nullptr;
+        versions[imported] = found->version;
+      }
+      wanted.references.push_back({path, path, versions[imported]});
+    }
+    if (settings_.auto_register) return schemas_.register_schema(subject, std::move(wanted), failure, stop);
+    schema_ptr out = schemas_.find(subject, std::move(wanted), failure, stop);
+    if (failure.code() == errc::subject_not_found || failure.code() == errc::schema_not_found)
+      failure = failure.with_context("looking up " + std::string(file.name()) + " without serde_config::auto_register");
+    return out;
+  }
+
+  client& schemas_;
+  const serde_config settings_;
+  const std::string name_{T::descriptor()->full_name()};
+
+  /// Guards the members below. It is not held while the registry is asked.
+  std::mutex mutex_;
+  std::string prefix_;
+  std::map<schema_id, outline> outlines_;
+  /// Reused for each record.
+  std::vector<std::int32_t> indexes_;
+  std::string found_name_;
+};
+
+}  // namespace kafka::registry
+KAFKA_END_EXPORTS

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+// Calls protobuf_serde for each line of standard input, and prints the result or the error. All bytes are hexadecimal.
+// Usage: protobuf_serde_program URL TYPE read              a line is a value, and optionally a space and its id header
+//        protobuf_serde_program URL TYPE find|register SUBJECT                                     a line is a payload
+#include <iostream>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include <kafka/protobuf_serde.hpp>
+
+#include "store.pb.h"
+
+namespace {
+
+std::string bytes_of(const std::string& hex) {
+  std::string out;
+  for (std::size_t at = 0; at < hex.size(); at += 2)
+    out += static_cast<char>(std::stoi(hex.substr(at, 2), nullptr, 16));
+  return out;
+}
+
+std::string hex_of(const std::string& bytes) {
+  std::string out;
+  for (const char byte : bytes) {
+    for (const unsigned shift : {4U, 0U}) out += "0123456789abcdef"[static_cast<unsigned>(byte) >> shift & 15U];
+  }
+  return out;
+}
+
+template <class T>
+std::string read_line(kafka::registry::protobuf_serde<T>& serde, const std::string& line) {
+  if (line == "null") return serde.deserialize(nullptr, std::nullopt).SerializeAsString();
+  const std::size_t space = line.find(' ');
+  const std::string data = bytes_of(line.substr(0, space));
+  if (space == std::string::npos) return serde.deserialize(data, std::nullopt).SerializeAsString();
+  const std::string header = bytes_of(line.substr(space + 1));
+  return serde.deserialize(data, kafka::bytes_view(header)).SerializeAsString();
+}
+
+template <class T>
+void convert_lines(const std::vector<std::string>& words) {
+  kafka::registry::client schemas({.url = words[0]});
+  kafka::registry::protobuf_serde<T> serde(schemas, {words.size() > 3 ? words[3] : "", words[2] == "register"});
+  for (std::string line; std::getline(std::cin, line);) {
+    try {
+      T message;
+      if (words[2] == "read") {
+        std::cout << hex_of(read_line(serde, line)) << '\n';
+      } else if (message.ParsePartialFromString(bytes_of(line))) {
+        std::cout << hex_of(serde.serialize(message)) << '\n';
+      }
+    } catch (const kafka::error& failure) {
+      std::cout << failure.name() << ": " << failure.cause() << '\n';
+    }
+  }
+}
+
+}  // namespace
+
+int main(int argc, char** argv) try {
+  const std::vector<std::string> words(argv + 1, argv + argc);
+  if (words.size() < 3) return 2;
+  if (words[1] == "Order") convert_lines<typed::store::Order>(words);
+  if (words[1] == "Order.Line") convert_lines<typed::store::Order::Line>(words);
+  if (words[1] == "Refund") convert_lines<typed::store::Refund>(words);
+  if (words[1] == "Unit") convert_lines<common::Unit>(words);
+  return 0;
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
+}
