@@ -5,6 +5,7 @@
 
 #include <google/protobuf/descriptor.h>
 
+#include <algorithm>
 #include <climits>
 #include <cstddef>
 #include <cstdint>
@@ -27,9 +28,9 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
 
-/// Only serialize uses these settings.
 struct serde_config {
-  /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`.
+  /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`. deserialize
+  /// needs it only to choose among schema contexts; see client::by_id_in.
   std::string subject = {};
   /// Whether to register the file and its imports if the registry lacks them. Otherwise that is an error.
   bool auto_register = false;
@@ -40,6 +41,9 @@ struct serde_config {
 /// The first serialize, and the first deserialize for each schema id, block while they ask the registry. They fail like
 /// the calls of registry::client, and a later call tries again. Calls throw kafka::error, or store it in their `error&`
 /// and return an empty result.
+///
+/// Rules are not run. A schema with a rule for writing, or with one that changes the data when it is read, causes
+/// client_errc::unsupported_feature.
 template <class T>
 class protobuf_serde {
  public:
@@ -122,6 +126,16 @@ class protobuf_serde {
     return {client_errc::invalid_argument, "expected " + name_ + ", but found " + found};
   }
 
+  [[nodiscard]] static error cannot_run(const schema_rule& rule, const schema_id& id) {
+    return {client_errc::unsupported_feature, "schema " + id.str() + " has the rule " + rule.name + " (" + rule.type +
+                                                  "), which protobuf_serde cannot run"};
+  }
+
+  schema_ptr by_id(const schema_id& id, error& failure, const std::stop_token& stop) {
+    if (settings_.subject.empty()) return schemas_.by_id(id, failure, stop);
+    return schemas_.by_id_in(settings_.subject, id, failure, stop);
+  }
+
   /// Takes the message indexes from the frame.
   error check_type(frame& framed, const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
@@ -129,10 +143,13 @@ class protobuf_serde {
     if (known == outlines_.end()) {
       lock.unlock();
       error failure;
-      const schema_ptr written = schemas_.by_id(framed.id, failure, stop);
+      const schema_ptr written = by_id(framed.id, failure, stop);
       if (failure) return failure;
       if (written->schema.type != schema_type::protobuf)
         return mismatch("data of the " + std::string(to_string(written->schema.type)) + " schema " + framed.id.str());
+      for (const schema_rule& rule : written->rules) {
+        if (rule.applies_to_reading && !rule.is_condition) return cannot_run(rule, framed.id);
+      }
       outline made(*written);
       lock.lock();
       if (outlines_.size() >= outlines_max) outlines_.clear();
@@ -154,8 +171,13 @@ class protobuf_serde {
     std::map<const file_descriptor*, std::int32_t> versions;
     schema_ptr own = resolve(*T::descriptor()->file(), settings_.subject, versions, failure, stop);
     // Readers count the messages in the schema as the registry returns it, and it may have rewritten ours.
-    if (own) own = schemas_.by_id({own->id}, failure, stop);
+    if (own) own = by_id({own->id}, failure, stop);
     if (!own) return {};
+    if (const auto rule = std::ranges::find(own->rules, true, &schema_rule::applies_to_writing);
+        rule != own->rules.end()) {
+      failure = cannot_run(*rule, {own->id});
+      return {};
+    }
     const std::vector<std::int32_t> indexes = outline(*own).indexes_of(name_);
     if (indexes.empty()) {
       failure = error(errc::unexpected_response, "schema " + std::to_string(own->id) + " has no message " + name_);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Calls protobuf_serde for each line of standard input, and prints the result or the error. All bytes are hexadecimal.
-// Usage: protobuf_serde_program URL TYPE read              a line is a value, and optionally a space and its id header
+// Usage: protobuf_serde_program URL TYPE read [SUBJECT]    a line is a value, and optionally a space and its id header
 //        protobuf_serde_program URL TYPE find|register SUBJECT                                     a line is a payload
 #include <iostream>
 #include <optional>

@@ -109,6 +109,19 @@ class ProtobufSerde(SchemaTest):
                          ["invalid_argument: common.Unit lacks required fields: cents", value(1, "00", "0805")])
         self.assertRegex(self.read("Unit", value(1, "00", ""))[0], "without the required fields cents")
 
+    def test_a_schema_with_an_encryption_rule_is_rejected_in_both_directions(self):
+        written = self.serde("Order", "register", "s")
+        self.registry.schemas[3]["ruleSet"] = {"domainRules": [{"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"}]}
+        rejected = ["unsupported_feature: schema 3 has the rule hide (ENCRYPT), which protobuf_serde cannot run"] * 2
+        self.assertEqual(self.serde("Order", "find", "s", lines=[TEA, TEA]), rejected)
+        self.assertEqual(self.read("Order", *written * 2), rejected)
+
+    def test_the_subject_chooses_the_context_of_an_id(self):
+        number = self.add(HEAD + "message Refund {}")
+        other = {"schema": HEAD + "message Order {}", "schemaType": "PROTOBUF"}
+        self.registry.intercept = lambda request: (200, other) if request.path.endswith("?subject=s") else None
+        self.assertEqual(self.serde("Order", "read", "s", lines=[value(number, "00")]), [TEA])
+
     def test_a_failure_of_the_registry_is_not_remembered(self):
         self.registry.intercept = lambda _: (409, {"error_code": 409, "message": "no"}) if len(self.registry.requests) == 1 else None
         failed, written = self.serde("Order", "register", "s", lines=[TEA, TEA])
