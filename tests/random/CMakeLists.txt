@@ -71,12 +71,16 @@ endif()
 
 # The arguments are what the family's checker must report for each injected bug.
 function(kafka_test_random_checker family lost repeated premature)
+  set(seeds 4)
+  if(KAFKA_SANITIZE)
+    set(seeds 1)
+  endif()
   foreach(bug IN ITEMS lost repeated premature)
     string(REPLACE premature prematurely_committed adjective ${bug})
     set(name random/${family}_checker_reports_a_${adjective}_record)
     add_test(NAME ${name} COMMAND random_programs --inject ${bug} ${${bug}} ${family})
     set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900
-      ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=$<IF:$<BOOL:${KAFKA_SANITIZE}>,1,4>")
+      ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=${seeds}")
   endforeach()
   set(name random/${family}_checker_reports_a_repeated_record_with_parallel_threads)
   add_test(NAME ${name} COMMAND random_programs --parallel --inject repeated ${repeated} ${family})
