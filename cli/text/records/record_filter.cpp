@@ -3,10 +3,57 @@
 
 #include <algorithm>
 #include <stdexcept>
+#include <utility>
 
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
+namespace {
+
+bool is_letter_or_digit(char one) noexcept {
+  return (one >= '0' && one <= '9') || (one >= 'A' && one <= 'Z') || (one >= 'a' && one <= 'z');
+}
+
+std::string advice_for_escape(char letter, bool is_in_brackets) {
+  constexpr std::pair<char, const char*> classes[] = {{'d', "0-9"}, {'w', "[:alnum:]_"}, {'s', "[:space:]"}};
+  for (const auto& [known, members] : classes) {
+    if (letter == known)
+      return is_in_brackets ? "; use " + std::string(members) : "; use [" + std::string(members) + ']';
+  }
+  if (letter == ']') return "; put ] first instead";
+  if (letter == 'D' && !is_in_brackets) return "; use [^0-9]";
+  return std::string_view("0fnrtuvx").find(letter) != std::string_view::npos ? "; use the character itself" : "";
+}
+
+/// What the first escape means that only other dialects have. Empty if there is none. The expression must be valid.
+std::string foreign_escape_in(std::string_view rest) {
+  constexpr std::string_view known = "123456789bBsSwW";
+  bool is_in_brackets = false;
+  while (rest.size() > 1) {
+    const char next = rest[1];
+    std::size_t length = 1;
+    if (rest[0] == '\\' && is_in_brackets) {
+      if (is_letter_or_digit(next) || rest.starts_with("\\]]"))
+        return std::string("\\") + next + " in [ ] is a backslash and " + next + advice_for_escape(next, true);
+      length = next == '\\' ? 2 : 1;
+    } else if (rest[0] == '\\') {
+      if (is_letter_or_digit(next) && known.find(next) == std::string_view::npos)
+        return std::string("\\") + next + " matches the character " + next + advice_for_escape(next, false);
+      length = 2;
+    } else if (rest[0] == '[' && !is_in_brackets) {
+      is_in_brackets = true;
+      length = rest.starts_with("[^]") ? 3 : rest.starts_with("[]") ? 2 : 1;
+    } else if (rest[0] == '[' && (next == ':' || next == '.' || next == '=')) {
+      length = std::min(rest.find(std::string{next, ']'}, 2), rest.size() - 2) + 2;
+    } else if (rest[0] == ']') {
+      is_in_brackets = false;
+    }
+    rest.remove_prefix(length);
+  }
+  return {};
+}
+
+}  // namespace
 
 void record_filter::add(part of, const std::string& expression, std::string_view option) {
   try {
@@ -15,6 +62,8 @@ void record_filter::add(part of, const std::string& expression, std::string_view
     throw usage_error(std::string(option) + ": \"" + expression +
                       "\" is not a valid regular expression: " + why.what());
   }
+  if (const std::string meaning = foreign_escape_in(expression); !meaning.empty())
+    notices_.push_back(std::string(option) + " takes a POSIX extended regular expression, in which " + meaning);
 }
 
 bool record_filter::passes(const shown_record& record) const {

@@ -24,6 +24,8 @@ class record_filter {
 
   /// Throws a usage_error that names the option if `expression` is not a regular expression.
   void add(part of, const std::string& expression, std::string_view option);
+  /// One line for each expression with an escape that probably does not mean what its author expects.
+  [[nodiscard]] const std::vector<std::string>& notices() const noexcept { return notices_; }
   [[nodiscard]] bool passes(const shown_record& record) const;
   [[nodiscard]] bool empty() const noexcept { return conditions_.empty(); }
 
@@ -35,6 +37,7 @@ class record_filter {
   [[nodiscard]] static bool matches(const condition& one, const shown_record& record);
 
   std::vector<condition> conditions_;
+  std::vector<std::string> notices_;
 };
 
 }  // namespace kafka::cli
