@@ -1,34 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <cstdint>
-#include <string>
+#include <cstddef>
+#include <memory>
+#include <optional>
 #include <string_view>
-#include <vector>
 
-#include "cli/text/name_filter.hpp"
+namespace kafka::pattern {
+struct program;
+}
 
 namespace kafka::cli {
 
-/// A regular expression of JSON Schema: in ECMAScript's syntax, not anchored, and for characters instead of bytes.
+/// A regular expression of JSON Schema: as ECMA-262 defines it, not anchored, and for code points.
 class json_pattern {
  public:
-  /// Throws schema_error if the expression is invalid, uses `\p` or a lookbehind, or names more than 63 characters
-  /// outside ASCII.
+  /// Throws schema_error with the reason if the expression is invalid, or uses `\p`, `\k`, `\u{`, an octal escape or a
+  /// lookbehind.
   explicit json_pattern(std::string_view expression);
 
-  /// `text` is UTF-8.
-  [[nodiscard]] bool finds(std::string_view text) const;
+  /// `text` is UTF-8. Subtracts the steps that it takes, and has no result if it needs too many.
+  [[nodiscard]] std::optional<bool> finds(std::string_view text, std::size_t& steps_left) const;
+  /// The number of its instructions.
+  [[nodiscard]] std::size_t size() const noexcept;
 
  private:
-  [[nodiscard]] name_filter compile(std::string_view expression);
-  /// The matcher works on bytes. So each character outside ASCII becomes one byte, in a way that keeps its order
-  /// relative to those of the expression.
-  [[nodiscard]] char byte_for(std::uint32_t character) const;
-
-  /// Those of the expression that are not ASCII, sorted.
-  std::vector<std::uint32_t> characters_;
-  name_filter matcher_;
+  std::shared_ptr<const pattern::program> program_;
 };
 
 }  // namespace kafka::cli

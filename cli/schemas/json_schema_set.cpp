@@ -3,7 +3,9 @@
 
 #include <algorithm>
 #include <charconv>
+#include <tuple>
 #include <utility>
+#include <vector>
 
 #include "cli/schemas/schema_error.hpp"
 
@@ -53,6 +55,17 @@ const json_value* part_of(const json_value& whole, const std::string& name) {
   return index < whole.items.size() ? &whole.items[index] : nullptr;
 }
 
+bool is_same_json(const json_value& left, const json_value& right) {
+  if (left.is != right.is || left.items.size() != right.items.size()) return false;
+  if (left.is == json_value::kind::array) return std::ranges::equal(left.items, right.items, is_same_json);
+  if (left.is != json_value::kind::object)
+    return left.is == json_value::kind::string ? left.text == right.text : left.raw == right.raw;
+  return std::ranges::all_of(left.items, [&](const json_value& member) {
+    const json_value* const other = right.find(member.name);
+    return other && is_same_json(member, *other);
+  });
+}
+
 /// The URI that a schema declares for itself; empty if it has none.
 std::string_view declared_uri(const json_value& schema, bool is_root, json_draft draft) {
   if (!is_root && draft != json_draft::from_2019 && schema.find("$ref")) return {};
@@ -70,22 +83,69 @@ json_draft draft_of(const json_value& document) noexcept {
 
 json_schema_set::place json_schema_set::add(const std::string& name, std::string text) {
   const json_value& root = documents_.emplace_back(parse_json(texts_.emplace_back(std::move(text))));
-  resources_[name] = &root;
-  uris_[&root] = name;
+  name_resource(root, name);
   index(root, &root, draft_of(root));
   return {&root, &root};
+}
+
+json_schema_set::place json_schema_set::add_with_references(const registry::registered_schema& source) {
+  std::map<std::tuple<std::string_view, std::string_view, std::int32_t>, const json_value*> added;
+  std::vector<std::pair<const json_value*, const registry::schema*>> all;
+  for (const auto& [reference, schema] : source.dependencies) {
+    all.emplace_back(add(reference.name, schema.text).schema, &schema);
+    added[{reference.name, reference.subject, reference.version}] = all.back().first;
+  }
+  const place root = add("", source.schema.text);
+  all.emplace_back(root.schema, &source.schema);
+  for (const auto& [document, schema] : all) {
+    for (const registry::schema_reference& each : schema->references) {
+      const auto found = added.find({each.name, each.subject, each.version});
+      if (found != added.end()) references_.emplace(std::pair(document, each.name), found->second);
+    }
+  }
+  return root;
+}
+
+void json_schema_set::name_resource(const json_value& resource, const std::string& uri) {
+  const json_value* const document = &documents_.back();
+  resources_[&resource] = {uri, document};
+  if (!own_resources_.emplace(std::pair(document, uri), &resource).second) return;
+  const json_value*& known = by_uri_.emplace(uri, &resource).first->second;
+  if (known && known != &resource && !is_same_json(*known, resource)) known = nullptr;
+}
+
+const json_value* json_schema_set::find_resource(const json_value* from, std::string_view reference) const {
+  const resource_facts& base = resources_.at(from);
+  const std::string written(reference.substr(0, reference.find('#')));
+  const std::string full = join_uri(base.uri, written);
+  const auto own = own_resources_.find({base.document, full});
+  const bool is_own = own != own_resources_.end();
+  // A document's own name is the one that another gave it, in whose folder it need not be.
+  if (is_own && own->second != base.document) return own->second;
+  // Registries name a reference as it is written.
+  const std::string names[] = {written, std::string(reference), full};
+  for (const std::string& name : names) {
+    if (const auto listed = references_.find({base.document, name}); listed != references_.end()) return listed->second;
+  }
+  if (is_own) return own->second;
+  for (const std::string& name : {full, written, std::string(reference)}) {
+    const auto found = by_uri_.find(name);
+    if (found == by_uri_.end()) continue;
+    if (!found->second) throw schema_error("the schema has a $ref that names several different schemas", name);
+    return found->second;
+  }
+  return nullptr;
 }
 
 void json_schema_set::index(const json_value& value, const json_value* resource, json_draft draft) {
   constexpr std::size_t uri_max = 2000;
   const std::string_view id = declared_uri(value, &value == resource, draft);
   if (const std::string_view uri = id.substr(0, id.find('#')); !uri.empty()) {
-    const std::string full = join_uri(uris_.at(resource), uri);
+    const std::string full = join_uri(resources_.at(resource).uri, uri);
     if (full.size() > uri_max)
       throw schema_error("the schema has an $id of more than " + std::to_string(uri_max) + " characters");
     resource = &value;
-    resources_.emplace(full, resource);
-    uris_[resource] = full;
+    name_resource(value, full);
   }
   const std::string_view anchor = id.starts_with('#') ? id.substr(1) : value.text_of("$anchor");
   if (!anchor.empty()) anchors_.emplace(std::pair(resource, std::string(anchor)), &value);
@@ -93,7 +153,7 @@ void json_schema_set::index(const json_value& value, const json_value* resource,
 }
 
 json_schema_set::place json_schema_set::enter(const place& outer, const json_value& schema) const {
-  return {&schema, uris_.contains(&schema) ? &schema : outer.resource};
+  return {&schema, resources_.contains(&schema) ? &schema : outer.resource};
 }
 
 void json_schema_set::for_each_reference(const place& in,
@@ -108,13 +168,7 @@ json_schema_set::place json_schema_set::resolve(const place& from, std::string_v
   const std::string_view uri = reference.substr(0, reference.find('#'));
   std::string_view fragment = reference.substr(std::min(uri.size() + 1, reference.size()));
   place out{from.resource, from.resource};
-  if (!uri.empty()) {
-    auto found = resources_.find(join_uri(uris_.at(from.resource), uri));
-    // Registries name a reference as it is written.
-    if (found == resources_.end()) found = resources_.find(uri);
-    if (found == resources_.end()) found = resources_.find(reference);
-    out.schema = out.resource = found == resources_.end() ? nullptr : found->second;
-  }
+  if (!uri.empty()) out.schema = out.resource = find_resource(from.resource, reference);
   if (!fragment.empty() && !fragment.starts_with('/')) {
     const auto found = anchors_.find({out.resource, std::string(fragment)});
     out.schema = found == anchors_.end() ? nullptr : found->second;

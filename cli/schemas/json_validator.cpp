@@ -13,6 +13,8 @@ namespace {
 
 using json_kind = json_value::kind;
 
+constexpr const char* too_many_steps = "checking the value against its schema takes too many steps";
+
 exact_number number_of(const json_value& value) {
   const auto out = exact_number::parse(value.raw);
   if (!out) throw schema_error("invalid JSON Schema", value.name + " is not a number");
@@ -67,10 +69,8 @@ std::string shortened(const json_value& keyword) {
 
 }  // namespace
 
-json_validator::json_validator(const registry::registered_schema& source) {
-  for (const registry::resolved_reference& each : source.dependencies)
-    schemas_.add(each.reference.name, each.schema.text);
-  root_ = schemas_.add("", source.schema.text);
+json_validator::json_validator(const registry::registered_schema& source, std::size_t steps_max)
+    : root_(schemas_.add_with_references(source)), steps_max_(steps_max) {
   ref_stands_alone_ = draft_of(*root_.schema) != json_draft::from_2019;
 }
 
@@ -85,13 +85,21 @@ bool json_validator::reject(const std::string& why) {
 }
 
 void json_validator::count_steps(std::size_t steps) {
-  constexpr std::size_t steps_max = 20 * json_values_max;
-  if ((steps_ += steps) > steps_max) throw schema_error("checking the value against its schema takes too many steps");
+  if ((steps_ += steps) > steps_max_) throw schema_error(too_many_steps);
 }
 
 bool json_validator::matches(const std::string& pattern, std::string_view text) {
-  count_steps(1 + text.size() / 16);
-  return patterns_.try_emplace(pattern, pattern).first->second.finds(text);
+  // An instruction of a pattern takes much less time than a keyword.
+  constexpr std::size_t instructions_per_step = 8;
+  count_steps(1 + (pattern.size() + text.size()) / 16);
+  const auto [compiled, is_new] = patterns_.try_emplace(pattern, pattern);
+  if (is_new) count_steps(compiled->second.size());
+  const std::size_t allowed = (steps_max_ - steps_) * instructions_per_step;
+  std::size_t left = allowed;
+  const std::optional<bool> found = compiled->second.finds(text, left);
+  if (!found) throw schema_error(too_many_steps, path_.describe("the pattern is " + pattern.substr(0, 200)));
+  count_steps((allowed - left) / instructions_per_step);
+  return *found;
 }
 
 const json_validator::place& json_validator::target_of(const place& at, const json_value& reference) {
@@ -106,9 +114,9 @@ bool json_validator::fits(const place& outer, const json_value& schema, const js
 
 bool json_validator::fits(const place& at, const json_value& value) {
   const json_value& schema = *at.schema;
+  count_steps(1 + schema.items.size());
   if (schema.is == json_kind::boolean) return schema.raw == "true" || reject("the schema does not allow it");
   if (schema.is != json_kind::object) throw schema_error("invalid JSON Schema", shortened(schema) + " is not a schema");
-  count_steps(1 + schema.items.size());
   if (++depth_ > json_depth_max)
     throw schema_error("the schema is nested more than " + std::to_string(json_depth_max) + " levels deep");
   const json_value* const only = ref_stands_alone_ ? schema.find("$ref") : nullptr;
@@ -121,14 +129,13 @@ bool json_validator::fits(const place& at, const json_value& value) {
 bool json_validator::fits_keyword(const place& at, const json_value& keyword, const json_value& value) {
   const std::string& name = keyword.name;
   if (name == "$ref") return fits(target_of(at, keyword), value);
-  if (name == "type") return has_type(value, keyword) || reject("expected the type " + shortened(keyword));
-  if (name == "const" || name == "enum") {
-    count_steps((keyword.raw.size() + value.raw.size()) / 16);
-    const std::string given = canonical(value);
-    const auto is_equal = [&](const json_value& allowed) { return canonical(allowed) == given; };
-    if (name == "const") return is_equal(keyword) || reject("expected " + shortened(keyword));
-    return std::ranges::any_of(keyword.items, is_equal) || reject("expected one of " + shortened(keyword));
+  // A number is parsed again for each keyword.
+  if (value.is == json_kind::number) count_steps(value.raw.size() / 64);
+  if (name == "type") {
+    count_steps(keyword.raw.size() / 64);
+    return has_type(value, keyword) || reject("expected the type " + shortened(keyword));
   }
+  if (name == "const" || name == "enum") return fits_constants(keyword, value);
   if (name == "$dynamicRef" || name == "$recursiveRef" || (name.starts_with("unevaluated") && keyword.raw != "true"))
     throw schema_error("the schema has a keyword that is not supported", name);
   if (!fits_combination(at, keyword, value)) return false;
@@ -136,6 +143,18 @@ bool json_validator::fits_keyword(const place& at, const json_value& keyword, co
   if (value.is == json_kind::string) return fits_string(keyword, value);
   if (value.is == json_kind::array) return fits_array(at, keyword, value);
   return value.is != json_kind::object || fits_object(at, keyword, value);
+}
+
+bool json_validator::fits_constants(const json_value& keyword, const json_value& value) {
+  const bool is_list = keyword.name == "enum";
+  const auto [allowed, is_new] = constants_.try_emplace(&keyword);
+  if (is_new && !is_list) allowed->second.insert(canonical(keyword));
+  if (is_new && is_list) {
+    for (const json_value& each : keyword.items) allowed->second.insert(canonical(each));
+  }
+  count_steps(value.raw.size() / 16);
+  return allowed->second.contains(canonical(value)) ||
+         reject((is_list ? "expected one of " : "expected ") + shortened(keyword));
 }
 
 bool json_validator::fits_combination(const place& at, const json_value& keyword, const json_value& value) {
@@ -240,7 +259,7 @@ bool json_validator::fits_items(const place& at, const json_value& keyword, cons
 }
 
 bool json_validator::has_members(const json_value& names, const json_value& value) {
-  count_steps(names.items.size() * (1 + value.items.size() / 16));
+  count_steps(names.items.size());
   for (const json_value& each : names.items) {
     if (value.find(each.text)) continue;
     const field_path::step inside(path_, each.text);
@@ -254,9 +273,10 @@ bool json_validator::fits_object(const place& at, const json_value& keyword, con
   if (name == "minProperties" || name == "maxProperties") return fits_count(keyword, value.items.size(), " members");
   if (name == "required") return has_members(keyword, value);
   if (name == "dependencies" || name == "dependentRequired" || name == "dependentSchemas") {
-    count_steps(keyword.items.size() * (1 + value.items.size() / 16));
-    return std::ranges::all_of(keyword.items, [&](const json_value& each) {
-      return !value.find(each.name) || (each.is == json_kind::array ? has_members(each, value) : fits(at, each, value));
+    count_steps(value.items.size());
+    return std::ranges::all_of(value.items, [&](const json_value& member) {
+      const json_value* const needs = keyword.find(member.name);
+      return !needs || (needs->is == json_kind::array ? has_members(*needs, value) : fits(at, *needs, value));
     });
   }
   if (name != "properties" && name != "patternProperties" && name != "additionalProperties" && name != "propertyNames")
@@ -267,7 +287,7 @@ bool json_validator::fits_object(const place& at, const json_value& keyword, con
 bool json_validator::fits_member(const place& at, const json_value& keyword, const json_value& member) {
   const field_path::step inside(path_, member.name);
   const json_value* const declared = at.schema->find("properties");
-  count_steps(1 + (declared ? declared->items.size() / 16 : 0));
+  count_steps(1 + member.name.size() / 256);
   const json_value* const own = declared ? declared->find(member.name) : nullptr;
   if (keyword.name == "properties") return !own || fits(at, *own, member);
   if (keyword.name == "propertyNames")

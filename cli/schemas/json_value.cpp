@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <numeric>
 
 #include "cli/schemas/schema_error.hpp"
 #include "cli/text/utf8.hpp"
@@ -87,7 +88,7 @@ class json_parser {
       skip_spaces();
     } while (take(','));
     if (!take(is_object ? '}' : ']')) fail(is_object ? "expected , or }" : "expected , or ]");
-    if (out && is_object) check_names(*out);
+    if (out && is_object) index_names(*out);
   }
 
   void member_name(json_value* out) {
@@ -98,15 +99,18 @@ class json_parser {
     if (!take(':')) fail("expected :");
   }
 
-  void check_names(const json_value& object) {
-    names_.clear();
-    for (const json_value& each : object.items) names_.emplace_back(each.name);
-    std::ranges::sort(names_);
-    const auto twice = std::ranges::adjacent_find(names_);
-    if (twice == names_.end()) return;
-    at_ =
-        static_cast<std::size_t>(std::ranges::find(object.items, *twice, &json_value::name)->raw.data() - text_.data());
-    fail("an object has two members named \"" + std::string(*twice) + '"');
+  void index_names(json_value& object) {
+    constexpr std::size_t searched_max = 16;
+    const auto name_at = [&object](std::uint32_t index) -> std::string_view { return object.items[index].name; };
+    order_.resize(object.items.size());
+    std::iota(order_.begin(), order_.end(), 0U);
+    std::ranges::sort(order_, {}, name_at);
+    if (const auto twice = std::ranges::adjacent_find(order_, {}, name_at); twice != order_.end()) {
+      const json_value& first = object.items[std::min(twice[0], twice[1])];
+      at_ = static_cast<std::size_t>(first.raw.data() - text_.data());
+      fail("an object has two members named \"" + first.name + '"');
+    }
+    if (order_.size() > searched_max) object.by_name = order_;
   }
 
   bool take_digits() noexcept {
@@ -175,13 +179,17 @@ class json_parser {
   std::span<const std::string_view> raw_members_;
   std::size_t at_ = 0;
   std::size_t values_ = 0;
-  std::vector<std::string_view> names_;
+  std::vector<std::uint32_t> order_;
 };
 
 }  // namespace
 
 const json_value* json_value::find(std::string_view member) const noexcept {
   if (is != kind::object) return nullptr;
+  if (!by_name.empty()) {
+    const auto next = std::ranges::partition_point(by_name, [&](std::uint32_t at) { return items[at].name < member; });
+    return next != by_name.end() && items[*next].name == member ? &items[*next] : nullptr;
+  }
   const auto found = std::ranges::find(items, member, &json_value::name);
   return found == items.end() ? nullptr : &*found;
 }

@@ -27,6 +27,8 @@ struct json_value {
   std::string name = {};
   /// The elements of an array, or the members of an object.
   std::vector<json_value> items = {};
+  /// For an object with many members, their indexes in the order of their names. Clear it if you change them.
+  std::vector<std::uint32_t> by_name = {};
 
   /// The first member with this name. Null if there is none, or if this is not an object.
   [[nodiscard]] const json_value* find(std::string_view member) const noexcept;

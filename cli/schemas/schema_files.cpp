@@ -136,7 +136,7 @@ void read_avro(const std::vector<std::string>& paths, registry::registered_schem
 void read_json(const std::vector<std::string>& paths, registry::registered_schema& out, std::string& current) {
   json_schema_set documents;
   std::map<const json_value*, registry::resolved_reference> earlier;
-  std::set<std::string> names;
+  std::set<std::pair<std::string, std::int32_t>> used;
   for (const std::string& path : paths) {
     current = path;
     out.schema = {schema_type::json, read_schema_file(path, true)};
@@ -149,11 +149,17 @@ void read_json(const std::vector<std::string>& paths, registry::registered_schem
       const auto found = earlier.find(documents.resolve(at, name).schema);
       if (found == earlier.end()) return;
       found->second.reference.name = name;
-      if (std::ranges::count(out.schema.references, found->second.reference) == 0)
+      const auto listed = std::ranges::find(out.schema.references, name, &registry::schema_reference::name);
+      if (listed == out.schema.references.end()) {
         out.schema.references.push_back(found->second.reference);
-      if (names.insert(name).second) out.dependencies.push_back(found->second);
+      } else if (*listed != found->second.reference) {
+        throw schema_error("the schema has a $ref that names several different schemas", name);
+      }
+      if (used.emplace(name, found->second.reference.version).second) out.dependencies.push_back(found->second);
     });
-    earlier[root.schema] = {{.subject = path.substr(name_begin_of(path))}, out.schema};
+    // Files in different folders can have the same name and subject, so the version tells them apart.
+    const auto version = static_cast<std::int32_t>(earlier.size());
+    earlier[root.schema] = {{.subject = path.substr(name_begin_of(path)), .version = version}, out.schema};
   }
 }
 

@@ -19,7 +19,8 @@ struct schema_files {
 };
 
 /// Reads a schema and its references, as a registry would return them. The subject of a reference is its name, or
-/// that of its file for JSON Schema. There are no ids or versions. Throws a std::exception that names the file.
+/// that of its file for JSON Schema. There are no ids, and versions only tell files apart. Throws a std::exception that
+/// names the file.
 [[nodiscard]] registry::registered_schema read_schema_files(const schema_files& wanted);
 
 }  // namespace kafka::cli

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <string_view>
 
@@ -23,6 +24,15 @@ inline std::size_t character_length(std::string_view text) {
   const bool overlong = first == 0xF0 && byte(1) < 0x90;
   const bool beyond = first == 0xF4 && byte(1) >= 0x90;
   return overlong || beyond || !follows(3) ? 0 : 4;
+}
+
+/// Removes the first character of a text that is not empty. A byte that is not UTF-8 stands for itself.
+inline char32_t take_code_point(std::string_view& text) {
+  const std::size_t length = std::max<std::size_t>(character_length(text), 1);
+  char32_t out = static_cast<unsigned char>(text[0]) & (length == 1 ? 0xFFU : 0x7FU >> length);
+  for (const char byte : text.substr(1, length - 1)) out = out << 6U | (static_cast<unsigned char>(byte) & 0x3FU);
+  text.remove_prefix(length);
+  return out;
 }
 
 /// Whether all of `text` is well-formed UTF-8.

@@ -94,7 +94,8 @@ struct registered_schema {
   std::string subject = {};
   std::int32_t version = -1;
   registry::schema schema = {};
-  /// All direct and indirect references, once per name. Each comes after those that it uses.
+  /// All direct and indirect references, once per name; in JSON Schema, once per name, subject and version. Each comes
+  /// after those that it uses.
   std::vector<resolved_reference> dependencies = {};
   /// The domain and encoding rules that are enabled for clients.
   std::vector<schema_rule> rules = {};

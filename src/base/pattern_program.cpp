@@ -160,7 +160,7 @@ class class_reader {
 
 class pattern_compiler {
  public:
-  explicit pattern_compiler(std::string_view text) : text_(text) {}
+  pattern_compiler(std::string_view text, group_rules rules) : text_(text), rules_(rules) {}
 
   program run() && {
     open_.emplace_back();
@@ -196,7 +196,12 @@ class pattern_compiler {
   static std::int32_t narrow(std::size_t value) noexcept { return static_cast<std::int32_t>(value); }
   [[nodiscard]] std::size_t size() const noexcept { return out_.code.size(); }
 
+  /// Nested groups copy their instructions again and again, even if the program does not grow.
+  void count_work(std::size_t instructions) {
+    if ((work_ += instructions) > 50 * instructions_max) reject_pattern("pattern too large");
+  }
   void add(const instruction& one) {
+    count_work(1);
     if (size() >= instructions_max) reject_pattern("pattern too large");
     out_.code.push_back(one);
   }
@@ -238,6 +243,7 @@ class pattern_compiler {
     group& current = open_.back();
     add({operation::jump});
     const instruction choice{operation::choice, false, narrow(size() + 1 - current.alternative)};
+    count_work((size() - current.alternative) / 16);
     out_.code.insert(out_.code.begin() + narrow(current.alternative), choice);
     current.jumps.push_back(size() - 1);
     current.alternative = size();
@@ -295,7 +301,9 @@ class pattern_compiler {
         if (!least || !text_.skip("}") || most.value_or(*least) < *least) reject_pattern("invalid repetition count");
       }
       const bool is_lazy = text_.skip("?");
-      if (kind == '+') {
+      if (kind == '+' && rules_ == group_rules::ecma_262) {
+        repeat(first, 1, std::nullopt, is_lazy);
+      } else if (kind == '+') {
         add({operation::repeat, is_lazy, -narrow(size() - first), 1});
       } else {
         repeat(first, *least, most, is_lazy);
@@ -304,14 +312,24 @@ class pattern_compiler {
   }
 
   void repeat(std::size_t first, std::size_t least, std::optional<std::size_t> most, bool is_lazy) {
-    const std::vector<instruction> body(out_.code.begin() + narrow(first), out_.code.end());
+    std::vector<instruction> body(out_.code.begin() + narrow(first), out_.code.end());
     const std::size_t copies = most.value_or(least);
     if (copies > instructions_max / std::max<std::size_t>(body.size(), 1)) reject_pattern("pattern too large");
+    count_work(copies);
     const auto add_body = [&] {
       for (const instruction& one : body) add(one);
     };
+    // A single character has no groups and is never empty.
+    const bool is_exact = rules_ == group_rules::ecma_262 && (body.size() != 1 || body[0].what != operation::set);
+    const auto outermost = std::ranges::find(body, operation::open_group, &instruction::what);
+    if (is_exact && outermost != body.end())
+      body.insert(body.begin(), {operation::clear_groups, false, outermost->value, narrow(out_.group_count + 1)});
     out_.code.resize(first);
     for (std::size_t left = least; left > 0; --left) add_body();
+    if (is_exact) {
+      body.insert(body.begin(), {operation::begin_iteration, false, narrow(out_.loop_count)});
+      body.push_back({operation::end_iteration, false, narrow(out_.loop_count++)});
+    }
     for (std::size_t left = copies - least; left > 0; --left) {
       add({operation::repeat, is_lazy, 1, narrow(left * (body.size() + 1))});
       add_body();
@@ -323,6 +341,8 @@ class pattern_compiler {
   }
 
   pattern_text text_;
+  group_rules rules_;
+  std::size_t work_ = 0;
   class_reader classes_{text_};
   std::vector<group> open_;
   program out_;
@@ -330,8 +350,8 @@ class pattern_compiler {
 
 }  // namespace
 
-program compile(std::string_view text) {
-  return pattern_compiler(text).run();
+program compile(std::string_view text, group_rules rules) {
+  return pattern_compiler(text, rules).run();
 }
 
 }  // namespace kafka::pattern

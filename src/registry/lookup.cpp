@@ -122,7 +122,10 @@ error lookup::walk() {
     }
     schema_reference reference = current.references[done++];
     // This also ends cycles.
-    if (!names_.insert(reference.name).second) continue;
+    // In JSON Schema, a name is relative to the schema that uses it.
+    const bool is_relative = found_.schema.type == schema_type::json;
+    const std::string target = is_relative ? '\0' + reference.subject + '\0' + std::to_string(reference.version) : "";
+    if (!names_.insert(reference.name + target).second) continue;
     if (names_.size() > references_max)
       return {client_errc::limit_exceeded,
               "the schema has more than " + std::to_string(references_max) + " references"};

@@ -45,7 +45,7 @@ _LAW = (
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/program/single/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
-    (r"cli/text/name_filter", dict(ours=("base",), boost=(), system=())),
+    (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
     (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
     (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),

@@ -120,13 +120,14 @@ part_encoder::target part_encoder::from_files() {
     if (const compiled_schema* const registered = try_id(out.id)) out.schema->rules = registered->rules;
   }
   if (choice_.id || !(options_.registers || choice_.subject || registry_.exists())) return out;
-  std::map<std::string, std::int32_t> versions;
+  std::map<std::pair<std::string, std::int32_t>, std::int32_t> versions;
   const auto with_versions = [&versions](registry::schema& one) -> const registry::schema& {
-    for (registry::schema_reference& each : one.references) each.version = versions.at(each.name);
+    for (registry::schema_reference& each : one.references) each.version = versions.at({each.name, each.version});
     return one;
   };
   for (registry::resolved_reference& each : read.dependencies)
-    versions[each.reference.name] = find_or_register(each.reference.subject, with_versions(each.schema))->version;
+    versions[{each.reference.name, each.reference.version}] =
+        find_or_register(each.reference.subject, with_versions(each.schema))->version;
   const registry::schema_ptr found = find_or_register(subject(), with_versions(read.schema));
   out.id = {found->id, found->guid};
   out.schema->rules = found->rules;

@@ -64,6 +64,81 @@ TEST_CASE("a JSON Schema pattern may have named groups, and a hyphen after a cla
   CHECK_THAT(misfit_of(schema, R"("a,b@x")"), Contains("does not match"));
 }
 
+TEST_CASE("a JSON Schema pattern means what ECMA-262 says") {
+  struct example {
+    const char* pattern;
+    const char* matching;
+    const char* other;
+  };
+  for (const auto& [pattern, matching, other] : std::vector<example>{
+           {R"((?=^.{4,8}$)(?=.*\d).*$)", "abcd1", "abcdefghijk1"},
+           {R"(^(?:(?!\bcat\b).)*$)", "bobcat", "a cat"},
+           {R"(^\s+$)", "\u00A0\u2003\u3000\uFEFF\v", "\u0085"},
+           {R"(^[^\s]\S$)", "\u00E9\u200B", "a\u202F"},
+           {"^.$", "\U0001F600", "\u2028"},
+           {R"(^\uD83D\uDE00+$)", "\U0001F600\U0001F600", "\U0001F601"},
+           {R"(^[ -\u00FF]$)", "\u00E9", "\u0100"},
+           {R"(^\cJ$)", "\n", "J"},
+           {"^[[:alpha:]]$", "a]", "b"},
+           {R"(^(.)\1$)", "\u00E9\u00E9", "\u00E9\u00E8"},
+           {R"(^(a)?b\1$)", "b", "ab"},
+           {R"(^(?:(a)|b)+\1$)", "ab", "aba"},
+           {R"(^(a*)*b\1$)", "aaba", "aab"},
+           {R"(^(?:(?=(a))b|a)\1$)", "a", "aa"},
+           {R"(^(?:(?!(a))|a)\1$)", "a", "aa"},
+       }) {
+    CAPTURE(pattern);
+    std::size_t steps = 10'000;
+    CHECK(json_pattern(pattern).finds(matching, steps) == std::optional(true));
+    CHECK(json_pattern(pattern).finds(other, steps) == std::optional(false));
+  }
+  for (const char* const pattern : {"a)(b", R"((?<a>.)\k<a>)", R"(\01)", R"(\u80)", "(?<=a)b"})
+    CHECK_THROWS_WITH(json_pattern(pattern), Contains("not supported"));
+}
+
+std::size_t steps_of(const std::string& schema, const std::string& json) {
+  json_validator validator({.schema = {.text = schema}});
+  validator.check(parse_json(json));
+  return validator.steps();
+}
+
+TEST_CASE("a lookahead at each character takes steps in proportion to the text") {
+  const std::size_t steps = steps_of(R"({"pattern":"^((?!<script).)*$"})", '"' + std::string(900'000, 'a') + '"');
+  CHECK(steps > 450'000);
+  CHECK(steps < 1'800'000);
+}
+
+TEST_CASE("a pattern that takes quadratic or exponential time ends at the step limit") {
+  const std::string pattern = GENERATE(R"(^(a+)+\\1b)", "^(?:(?=.*$).)*b");
+  json_validator validator({.schema = {.text = R"({"items":{"pattern":")" + pattern + R"("}})"}}, 50'000);
+  CHECK_THROWS_WITH(validator.check(parse_json("[\"" + std::string(5000, 'a') + "\"]")),
+                    Contains("too many steps: field [0]: the pattern is ^"));
+}
+
+TEST_CASE("the steps for each member do not grow with the number of properties or constants") {
+  const auto steps_with = [](int count) {
+    std::string members, names;
+    for (int at = 0; at < count; ++at) {
+      names += (at == 0 ? "\"f" : ",\"f") + std::to_string(at) + '"';
+      members += (at == 0 ? "\"f" : ",\"f") + std::to_string(at) + "\":{}";
+    }
+    return steps_of(R"({"additionalProperties":false,"required":[)" + names + R"(],"propertyNames":{"enum":[)" + names +
+                        R"(]},"properties":{)" + members + "}}",
+                    '{' + members + '}');
+  };
+  CHECK(steps_with(3000) <= 10 * steps_with(300));
+}
+
+TEST_CASE("a reference to an $id that two different JSON Schemas have is rejected") {
+  const auto with_second = [](const std::string& type) {
+    return misfit_of(R"({"$ref":"urn:id"})", "1",
+                     {{{"a"}, {.text = R"({"$id":"urn:id","type":"integer"})"}},
+                      {{"b"}, {.text = R"({"type":")" + type + R"(", "$id":"urn:id"})"}}});
+  };
+  CHECK(with_second("integer").empty());
+  CHECK_THAT(with_second("string"), Contains("several different schemas"));
+}
+
 TEST_CASE("the error for a nullable object names the field inside it") {
   CHECK(misfit_of(R"({"oneOf":[{"type":"null"},{"required":["a"],"type":"object"}]})", "{}") ==
         "field a: it is missing");
