@@ -43,6 +43,10 @@ class compiled_schema {
   virtual ~compiled_schema() = default;
 
   [[nodiscard]] virtual payload_codec& at(std::span<const std::int32_t> message_indexes) = 0;
+  /// The name of another message that a writer can mean by these indexes, or else empty.
+  [[nodiscard]] virtual std::string_view other_message_at(std::span<const std::int32_t> /*message_indexes*/) const {
+    return {};
+  }
   /// The package may be omitted. Empty: the first message.
   [[nodiscard]] virtual payload_codec& named(std::string_view message) = 0;
 

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <limits>
 #include <memory>
-#include <set>
+#include <unordered_set>
 #include <vector>
 
 #include "cli/schemas/exact_number.hpp"
@@ -23,8 +23,8 @@ namespace {
 namespace pb = google::protobuf;
 using proto_field = pb::FieldDescriptor;
 
-/// Below the converter's own limit.
-constexpr int message_depth_max = 60;
+/// Not above the converter's own limit.
+constexpr int message_depth_max = 64;
 
 void check_message_depth(int depth) {
   if (depth > message_depth_max)
@@ -38,11 +38,6 @@ std::string well_known_name(const pb::Descriptor& type) {
 
 bool is_wrapper(const pb::Descriptor& type) {
   return type.file()->name() == "google/protobuf/wrappers.proto";
-}
-
-bool has_own_json(const pb::Descriptor& type) {
-  constexpr std::string_view names[] = {"Any", "Duration", "FieldMask", "ListValue", "Struct", "Timestamp", "Value"};
-  return is_wrapper(type) || std::ranges::count(names, well_known_name(type)) > 0;
 }
 
 const pb::Descriptor* type_in_any(const pb::Descriptor& any, const std::string& url) {
@@ -102,15 +97,10 @@ bool fits_key(const proto_field& field, const std::string& key) {
          fits_scalar(field, {.is = json_value::kind::string, .text = key});
 }
 
-const proto_field* field_named(const pb::Descriptor& type, const std::string& name) {
-  for (int at = 0; at < type.field_count(); ++at) {
-    if (type.field(at)->json_name() == name) return type.field(at);
-  }
-  return type.FindFieldByName(name);
-}
-
 class protobuf_json_check {
  public:
+  explicit protobuf_json_check(protobuf_fields& fields) : fields_(fields) {}
+
   void check_message(const pb::Descriptor& type, const json_value& value, int depth) {
     check_message_depth(depth);
     if (!has_own_json(type)) return check_members(type, value, depth, false);
@@ -145,11 +135,11 @@ class protobuf_json_check {
 
   void check_members(const pb::Descriptor& type, const json_value& value, int depth, bool is_in_any) {
     if (value.is != json_kind::object) expected("an object (" + std::string(type.full_name()) + ")", value);
-    std::set<const void*> given;
+    std::unordered_set<const void*> given;
     for (const json_value& member : value.items) {
       if (is_in_any && member.name == "@type") continue;
       const field_path::step inside(path_, member.name);
-      const proto_field* const field = field_named(type, member.name);
+      const proto_field* const field = fields_.find(type, member.name);
       if (!field) fail(std::string(type.full_name()) + " has no such field");
       if (!given.insert(field).second) fail("it is also given under its other name");
       if (member.is == json_kind::null) continue;
@@ -181,6 +171,7 @@ class protobuf_json_check {
              value);
   }
 
+  protobuf_fields& fields_;
   field_path path_;
 };
 
@@ -238,8 +229,24 @@ class omission_search {
 
 }  // namespace
 
-void check_protobuf_json(const pb::Descriptor& type, const json_value& value) {
-  protobuf_json_check().check_message(type, value, 1);
+const proto_field* protobuf_fields::find(const pb::Descriptor& type, std::string_view name) {
+  auto& known = indexes_[&type];
+  if (known.empty()) {
+    // A JSON name takes precedence over the name of another field.
+    for (int at = 0; at < type.field_count(); ++at) known.emplace(type.field(at)->json_name(), at);
+    for (int at = 0; at < type.field_count(); ++at) known.emplace(type.field(at)->name(), at);
+  }
+  const auto found = known.find(name);
+  return found == known.end() ? nullptr : type.field(found->second);
+}
+
+bool has_own_json(const pb::Descriptor& type) {
+  constexpr std::string_view names[] = {"Any", "Duration", "FieldMask", "ListValue", "Struct", "Timestamp", "Value"};
+  return is_wrapper(type) || std::ranges::count(names, well_known_name(type)) > 0;
+}
+
+void check_protobuf_json(const pb::Descriptor& type, const json_value& value, protobuf_fields& fields) {
+  protobuf_json_check(fields).check_message(type, value, 1);
 }
 
 bool has_omitted_fields(const pb::Message& message, pb::MessageFactory& factory) {

@@ -62,7 +62,7 @@ void silence_protobuf() {
 #endif
 }
 
-/// Protobuf 3's parser recurses without a limit.
+/// Protobuf 3's parser recurses without a limit. The innermost message may still contain an enum, a map or an option.
 void check_nesting(const std::string& text) {
   constexpr int depth_max = 64;
   pb::io::ArrayInputStream input(text.data(), static_cast<int>(text.size()));
@@ -71,7 +71,7 @@ void check_nesting(const std::string& text) {
   for (int depth = 0; tokens.Next();) {
     const std::string& token = tokens.current().text;
     if (token == "}" || token == ">") depth = std::max(depth - 1, 0);
-    if ((token == "{" || token == "<") && ++depth > depth_max)
+    if ((token == "{" || token == "<") && ++depth > depth_max + 16)
       throw schema_error("the schema is nested more than " + std::to_string(depth_max) + " levels deep");
   }
 }
@@ -146,7 +146,8 @@ const pb::FileDescriptor* well_known_file(const std::string& path) {
 /// Builds the files that a schema imports, directly or not, before those that import them.
 class proto_builder {
  public:
-  proto_builder(pb::DescriptorPool& pool, const registry::registered_schema& source) : pool_(pool), source_(source) {}
+  proto_builder(pb::DescriptorPool& pool, const registry::registered_schema& source, message_nesting* nesting)
+      : pool_(pool), source_(source), nesting_(nesting) {}
 
   const pb::FileDescriptor& build(pb::FileDescriptorProto file, const std::string& path, std::size_t depth) {
     if (depth > 2 * registry::reference_depth_max)
@@ -155,6 +156,7 @@ class proto_builder {
     for (const std::string& imported : file.dependency()) {
       if (!pool_.FindFileByName(imported)) build(find(imported), imported, depth + 1);
     }
+    if (nesting_) nesting_->flatten(file);
     proto_errors errors;
     const pb::FileDescriptor* const out = pool_.BuildFileCollectingErrors(file, &errors);
     if (!out) errors.raise();
@@ -180,6 +182,7 @@ class proto_builder {
 
   pb::DescriptorPool& pool_;
   const registry::registered_schema& source_;
+  message_nesting* nesting_;
 };
 
 template <class Messages>
@@ -192,8 +195,9 @@ bool has_nested(const Messages& messages, std::string_view name) {
 
 }  // namespace
 
-const pb::FileDescriptor& build_proto_file(pb::DescriptorPool& pool, const registry::registered_schema& source) {
-  proto_builder builder(pool, source);
+const pb::FileDescriptor& build_proto_file(pb::DescriptorPool& pool, const registry::registered_schema& source,
+                                           message_nesting* nesting) {
+  proto_builder builder(pool, source, nesting);
   // An Any can contain these without an import.
   pb::FileDescriptorProto well_known;
   for (const char* const name : {"duration", "empty", "field_mask", "struct", "timestamp", "wrappers"})

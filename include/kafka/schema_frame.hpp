@@ -51,7 +51,7 @@ struct frame {
                                               std::optional<bytes_view> header = {}) noexcept;
 
 /// The most message indexes that a frame may have.
-inline constexpr std::size_t message_indexes_max = 32;
+inline constexpr std::size_t message_indexes_max = 64;
 
 /// For Protobuf: removes the path to the payload's message type from the frame, and replaces `indexes` with it. {1, 0}
 /// is the first nested message of the file's second message. Returns false if the path is malformed or too long.

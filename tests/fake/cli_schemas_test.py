@@ -228,6 +228,17 @@ class Encoding(SchemaTest):
         self.assertEqual(self.registry.schemas[2]["references"], [{"name": "../types/address.json", "subject": "address.json", "version": 1}])
         self.assertIn("field home", self.produce(*self.url, lines=['{"home":1}'], code=1))
 
+    def test_one_reference_name_in_two_folders_stands_for_two_json_schemas(self):
+        has_id = {"properties": {"id": {"$ref": "id.json"}}}
+        schemas = {"user/id.json": {"type": "string"}, "user/user.json": has_id | {"title": "user"},
+                   "item/id.json": {"type": "integer"}, "item/item.json": has_id,
+                   "order.json": {"properties": {"user": {"$ref": "user/user.json"}, "item": {"$ref": "item/item.json"}}}}
+        files = [f"--schema-file={self.file(name, schema)}" for name, schema in schemas.items()]
+        for source in (files, (*files, *self.url, "--register"), self.url):
+            self.produce(*source, lines=['{"user":{"id":"x"},"item":{"id":7}}'])
+            self.assertIn("field item.id", self.produce(*source, lines=['{"item":{"id":"x"}}'], code=1))
+            self.assertIn("field user.id", self.produce(*source, lines=['{"user":{"id":7}}'], code=1))
+
     def test_produce_takes_the_lines_and_rows_that_consume_prints(self):
         value = frame(self.registry.add(f"{self.name}-value", PAY), PAY_BYTES)
         self.send(value)
@@ -365,6 +376,42 @@ class Protobuf(SchemaTest):
         self.send(frame(short, b"\4\0\2\x08\1"), frame(written_out, b"\4\0\2\x08\1"), frame(written_out, b"\0\x0a\4\x08\1\x10\2"))
         self.assertEqual(self.consume(*self.url), (['{"b":1}', '{"a":1}', '{"tags":{"1":2}}'], []))
 
+    def test_an_index_that_fits_two_messages_of_a_local_file_gets_a_notice(self):
+        path = self.file("o.proto", 'syntax = "proto3"; message O { map<int32, int32> m = 1; message A { int32 a = 1; } message B { int32 b = 1; } }')
+        self.send(frame(1, b"\4\0\0\x08\1"), frame(1, b"\4\0\4\x08\1"))
+        self.assertEqual(self.consume("--schema-file", path), (['{"a":1}', '{"b":1}'], []))
+        self.send(*[frame(1, b"\4\0\2\x08\1")] * 2)
+        (told,) = self.consume("--schema-file", path)[1]
+        self.assertIn("values that are read as O.B may be O.A", told)
+        self.assertEqual(self.consume("--schema-file", path, "--message", "O.A"), (['{"a":1}'] * 4, []))
+
+    def test_messages_can_be_declared_64_levels_deep(self):
+        def nested(depth):
+            text = "enum E { Z = 0; Y = 1; } E e = 1; map<string, M2> outer = 2; .p.M1.M2 full = 3;"
+            for level in range(depth, 1, -1):
+                text = f"message M{level} {{ {text} }} M{level} m = 1; map<int32, M{level}> all = 2;"
+            return f'syntax = "proto3"; package p; message M1 {{ {text} }}'
+
+        self.registry.add(f"{self.name}-value", nested(64), "PROTOBUF")
+        innermost = "p." + ".".join(f"M{level}" for level in range(1, 65))
+        lines = ['{"m":' * 62 + '{"all":{"1":{"e":"Y"}}}' + "}" * 62, '{"e":"Y","outer":{"a":{"m":{}}},"full":{}}']
+        self.produce(*self.url, lines=lines[:1])
+        self.produce(*self.url, "--message", innermost, lines=lines[1:])
+        self.assertEqual(self.consume(*self.url), (lines, []))
+        self.assertEqual(json.loads(self.consume(*self.url, "--json")[0][1])["value_schema"]["message"], innermost)
+        self.assertIn("nested more than 64 levels", self.produce("--schema-file", self.file("deep.proto", nested(65)), code=1))
+
+    def test_every_type_of_field_has_its_standard_json(self):
+        path = self.file("all.proto", """syntax = "proto3"; import "google/protobuf/struct.proto"; import "google/protobuf/wrappers.proto";
+            enum E { A = 0; B = 1; } message M { repeated float f = 1; repeated double d = 2; uint32 u = 3; fixed64 big = 4; sint32 s = 5;
+              bytes raw = 6; repeated E e = 7; map<bool, string> flags = 8; optional int32 zero = 9; google.protobuf.Struct any = 10;
+              google.protobuf.Int64Value wrapped = 11; oneof a { string x = 12; } oneof b { google.protobuf.NullValue y = 13; M z = 14; } }""")
+        lines = ['{"f":[0.1,16777216,1e+10,"-Infinity"],"d":[0.1,0.30000000000000004,1e+100,"NaN"],"u":4294967295,"big":"18446744073709551615","s":-1}',
+                 '{"raw":"+/8=","e":["A","B",7],"flags":{"false":""},"zero":0,"any":{"k":[null,1.5]},"wrapped":"0"}',
+                 r'{"x":"\"\n<é\u2028\udb40\udc01","z":{"z":{"y":null}}}', "{}"]
+        self.produce("--schema-file", path, lines=lines)
+        self.assertEqual(self.consume("--schema-file", path), (lines, []))
+
     def test_custom_options_need_no_import_and_any_knows_the_well_known_types(self):
         self.registry.add(f"{self.name}-value", """syntax = "proto3"; import "google/protobuf/any.proto"; message M {
             int32 small = 1 [(confluent.field_meta) = { params: [{ key: "connect.type", value: "int16" }] }, json_name = "tiny"];
@@ -433,12 +480,12 @@ class Protobuf(SchemaTest):
         for _ in range(2000):
             direct.append(field(1, direct[-1]))
             packed = field(2, field(1, b"type.googleapis.com/A") + field(2, packed))
-        self.send(frame(deep, b"\0"), *(frame(recursive, b"\0" + each) for each in (direct[-1], packed, direct[59])))
+        self.send(frame(deep, b"\0"), *(frame(recursive, b"\0" + each) for each in (direct[-1], packed, direct[63])))
         lines, (first, second, third) = self.consume(*self.url)
         self.assertIn("nested more than 64 levels", first)
         self.assertIn("not a valid A", second)
-        self.assertIn("nested more than 60 levels", third)
-        self.assertEqual(lines[-1], '{"next":' * 59 + "{}" + "}" * 59)
+        self.assertIn("nested more than 64 levels", third)
+        self.assertEqual(lines[-1], '{"next":' * 63 + "{}" + "}" * 63)
 
 
 class ProtobufExample(SchemaTest):

@@ -149,7 +149,15 @@ bool record_decoder::decode_with_registry(part& of, const shown_record& record, 
 void record_decoder::decode_frame(part& of, compiled_schema& schema, bool is_protobuf, registry::frame frame) {
   if (is_protobuf && !registry::take_message_indexes(frame, indexes_))
     throw schema_error("the frame has no valid message indexes");
-  decode_payload(of, schema, of.message ? *of.message : schema.at(indexes_), frame.payload, frame.id);
+  payload_codec& codec = of.message ? *of.message : schema.at(indexes_);
+  // Only the registered schema shows how its writers count.
+  if (const auto other = of.file && !of.message ? schema.other_message_at(indexes_) : ""; !other.empty()) {
+    report(of.name + (" or " + codec.message),
+           std::string(of.name) + "s that are read as " + codec.message + " may be " + std::string(other) +
+               ", because writers count the messages after a map field differently; choose one with " +
+               (&of == &key_ ? "--key-message" : "--message") + ", or use --registry");
+  }
+  decode_payload(of, schema, codec, frame.payload, frame.id);
 }
 
 void record_decoder::decode_payload(part& of, const compiled_schema& schema, payload_codec& codec,

@@ -47,7 +47,7 @@ TEST_CASE("data that is null, too short or has no valid id is not a frame") {
 
 TEST_CASE("message indexes that are negative, truncated, too large or too many are rejected") {
   const std::string rest =
-      GENERATE(""s, "\1"s, "\2"s, "\2\1"s, "\2\x80"s, "\2\x80\x80\x80\x80\x10"s, '\x42' + std::string(33, '\0'));
+      GENERATE(""s, "\1"s, "\2"s, "\2\1"s, "\2\x80"s, "\2\x80\x80\x80\x80\x10"s, "\x82\1" + std::string(65, '\0'));
   frame from{.payload = rest};
   std::vector<std::int32_t> found;
   CHECK_FALSE(take_message_indexes(from, found));
