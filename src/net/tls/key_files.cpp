@@ -55,7 +55,8 @@ error read_pem_certificates(const key_text& text, std::vector<owned_certificate>
   const std::size_t before = out.size();
   pem_password none;
   ERR_clear_error();
-  while (owned_certificate one{PEM_read_bio_X509(bio.get(), nullptr, &pem_password::copy_password, &none)}) {
+  // This also reads TRUSTED CERTIFICATE, whose settings for trusted and rejected uses OpenSSL applies when it verifies.
+  while (owned_certificate one{PEM_read_bio_X509_AUX(bio.get(), nullptr, &pem_password::copy_password, &none)}) {
     out.push_back(std::move(one));
   }
   const bool is_end = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;

@@ -62,7 +62,9 @@ std::string_view written(bio_st& bio) {
 
 void append_pem(std::string& out, x509_st& certificate) {
   const owned_bio bio = writing();
-  if (PEM_write_bio_X509(bio.get(), &certificate) != 1) throw std::bad_alloc();
+  const bool has_trust_settings = X509_get0_trust_objects(&certificate) || X509_get0_reject_objects(&certificate);
+  if ((has_trust_settings ? PEM_write_bio_X509_AUX : PEM_write_bio_X509)(bio.get(), &certificate) != 1)
+    throw std::bad_alloc();
   out += written(*bio);
 }
 
