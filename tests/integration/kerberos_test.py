@@ -374,6 +374,12 @@ class Kerberos(KerberosTest):
         code, text = self.run_program(*kcat, "-X", f"sasl.kerberos.keytab={self.kdc.folder}/missing", "-L", KRB5CCNAME=cache)
         self.assertEqual(code, 0, text)
         self.assertIn("the ticket cache is tried first", text)
+        for command in ((), ("-X", "sasl.kerberos.kinit.cmd=kinit alice")):
+            code, text = self.run_program(*kcat, *command, "-X", "sasl.kerberos.principal=alice", "-L", KRB5CCNAME=cache)
+            self.assertNotEqual(code, 0, "the client authenticated with bob's ticket")
+            self.assertIn("principal alice", text)
+            code, text = self.run_program(*kcat, *command, "-X", "sasl.kerberos.principal=bob", "-L", KRB5CCNAME=cache)
+            self.assertEqual(code, 0, text)
 
 
 class KerberosLong(KerberosTest):

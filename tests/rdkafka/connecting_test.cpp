@@ -10,8 +10,10 @@
 #include <cerrno>
 #include <filesystem>
 #include <functional>
+#include <map>
 
 #include "administering.hpp"
+#include "base/base64.hpp"
 #include "support/scratch_file.hpp"
 #include "support/scratch_folder.hpp"
 
@@ -162,6 +164,48 @@ TEST_CASE("a client with an empty CA directory is created, and trusts no broker 
   CHECK(reach(trusting.get()) == no_error);
   CHECK(reach(doubting.get(), 300) != no_error);
 }
+
+/// The certificate as `openssl x509 -trustout` writes it, with one use that is trusted or rejected.
+std::string with_trust_setting(const std::string& pem, bool is_trusted, char use) {
+  const std::size_t body = pem.find('\n');
+  std::string letters = pem.substr(body, pem.find("-----END") - body);
+  std::erase(letters, '\n');
+  const std::string settings =
+      std::string("\x30\x0c") + (is_trusted ? '\x30' : '\xa0') + "\x0a\x06\x08\x2b\x06\x01\x05\x05\x07\x03" + use;
+  std::string out = "-----BEGIN TRUSTED CERTIFICATE-----";
+  append_base64(out, decode_base64(letters).value() + settings);
+  return out + "-----END TRUSTED CERTIFICATE-----";
+}
+
+TEST_CASE("a CA in the form TRUSTED CERTIFICATE is trusted only if its settings allow server authentication") {
+  constexpr char servers = 1;
+  constexpr char mail = 4;
+  const fake_cluster brokers({.security = {.protocol = security_protocol::ssl}});
+  const std::string source = GENERATE("ssl.ca.location", "ssl.ca.pem", "ssl_ca");
+  const bool is_trusted = GENERATE(true, false);
+  const char use = GENERATE_COPY(servers, mail);
+  CAPTURE(source, is_trusted, int{use});
+  const std::string pem = with_trust_setting(brokers.ca_pem(), is_trusted, use);
+  const scratch_file file(pem);
+  properties settings{{"security.protocol", "ssl"}};
+  if (source != "ssl_ca") settings.emplace_back(source, source == "ssl.ca.pem" ? pem : std::string(file.path()));
+  rd_kafka_conf_t* const conf = conf_for(brokers, settings);
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_ERROR);
+  if (source == "ssl_ca") {
+    REQUIRE(rd_kafka_conf_set_ssl_cert(conf, RD_KAFKA_CERT_CA, RD_KAFKA_CERT_ENC_PEM, pem.data(), pem.size(), nullptr,
+                                       0) == RD_KAFKA_CONF_OK);
+  }
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  if (is_trusted == (use == servers)) {
+    CHECK(reach(client.get()) == no_error);
+    return;
+  }
+  const owned<rd_kafka_queue_t> errors(rd_kafka_queue_get_main(client.get()));
+  const owned<rd_kafka_event_t> event(rd_kafka_queue_poll(errors.get(), patient_ms));
+  REQUIRE(event);
+  CHECK(rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__SSL);
+  CHECK(text_or_null(rd_kafka_event_error_string(event.get())).find("certificate rejected") != std::string::npos);
+}
 #endif
 
 TEST_CASE("a client authenticates with the most recently set credentials, and logs no password") {
@@ -259,6 +303,43 @@ TEST_CASE("the SASL queue requests a token, and a failure to get one is an error
   CHECK(give_token(client.get(), "good", 1) == invalid_arg);
   REQUIRE(give_token(client.get(), "good") == no_error);
   CHECK(reach(client.get()) == no_error);
+}
+
+/// For a client that gets its tokens by itself.
+rd_kafka_conf_t* oidc_conf(const fake_cluster& brokers, const scratch_file& token, const char* extensions = "") {
+  return conf_for(brokers, {{"security.protocol", "sasl_plaintext"},
+                            {"sasl.mechanism", "OAUTHBEARER"},
+                            {"sasl.oauthbearer.method", "oidc"},
+                            {"sasl.oauthbearer.extensions", extensions},
+                            {"sasl.oauthbearer.token.endpoint.url", "file://" + std::string(token.path())}});
+}
+
+TEST_CASE("a client that gets its tokens by itself has a SASL queue, and accepts background callbacks") {
+  const fake_cluster brokers(with_tokens());
+  const scratch_file token("good");
+  rd_kafka_conf_t* const conf = oidc_conf(brokers, token, "tenant=one");
+  rd_kafka_conf_enable_sasl_queue(conf, GENERATE(0, 1));
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf);
+  CHECK(owned<rd_kafka_queue_t>(rd_kafka_queue_get_sasl(client.get())));
+  CHECK(code_taken(rd_kafka_sasl_background_callbacks_enable(client.get())) == no_error);
+  CHECK(reach(client.get()) == no_error);
+}
+
+TEST_CASE("SASL extensions reach the broker with librdkafka's escape sequences resolved") {
+  const auto check = [](std::string_view, const std::map<std::string, std::string>& extensions) {
+    const std::map<std::string, std::string> expected{{"pools", "a,b"}, {"path", "c\\"}, {"sum", "d=e"}};
+    return extensions == expected ? "ann" : "";
+  };
+  const fake_cluster brokers({.security = {.protocol = security_protocol::sasl_plaintext, .check_token = check}});
+  const scratch_file token("good");
+  const auto client = make_client(RD_KAFKA_PRODUCER, oidc_conf(brokers, token, "pools=a\\,b,, path=c\\\\,sum=d\\=e\n"));
+  CHECK(reach(client.get()) == no_error);
+}
+
+TEST_CASE("what follows the port of a bootstrap server is ignored") {
+  const fake_cluster brokers;
+  const std::string address = "127.0.0.1:" + std::to_string(brokers.port(1)) + GENERATE("\n", "\r\n", "\t", ";");
+  CHECK(reach(make_client(RD_KAFKA_PRODUCER, conf_of({{"bootstrap.servers", address}})).get()) == no_error);
 }
 
 }  // namespace

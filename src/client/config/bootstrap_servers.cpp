@@ -63,7 +63,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
     const std::size_t comma = text.find(',');
     std::string_view part = text.substr(0, comma);
     text = comma == std::string_view::npos ? std::string_view() : text.substr(comma + 1);
-    part = trimmed(part, " ");
+    part = trimmed(part, " \t\r\n");
     if (part.empty()) continue;
     node server;
     if (error failure = parse_server(without_scheme(part), server)) return failure;

@@ -272,9 +272,14 @@ class login_reader {
   error read_extensions(std::map<std::string, std::string>& out) const {
     constexpr std::string_view property = "sasl.oauthbearer.extensions";
     for (std::string_view rest = config_.extensions; !rest.empty();) {
-      const std::size_t end = std::min(rest.find(','), rest.size());
-      const std::string_view one = rest.substr(0, end);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
+      std::string entry;
+      for (; !rest.empty() && rest.front() != ','; rest.remove_prefix(1)) {
+        if (rest.starts_with("\\,")) rest.remove_prefix(1);
+        entry += rest.front();
+      }
+      if (!rest.empty()) rest.remove_prefix(1);
+      const std::string_view one = trimmed(entry, " \t\r\n");
+      if (one.empty()) continue;
       const std::size_t equals = one.find('=');
       if (equals == std::string_view::npos)
         return wrong_setting(std::string(property) + " is not of the form name=value,...");

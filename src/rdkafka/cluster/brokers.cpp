@@ -262,7 +262,7 @@ broker_table::broker_table(rd_kafka_t& client) : client_(client), connector_(std
 
 int broker_table::add(std::string_view addresses) {
   std::vector<node> added;
-  for (std::string word : words_of(addresses, ", ")) {
+  for (std::string word : words_of(addresses, ", \t\r\n")) {
     if (const std::size_t end = word.find("://"); end != std::string::npos) {
       const std::string protocol = client_.conf->texts.get("security.protocol");
       if (!equal_ignoring_case(word.substr(0, end), protocol)) {
@@ -278,6 +278,11 @@ int broker_table::add(std::string_view addresses) {
     } else if (!word.starts_with('[') && word.find(':') != word.rfind(':')) {
       word.insert(0, "[").append("]:9092");
     }
+    // librdkafka ignores what follows the digits of a port.
+    const std::size_t port = word.rfind(':') + 1;
+    if (const std::size_t end = word.find_first_not_of("0123456789", port);
+        end != std::string::npos && end > port && word.find('@') == std::string::npos)
+      word.resize(end);
     std::vector<node> parsed;
     if (const error wrong = client::parse_bootstrap_servers(word, parsed))
       client_.log(severity::warning, "BROKER", wrong.cause());

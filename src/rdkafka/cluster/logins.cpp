@@ -33,14 +33,20 @@ bool is_extension_value(std::string_view text) {
       text, [](char one) { return (one >= ' ' && one <= '~') || one == '\t' || one == '\r' || one == '\n'; });
 }
 
+bool uses_tokens(const property_texts& texts) {
+  return texts.get("security.protocol").starts_with("sasl") && texts.get("sasl.mechanisms") == "OAUTHBEARER";
+}
+
 }  // namespace
 
 logins::logins(rd_kafka_t& client)
     : client_(client),
-      has_own_tokens_(client.conf->texts.get("security.protocol").starts_with("sasl") &&
-                      client.conf->texts.get("sasl.mechanisms") == "OAUTHBEARER" &&
+      has_own_tokens_(uses_tokens(client.conf->texts) &&
                       (client.conf->on_token_needed || client.conf->texts.get("sasl.oauthbearer.method") != "oidc")),
-      questions_(client.conf->texts.flag("enable_sasl_queue") ? std::make_shared<queue>(&client) : client.main),
+      // librdkafka enables the queue by itself for an OpenID provider. Here, that queue stays empty.
+      has_sasl_queue_(uses_tokens(client.conf->texts) &&
+                      (client.conf->texts.flag("enable_sasl_queue") || !has_own_tokens_)),
+      questions_(has_sasl_queue_ ? std::make_shared<queue>(&client) : client.main),
       ask_at_(has_own_tokens_ ? steady_time{} : never) {}
 
 steady_time logins::tick(steady_time now) {
@@ -192,8 +198,7 @@ rd_kafka_resp_err_t rd_kafka_oauthbearer_set_token_failure(rd_kafka_t* client, c
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_queue_t* rd_kafka_queue_get_sasl(rd_kafka_t* client) {
-  const bool has_queue = client->conf->texts.flag("enable_sasl_queue") && logins_of(*client).has_own_tokens();
-  return has_queue ? new rd_kafka_queue_t{logins_of(*client).questions(), client} : nullptr;
+  return logins_of(*client).has_sasl_queue() ? new rd_kafka_queue_t{logins_of(*client).questions(), client} : nullptr;
 }
 rd_kafka_error_t* rd_kafka_sasl_background_callbacks_enable(rd_kafka_t* client) {
   const std::unique_ptr<rd_kafka_queue_t> from(rd_kafka_queue_get_sasl(client));

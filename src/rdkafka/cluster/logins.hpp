@@ -20,6 +20,8 @@ class logins {
 
   /// Whether the client logs in with OAUTHBEARER, and does not fetch its tokens from an OpenID provider.
   [[nodiscard]] bool has_own_tokens() const noexcept { return has_own_tokens_; }
+  /// Whether questions() is a queue of its own.
+  [[nodiscard]] bool has_sasl_queue() const noexcept { return has_sasl_queue_; }
   /// Where the application is asked for tokens.
   [[nodiscard]] const queue_ptr& questions() const noexcept { return questions_; }
   /// Asks for a token if that is due. Returns when to call it again.
@@ -43,6 +45,7 @@ class logins {
 
   rd_kafka_t& client_;
   const bool has_own_tokens_;
+  const bool has_sasl_queue_;
   const queue_ptr questions_;
   std::mutex mutex_;
   bearer_token token_;

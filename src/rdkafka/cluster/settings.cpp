@@ -2,13 +2,16 @@
 #include "rdkafka/cluster/settings.hpp"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include <kafka/properties.hpp>
 
 #include "base/sizes.hpp"
+#include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/system/system_log.hpp"
@@ -41,6 +44,31 @@ bool uses_keytab(const property_texts& texts) {
          !texts.get("sasl.kerberos.keytab").empty() && texts.number("sasl.kerberos.min.time.before.relogin") != 0;
 }
 
+/// Whether librdkafka would run a command to get the ticket of `sasl.kerberos.principal`. Applications that leave the
+/// ticket cache to others turn that off, and may then name any principal.
+bool expects_kinit(const property_texts& texts) {
+  const std::string command = texts.get("sasl.kerberos.kinit.cmd");
+  constexpr std::array<std::string_view, 5> idle = {"", ":", "true", "/bin/true", "/usr/bin/true"};
+  return texts.number("sasl.kerberos.min.time.before.relogin") != 0 &&
+         std::ranges::find(idle, trimmed(command, " \t\r\n")) == idle.end();
+}
+
+/// Resolves librdkafka's escape sequences, except for the one that security_config::extensions has too.
+std::string plain_extensions(std::string_view text) {
+  std::string out;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '\\') {
+      if (text[at] == ',' && out.ends_with('\\')) out += ' ';  // which is trimmed; this comma is not escaped
+      out += text[at];
+    } else if (++at < text.size()) {
+      const char next = text[at];
+      if (next == ',') out += '\\';
+      out += next == 't' ? '\t' : next == 'n' ? '\n' : next == 'r' ? '\r' : next;
+    }
+  }
+  return out;
+}
+
 bool lacks_keytab_file(const property_texts& texts) {
   std::string path = texts.get("sasl.kerberos.keytab");
   if (path.starts_with("FILE:") || path.starts_with("file:")) path.erase(0, path.find(':') + 1);
@@ -61,7 +89,9 @@ void set_login(rd_kafka_t& client, Config& config) {
   security.protocol = security_protocol::sasl_plaintext;
   security.mechanism = texts.get("sasl.mechanisms");
   if (security.mechanism == "GSSAPI") {
-    if (uses_keytab(texts)) take({"sasl.kerberos.keytab", "sasl.kerberos.principal"});
+    if (uses_keytab(texts)) take({"sasl.kerberos.keytab"});
+    // No command is run, so the cache may hold another user's ticket.
+    if (uses_keytab(texts) || expects_kinit(texts)) take({"sasl.kerberos.principal"});
     // librdkafka uses the ticket cache even if kinit fails. The keytab remains the second choice, as it may appear
     // later.
     if (lacks_keytab_file(texts))
@@ -76,7 +106,8 @@ void set_login(rd_kafka_t& client, Config& config) {
     return;
   }
   take({"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.scope",
-        "sasl.oauthbearer.extensions", "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem"});
+        "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem"});
+  security.extensions = plain_extensions(texts.get("sasl.oauthbearer.extensions"));
   demand(texts.get("sasl.oauthbearer.metadata.authentication.type") != "aws_iam",
          "`sasl.oauthbearer.metadata.authentication.type=aws_iam` requires a token refresh callback");
   take({"sasl.oauthbearer.grant.type", "sasl.oauthbearer.metadata.authentication.type", "sasl.oauthbearer.config"});

@@ -8,7 +8,7 @@ using namespace kafka::client;
 
 TEST_CASE("bootstrap servers are host and port, comma separated, with brackets around IPv6 addresses") {
   std::vector<node> out;
-  REQUIRE_FALSE(parse_bootstrap_servers("one:9092, https://10.0.0.1:1/ ,SASL_SSL://[::1]:65535,", out));
+  REQUIRE_FALSE(parse_bootstrap_servers("one:9092, https://10.0.0.1:1/ ,\tSASL_SSL://[::1]:65535\r\n,", out));
   REQUIRE(out == std::vector<node>{{-1, "one", 9092, {}}, {-2, "10.0.0.1", 1, {}}, {-3, "::1", 65535, {}}});
 }
 
