@@ -47,6 +47,7 @@ kafka_sources(asio_kafka_rdkafka GROUP client
   topic_functions.cpp)
 kafka_sources(asio_kafka_rdkafka GROUP system
   system/addresses.cpp
+  system/cancellation.cpp
   system/descriptors.cpp
   system/plugin.cpp
   system/system_log.cpp)

@@ -24,7 +24,7 @@ kafka_add_test(rdkafka_programs SOURCES
   APART producing_topics_test.cpp
   LIBS asio_kafka_rdkafka)
 if(NOT KAFKA_SANITIZE)
-  target_sources(rdkafka_programs PRIVATE fork_test.cpp)
+  target_sources(rdkafka_programs PRIVATE cancellation_test.cpp fork_test.cpp)
 endif()
 add_library(rdkafka_c_program OBJECT c_program.c)
 set_target_properties(rdkafka_c_program PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF)

@@ -18,6 +18,7 @@
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/produce/producer.hpp"
+#include "rdkafka/system/cancellation.hpp"
 
 using namespace kafka::rdkafka;
 using kafka::client::admin_calls;
@@ -284,6 +285,7 @@ rd_kafka_resp_err_t rd_kafka_list_groups(rd_kafka_t* client, const char* group,
   }
   std::vector<kafka::group_description> described;
   raw_members raw;
+  const deferred_cancellation whole;  // the call refers to `raw`
   auto call = admin_calls::describe_groups(std::move(names));
   call.operation->inspect_with([&raw](kafka::client::reply& answer) {
     const auto* const response = get_if<kafka::protocol::describe_groups_response>(&answer.response);

@@ -14,6 +14,7 @@
 #include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/cluster/settings.hpp"
 #include "rdkafka/produce/partitioners.hpp"
+#include "rdkafka/system/cancellation.hpp"
 #include "rdkafka/system/system_log.hpp"
 #include "system/compiler.hpp"
 
@@ -231,6 +232,7 @@ KAFKA_ALWAYS_INLINE inline rd_kafka_resp_err_t producer::submit(const client::se
 
 rd_kafka_resp_err_t producer::submit_intercepted(const client::send_permit& permit, const outgoing& what,
                                                  sent_message as) noexcept {
+  const deferred_cancellation whole;
   const auto intercept = [&](const auto& interceptors, rd_kafka_resp_err_t code) {
     message_box box;
     as.show(*what.topic,
@@ -251,7 +253,7 @@ rd_kafka_resp_err_t producer::submit_intercepted(const client::send_permit& perm
   return why;
 }
 
-rd_kafka_resp_err_t producer::send(const outgoing& what) noexcept {
+rd_kafka_resp_err_t producer::send(const outgoing& what) {
   if (client_.has_failed.load(std::memory_order_relaxed)) return RD_KAFKA_RESP_ERR__FATAL;
   const client::send_permit permit = engine_->admit();
   if (!transaction_.may_send() || client_.origin.is_inherited()) return RD_KAFKA_RESP_ERR__STATE;
@@ -311,6 +313,7 @@ void producer::start_flush(steady_time end) {
   // Interceptors may rely on the threads that were announced to them.
   if (!is_intercepted_ && end > now && !is_over()) {
     const calling_back marked(client_);  // log_cb may be called
+    const deferred_cancellation whole;
     is_flushed_.store(true, std::memory_order_relaxed);
     if (engine_->running().run_here(hurry, is_over, std::min(end, now + flush_turn))) return;
   }

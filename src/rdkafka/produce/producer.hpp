@@ -35,7 +35,8 @@ class producer final : public client_role {
 
   /// Never waits, but with RD_KAFKA_MSG_F_BLOCK for room. Returns why the message was not accepted; it is the caller's
   /// then.
-  rd_kafka_resp_err_t send(const outgoing& what) noexcept;
+  /// Not noexcept: the thread may be cancelled while it waits for room.
+  rd_kafka_resp_err_t send(const outgoing& what);
   /// Asks for the topic, which brokers may create then. Waits until `end` for so many partitions. Throws kafka::error.
   void look_up(rd_kafka_topic_t& topic, std::size_t partitions = 0, steady_time end = {});
   rd_kafka_resp_err_t flush(steady_time end);
