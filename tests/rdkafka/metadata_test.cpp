@@ -120,5 +120,17 @@ TEST_CASE("dump writes the name, the brokers and the topics of a client") {
     CHECK_THAT(text, Catch::Matchers::Contains(part));
 }
 
+TEST_CASE("watermarks of a topic that was deleted since the last query fail as an unknown partition") {
+  const administered in;
+  std::int64_t low = 0;
+  std::int64_t high = 0;
+  REQUIRE(rd_kafka_query_watermark_offsets(in.client.get(), "t", 0, &low, &high, patient_ms) == no_error);
+  rd_kafka_DeleteTopic_t* topic = rd_kafka_DeleteTopic_new("t");
+  (void)in.result(no_error, rd_kafka_DeleteTopics, &topic, std::size_t{1}, nullptr);
+  rd_kafka_DeleteTopic_destroy(topic);
+  CHECK(rd_kafka_query_watermark_offsets(in.client.get(), "t", 0, &low, &high, patient_ms) ==
+        RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -15,6 +15,12 @@ namespace kafka::client {
 /// A call about partitions that only their leaders answer. Finds the leaders, and again when they move. Derived classes
 /// define the requests and interpret the responses.
 class leader_operation : public admin_operation {
+ public:
+  /// Before the call begins: asks this broker without a look-up. The leader is looked up if that fails.
+  void assume_leader(const topic_partition& where, std::int32_t node, std::int32_t epoch) {
+    leaders_[where] = {node, epoch};
+  }
+
  protected:
   /// A partition, with the items about it.
   struct named_partition {

@@ -2,12 +2,30 @@
 #include "rdkafka/admin/leaders.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace kafka::rdkafka {
 
+namespace {
+
+void remember_leaders(const protocol::metadata_response& response, std::int16_t version, known_leaders& known) {
+  constexpr std::int16_t reliable_epochs_since = 9;  // KAFKA-9212
+  for (const auto& topic : response.topics) {
+    known_leaders::by_partition leaders;
+    for (const auto& one : topic.partitions) {
+      if (one.leader_id < 0) continue;
+      leaders[one.partition_index] = {one.leader_id, version < reliable_epochs_since ? -1 : one.leader_epoch};
+    }
+    const std::string name = topic.name.value_or("");
+    leaders.empty() ? known.forget(name) : known.set(name, std::move(leaders), std::chrono::steady_clock::now());
+  }
+}
+
+}  // namespace
+
 std::shared_ptr<const leader_lookup> leader_lookup::of(client::admin_operation& call,
-                                                       std::vector<topic_partition> partitions) {
+                                                       std::vector<topic_partition> partitions, known_leaders* known) {
   auto out = std::make_shared<leader_lookup>();
   for (topic_partition& one : partitions) {
     if (client::check_topic(one)) {
@@ -16,8 +34,9 @@ std::shared_ptr<const leader_lookup> leader_lookup::of(client::admin_operation& 
       out->open_.push_back(std::move(one));
     }
   }
-  call.inspect_with([out](client::reply& answer) {
+  call.inspect_with([out, known](client::reply& answer) {
     auto* const response = get_if<protocol::metadata_response>(&answer.response);
+    if (response && known) remember_leaders(*response, answer.version, *known);
     if (response && !out->is_complete()) out->take(*response);
   });
   return out;

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "rdkafka/admin/administration.hpp"
+#include "rdkafka/cluster/known_leaders.hpp"
 
 namespace kafka::rdkafka {
 
@@ -13,9 +14,11 @@ namespace kafka::rdkafka {
 /// with a code of its own, and does not delay the others.
 class leader_lookup {
  public:
-  /// Follows `call`, which has not begun. The result may be read when the call is over.
+  /// Follows `call`, which has not begun. The result may be read when the call is over. `known`, if given,
+  /// gets the leaders of each lookup.
   [[nodiscard]] static std::shared_ptr<const leader_lookup> of(client::admin_operation& call,
-                                                               std::vector<topic_partition> partitions);
+                                                               std::vector<topic_partition> partitions,
+                                                               known_leaders* known = nullptr);
 
   /// Whether metadata have answered for each partition.
   [[nodiscard]] bool is_complete() const noexcept { return open_.empty(); }

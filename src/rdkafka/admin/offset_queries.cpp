@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The calls that ask leaders for offsets, and wait for the result.
+#include <chrono>
 #include <utility>
 #include <vector>
 
 #include <kafka/admin.hpp>
 
+#include "client/admin/leader_operation.hpp"
 #include "rdkafka/admin/leaders.hpp"
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
@@ -21,16 +23,27 @@ struct found_offsets {
 };
 
 found_offsets find_offsets(rd_kafka_t& client, const std::vector<kafka::assignment>& queries, int timeout_ms) {
+  const auto waiting = cluster_client::of(client).keep_alive();
   const bool reads_committed = client.conf->texts.get("isolation.level") == "read_committed";
   auto call = kafka::client::admin_calls::list_offsets(queries, reads_committed);
   std::vector<kafka::topic_partition> partitions;
   partitions.reserve(queries.size());
   for (const kafka::assignment& one : queries) partitions.push_back({one.topic, one.partition});
+  known_leaders& known = cluster_client::of(client).leaders();
+  const kafka::steady_time since =
+      std::chrono::steady_clock::now() - std::chrono::milliseconds(client.conf->texts.number("metadata.max.age.ms"));
+  for (const kafka::topic_partition& where : partitions) {
+    if (const auto leader = known.find(where, since))
+      static_cast<kafka::client::leader_operation&>(*call.operation).assume_leader(where, leader->node, leader->epoch);
+  }
   found_offsets out;
-  out.leaders = leader_lookup::of(*call.operation, std::move(partitions));
+  out.leaders = leader_lookup::of(*call.operation, std::move(partitions), &known);
   kafka::error why = ask(client, std::move(call), timeout_ms, out.results);
   for (const kafka::offset_result& one : out.results) {
     if (!why && out.leaders->failure_of({one.topic, one.partition}) == RD_KAFKA_RESP_ERR_NO_ERROR) why = one.failure;
+  }
+  if (why) {  // a former leader may never respond
+    for (const kafka::assignment& one : queries) known.forget(one.topic);
   }
   out.code = out.leaders->found_none() ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : code_of(why);
   if (out.code == RD_KAFKA_RESP_ERR__TIMED_OUT && !brokers_of(client).has_connection())

@@ -7,6 +7,7 @@
 #include <shared_mutex>
 
 #include "rdkafka/cluster/brokers.hpp"
+#include "rdkafka/cluster/known_leaders.hpp"
 #include "rdkafka/cluster/logins.hpp"
 #include "rdkafka/handle/handle.hpp"
 
@@ -28,6 +29,8 @@ class cluster_client : public rd_kafka_s {
 
   [[nodiscard]] broker_table& brokers() noexcept { return brokers_; }
   [[nodiscard]] logins& login() noexcept { return login_; }
+  /// Only brokers that administration() has learned of.
+  [[nodiscard]] known_leaders& leaders() noexcept { return leaders_; }
   /// Made when first needed. Throws kafka::error if the system refuses a thread or a file.
   [[nodiscard]] client::admin_engine& administration();
   /// Held by a call that may still wait when the client is destroyed; the client's end waits until it has returned.
@@ -46,6 +49,7 @@ class cluster_client : public rd_kafka_s {
  private:
   broker_table brokers_;
   logins login_;
+  known_leaders leaders_;
   std::shared_mutex waiting_calls_;
   std::mutex making_;  // guards administration_
   std::shared_ptr<client::admin_engine> administration_;
