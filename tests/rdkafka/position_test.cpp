@@ -252,5 +252,53 @@ TEST_CASE("a failed fetch is retried after the configured backoff") {
   CHECK(times[2] - times[0] >= 600'000);
 }
 
+TEST_CASE("a seek by topic handle in a partition that nothing has named fails as unknown") {
+  const cluster brokers;
+  const auto client = quiet_consumer(brokers);
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(client.get(), "t", nullptr));
+  CHECK(rd_kafka_seek(topic.get(), 7, 0, 30'000) == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  CHECK(rd_kafka_seek(topic.get(), 0, 0, 30'000) == 0);
+  REQUIRE(rd_kafka_assign(client.get(), nullptr) == 0);
+  CHECK(rd_kafka_seek(topic.get(), 0, 0, 30'000) == RD_KAFKA_RESP_ERR__STATE);
+}
+
+constexpr std::int16_t list_offsets_api = 2, metadata_api = 3;
+
+TEST_CASE("a failed look-up of a partition's tail is reported and repeated") {
+  const cluster brokers;
+  brokers.fill(5);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), list_offsets_api, 1, RD_KAFKA_RESP_ERR_UNKNOWN);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_TAIL(2)}}).get()) == 0);
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE(notice);
+  CHECK(notice->err == RD_KAFKA_RESP_ERR_UNKNOWN);
+  CHECK(next_message(client.get())->offset == 3);
+}
+
+TEST_CASE("queries for watermarks look up the leaders once, and again when a leader has moved or stopped") {
+  const cluster brokers(8, 2);
+  rd_kafka_mock_cluster_t* const mock = brokers.brokers.get();
+  REQUIRE(rd_kafka_mock_partition_set_leader(mock, "t", 0, 1) == 0);
+  brokers.fill(3);
+  const auto client = quiet_consumer(brokers);
+  const auto end_of = [&](std::int32_t partition) {
+    std::int64_t low = -1;
+    std::int64_t high = -1;
+    REQUIRE(rd_kafka_query_watermark_offsets(client.get(), "t", partition, &low, &high, 60'000) == 0);
+    return high;
+  };
+  CHECK(end_of(0) == 3);
+  rd_kafka_mock_start_request_tracking(mock);
+  for (std::int32_t partition = 1; partition < 8; ++partition) CHECK(end_of(partition) == 0);
+  CHECK(request_times(brokers, metadata_api).size() <= 2);  // new clients ask for the brokers
+  REQUIRE(rd_kafka_mock_partition_set_leader(mock, "t", 0, 2) == 0);
+  CHECK(end_of(0) == 3);
+  REQUIRE(rd_kafka_mock_broker_set_down(mock, 2) == 0);
+  REQUIRE(rd_kafka_mock_partition_set_leader(mock, "t", 0, 1) == 0);
+  CHECK(end_of(0) == 3);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <thread>
@@ -446,6 +447,71 @@ TEST_CASE("group metadata identifies the member that has joined") {
   CHECK(std::string_view(rd_kafka_consumer_group_metadata_group_id(outsider)) == "h");
   CHECK(rd_kafka_consumer_group_metadata_generation_id(outsider) == -1);
   rd_kafka_consumer_group_metadata_destroy(outsider);
+}
+
+TEST_CASE("the group's first assignment keeps the offset at which the application assigned after subscribing") {
+  const std::string protocol = EACH_PROTOCOL;
+  const bool has_callback = GENERATE(false, true);
+  CAPTURE(protocol, has_callback);
+  const group_cluster brokers(2);
+  brokers.fill(10);
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), -1) == 0);  // so that the group comes second
+  std::optional<group_member> member;
+  owned<rd_kafka_t> plain;
+  if (has_callback) {
+    member.emplace(brokers, protocol, properties{{"enable.auto.commit", "false"}});
+  } else {
+    plain = quiet_consumer(brokers, settings_for(protocol, {{"enable.auto.commit", "false"}}));
+    REQUIRE(rd_kafka_subscribe(plain.get(), list_of({{-1, 0}}).get()) == 0);
+  }
+  rd_kafka_t* const client = member ? member->handle : plain.get();
+  REQUIRE(rd_kafka_assign(client, list_of({{0, 7}}).get()) == 0);
+  REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), -1) == 0);
+  std::vector<std::int64_t> offsets;
+  REQUIRE(eventually([&] {
+    const owned<rd_kafka_message_t> message(rd_kafka_consumer_poll(client, 5));
+    if (message && message->err == 0) offsets.push_back(message->offset);
+    return assignment_size(client) == 2;
+  }));
+  brokers.fill(1);
+  while (offsets.empty() || offsets.back() < 10) offsets.push_back(next_message(client)->offset);
+  CHECK(offsets == std::vector<std::int64_t>{7, 8, 9, 10});
+}
+
+TEST_CASE("an assignment whose callback is still queued keeps the offset at which the application assigns first") {
+  const group_cluster brokers;
+  brokers.fill(10);
+  const group_member member(brokers, "range");
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
+  REQUIRE(rd_kafka_assign(member.handle, list_of({{0, 7}}).get()) == 0);
+  CHECK(next_message(member.handle)->offset == 7);
+  CHECK(member.changes() == lines{"assign 1"});
+}
+
+TEST_CASE("the group's assignment replaces an offset at which the application assigned before subscribing") {
+  const group_cluster brokers;
+  brokers.fill(10);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 10}}).get()) == 0);
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  CHECK(next_message(client.get())->offset == 0);
+}
+
+TEST_CASE("a member is assigned a new partition as soon as rd_kafka_metadata has shown it") {
+  const group_cluster brokers;
+  const group_member member(brokers, GENERATE("range", "cooperative-sticky"));
+  member.await_assignment(1);
+  const auto admin = brokers.producer();
+  const owned<rd_kafka_queue_t> results(rd_kafka_queue_new(admin.get()));
+  rd_kafka_NewPartitions_t* more = rd_kafka_NewPartitions_new("t", 2, nullptr, 0);
+  rd_kafka_CreatePartitions(admin.get(), &more, 1, nullptr, results.get());
+  rd_kafka_NewPartitions_destroy(more);
+  REQUIRE(rd_kafka_event_error(next_event(results.get()).get()) == 0);
+  const struct rd_kafka_metadata* seen = nullptr;
+  REQUIRE(rd_kafka_metadata(member.handle, 1, nullptr, &seen, 60'000) == 0);
+  rd_kafka_metadata_destroy(seen);
+  member.await_assignment(2);
 }
 
 #undef EACH_PROTOCOL

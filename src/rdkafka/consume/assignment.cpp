@@ -15,6 +15,7 @@ namespace {
 constexpr std::int64_t queued_kbytes_max = 2048;
 /// After a shorter pause, nothing has to be fetched again.
 constexpr std::chrono::seconds kept_during_pause{1};
+constexpr std::chrono::milliseconds tail_backoff{500};
 
 position position_of(const rd_kafka_topic_partition_t& from, bool has_group, offset_reset reset) {
   if (from.offset >= 0) return position::at(from.offset, rd_kafka_topic_partition_get_leader_epoch(&from));
@@ -122,6 +123,7 @@ void assignment::clear(const partitions& which) {
   for (consumed_partition* const one : which) {
     ++one->moves;
     one->buffer->clear();
+    one->tail = {};
     one->fed = {};
     one->fed.moved_at = now;
   }
@@ -138,7 +140,9 @@ void assignment::seek(entries which) {
     of.sought = std::max<std::int64_t>(entry.offset, -1);
     if (of.flow != flow::open) of.flow.reset();
     if (entry.offset <= RD_KAFKA_OFFSET_TAIL_BASE) {
-      read_tail(of, RD_KAFKA_OFFSET_TAIL_BASE - entry.offset);
+      of.tail.count = RD_KAFKA_OFFSET_TAIL_BASE - entry.offset;
+      context_.engine().remove_partitions({of.where});
+      read_tail(of);
     } else if (entry.partition >= 0 && *entry.topic) {
       const offset_reset reset = reset_of(of.topic->conf);
       by_policy[reset].push_back({entry.topic, entry.partition, position_of(entry, context_.has_group, reset)});
@@ -148,16 +152,30 @@ void assignment::seek(entries which) {
   on_change();
 }
 
-void assignment::read_tail(consumed_partition& of, std::int64_t count) {
-  context_.engine().remove_partitions({of.where});
-  const auto begin = [this, &of, count, moves = of.moves](const error& why, const std::vector<offset_result>& ends) {
+steady_time assignment::retry_tails(steady_time now) {
+  steady_time next = never;
+  for (auto& [where, one] : partitions_) {
+    if (one.tail.retry_at <= now) read_tail(one);
+    next = std::min(next, one.tail.retry_at);
+  }
+  return next;
+}
+
+void assignment::read_tail(consumed_partition& of) {
+  of.tail.retry_at = never;
+  const auto begin = [this, &of, moves = of.moves](const error& why, const std::vector<offset_result>& ends) {
     const consumer_context::turn mine(context_);
     if (of.moves != moves) return;
-    if (why)
-      return report(of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET,
-                    std::string(rd_kafka_err2str(code_of(why))) + ": " + why.message());
+    if (why) {
+      of.tail.retry_at = std::chrono::steady_clock::now() + tail_backoff;
+      context_.client.tick_soon();
+      const rd_kafka_resp_err_t code = code_of(why);
+      if (std::exchange(of.tail.reported, code) == code) return;
+      return report(of, reset_of(of.topic->conf) == offset_reset::none ? RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET : code,
+                    std::string(rd_kafka_err2str(code)) + ": " + why.message());
+    }
     const list_ptr one = list_of(std::vector{of.where});
-    one->elems->offset = std::max(ends[0].offset, ends[1].offset - count);
+    one->elems->offset = std::max(ends[0].offset, ends[1].offset - of.tail.count);
     seek(entries_of(one.get()));
   };
   context_.engine().list_offsets({{of.where.topic, of.where.partition, position::oldest()},

@@ -55,6 +55,13 @@ struct consumed_partition {
   /// What the engine was last told; nothing: it must be told again.
   std::optional<client::offering_engine::flow> flow = client::offering_engine::flow::open;
 
+  /// The look-up of a start that is counted from the end.
+  struct {
+    std::int64_t count = 0;
+    steady_time retry_at = never;
+    rd_kafka_resp_err_t reported = RD_KAFKA_RESP_ERR_NO_ERROR;
+  } tail;
+
   /// Of the feeder; the assignment resets it when the position is set.
   struct {
     bool has_records = false;
@@ -113,6 +120,8 @@ class assignment {
   void add(entries which, consumed_partition::use how);
   /// Sets the position of partitions that are read.
   void seek(entries which);
+  /// Repeats failed look-ups for RD_KAFKA_OFFSET_TAIL. Returns when to call it again.
+  [[nodiscard]] steady_time retry_tails(steady_time now);
   /// The application gets no more of them, and nothing is fetched until seek().
   void stop(const partitions& which);
   /// After stop().
@@ -155,7 +164,7 @@ class assignment {
   [[nodiscard]] bool limits_messages() const noexcept { return queued_messages_max_ != SIZE_MAX; }
   void clear(const partitions& which);
   void drop_withdrawn_tickets(const partitions& which);
-  void read_tail(consumed_partition& of, std::int64_t count);
+  void read_tail(consumed_partition& of);
   [[nodiscard]] bool has_too_much_paused(const partitions& latest) const;
   void on_change();
 

@@ -226,8 +226,11 @@ rd_kafka_resp_err_t rd_kafka_seek(rd_kafka_topic_t* topic, int32_t partition, in
   if (!consumer_of(*topic->client)) return no_consumer;
   const list_ptr one(rd_kafka_topic_partition_list_new(1));
   add(*one, {topic->name, partition}).offset = offset;
+  if (partition < 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  // Unlike rd_kafka_seek_partitions, this does not accept just any partition of a topic in use.
+  if (!consumer_of(*topic->client)->knows({topic->name, partition})) return RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
   consumer_of(*topic->client)->seek(*one);
-  return partition < 0 ? RD_KAFKA_RESP_ERR__INVALID_ARG : one->elems->err;
+  return one->elems->err;
 }
 
 // --- single partitions

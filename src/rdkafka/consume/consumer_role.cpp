@@ -81,7 +81,7 @@ steady_time consumer_role::tick(steady_time now) {
   if (group_.is_closing()) return next;
   const steady_time commit_at = commits_.tick(now, monitor_.is_rebalancing());
   const steady_time feed_at = feeder_.tick(now);  // only has work for partitions that are held up
-  return std::min({next, commit_at, is_idle_ ? never : feed_at});
+  return std::min({next, commit_at, partitions_.retry_tails(now), is_idle_ ? never : feed_at});
 }
 
 role_statistics consumer_role::describe() {
@@ -108,6 +108,11 @@ queue_ptr consumer_role::queue_of(const topic_partition& where) {
 }
 
 // --- partitions
+
+bool consumer_role::knows(const topic_partition& where) {
+  const turn mine(context_);
+  return partitions_.is_known(where) || partitions_.find(where);
+}
 
 void consumer_role::seek(rd_kafka_topic_partition_list_t& which) {
   const bool has_connection = brokers_of(context_.client).has_connection();
@@ -253,6 +258,7 @@ list_ptr consumer_role::subscribed() {
 void consumer_role::on_topics_seen(const std::vector<topic_description>& topics) {
   const turn mine(context_);
   if (!group_.is_closing() && topics_.matches_new(topics, partitions_)) (void)topics_.set(topics_.names());
+  if (!group_.is_closing()) topics_.refresh_changed(topics);
   for (const topic_description& one : topics) partitions_.learn(one.name, one.partitions.size());
 }
 

@@ -39,6 +39,8 @@ class consumer_role final : public client_role {
 
   // --- partitions
 
+  /// Whether the application or metadata have named it.
+  [[nodiscard]] bool knows(const topic_partition& where);
   /// These write the result of each partition into its entry.
   void seek(rd_kafka_topic_partition_list_t& which);
   void set_paused(rd_kafka_topic_partition_list_t& which, bool paused);
@@ -54,8 +56,8 @@ class consumer_role final : public client_role {
   /// Null: no topics any more.
   rd_kafka_resp_err_t subscribe(const rd_kafka_topic_partition_list_t* topics);
   [[nodiscard]] list_ptr subscribed();
-  /// The application has seen these topics, and may name their partitions. If a pattern matches, the group need not
-  /// wait for the next refresh.
+  /// The application has seen these topics, and may name their partitions. If the subscription is affected, the group
+  /// need not wait for the next refresh.
   void on_topics_seen(const std::vector<topic_description>& topics);
   /// The caller owns the error.
   [[nodiscard]] rd_kafka_error_t* assign(const rd_kafka_topic_partition_list_t* which, rebalancer::change how);

@@ -50,6 +50,7 @@ class rebalancer::question_op final : public rd_kafka_op_s {
     }
     // The application has asked for events, but this call returns none.
     const consumer_context::turn mine(of_.context_);
+    if (of_.to_follow_ == question_) of_.to_follow_.reset();
     if (of_.question_ != question_) return;
     of_.apply();
     of_.advance();
@@ -100,6 +101,7 @@ error rebalancer::subscribe(std::set<std::string> names) {
   }
   if (topics_.is_empty()) {
     has_joined_ = false;
+    self_assigned_.clear();
     polls_.set_needed(false);
   }
   polls_.restart(std::chrono::steady_clock::now());
@@ -191,6 +193,7 @@ void rebalancer::ask(rd_kafka_resp_err_t what, std::vector<topic_partition> whic
   question_->what = what;
   question_->partitions = std::move(which);
   question_->follows_unsubscribe = topics_.is_empty();
+  if (what == assigning) to_follow_ = question_;
   ++rebalances_.count;
   rebalances_.last_at = std::chrono::steady_clock::now();
   for (const topic_partition& where : question_->partitions)
@@ -202,13 +205,42 @@ void rebalancer::ask(rd_kafka_resp_err_t what, std::vector<topic_partition> whic
 
 // --- answers
 
+/// Programs call subscribe, then assign at an offset, and expect to read from there. With librdkafka they do, because
+/// it joins so late that they have read and stored offsets by then. Here the group's assignment may come first.
+bool rebalancer::keeps_position(const topic_partition& where) const {
+  const consumed_partition* const of = self_assigned_.contains(where) ? partitions_.find_read(where) : nullptr;
+  return of && of->used == consumed_partition::use::assigned &&
+         (of->begin != RD_KAFKA_OFFSET_STORED || of->sought >= 0);
+}
+
+void rebalancer::follow(assignment::partitions going, assignment::entries which) {
+  std::set<topic_partition> kept;
+  std::vector<rd_kafka_topic_partition_t> added;
+  for (const rd_kafka_topic_partition_t& one : which) {
+    if (one.offset == RD_KAFKA_OFFSET_INVALID && keeps_position(partition_of(one))) {
+      kept.insert(partition_of(one));
+    } else {
+      added.push_back(one);
+    }
+  }
+  std::erase_if(going, [&](const consumed_partition* one) { return kept.contains(one->where); });
+  commits_.release(going);
+  partitions_.add(added, consumed_partition::use::assigned);
+  to_follow_.reset();
+  // The consumer protocol may begin with an empty assignment, and add the partitions later.
+  std::erase_if(self_assigned_, [&](const auto& one) { return kept.contains(one) || !partitions_.find_read(one); });
+  for (const rd_kafka_topic_partition_t& one : added) self_assigned_.erase(partition_of(one));
+}
+
 void rebalancer::apply() {
   assignment::partitions going = partitions_.read(consumed_partition::use::assigned);
   const std::set named(question_->partitions.begin(), question_->partitions.end());
   std::erase_if(going, [&](const consumed_partition* one) { return is_cooperative_ && !named.contains(one->where); });
-  commits_.release(going);
-  if (question_->what == assigning && !is_closing())
-    partitions_.add(entries_of(list_of(question_->partitions).get()), consumed_partition::use::assigned);
+  if (question_->what == assigning && !is_closing()) {
+    follow(std::move(going), entries_of(list_of(question_->partitions).get()));
+  } else {
+    commits_.release(going);
+  }
   on_answer();
 }
 
@@ -247,7 +279,8 @@ rd_kafka_error_t* rebalancer::check(const rd_kafka_topic_partition_list_t* which
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, to_string(where) + " is listed more than once");
     if (how == change::remove && !partitions_.find_read(where))
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG, to_string(where) + " is not assigned");
-    if (how == change::add && partitions_.find_read(where))
+    if (how == change::add && partitions_.find_read(where) &&
+        !(one.offset == RD_KAFKA_OFFSET_INVALID && is_following() && keeps_position(where)))
       return new_error(RD_KAFKA_RESP_ERR__CONFLICT, to_string(where) + " is already assigned");
     if (how != change::remove && !is_start)
       return new_error(RD_KAFKA_RESP_ERR__INVALID_ARG,
@@ -269,9 +302,17 @@ rd_kafka_error_t* rebalancer::assign(const rd_kafka_topic_partition_list_t* whic
   if (how == change::remove) {
     for (const topic_partition& where : partitions_of(which)) going.push_back(&partitions_.named(where));
   }
-  commits_.release(going);
   const bool adds = which && how != change::remove;
-  if (adds) partitions_.add(entries_of(which), consumed_partition::use::assigned);
+  if (adds && is_following()) {
+    follow(std::move(going), entries_of(which));
+  } else {
+    for (const consumed_partition* const one : going) self_assigned_.erase(one->where);
+    commits_.release(going);
+    if (adds) partitions_.add(entries_of(which), consumed_partition::use::assigned);
+    if (adds && !topics_.is_empty()) {
+      for (topic_partition& where : partitions_of(which)) self_assigned_.insert(std::move(where));
+    }
+  }
   // A question that the application has not seen yet is answered only by what it asks for, and is still delivered.
   if (question_ && (question_->state == question::delivery::delivered || adds == (question_->what == assigning)))
     on_answer();

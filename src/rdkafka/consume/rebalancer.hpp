@@ -80,6 +80,14 @@ class rebalancer {
   void ask(rd_kafka_resp_err_t what, std::vector<topic_partition> which);
   /// False if there is nothing to revoke.
   bool revoke_all();
+  /// Whether the application has seen an assignment by the group, and has not applied it yet.
+  [[nodiscard]] bool is_following() const noexcept {
+    return to_follow_ && to_follow_->state == question::delivery::delivered;
+  }
+  /// Whether the group's assignment leaves the partition at the position that the application has chosen.
+  [[nodiscard]] bool keeps_position(const topic_partition& where) const;
+  /// Assigns `which` in place of `going`, as the group has asked.
+  void follow(assignment::partitions going, assignment::entries which);
   /// Does what the open question asks for.
   void apply();
   /// Ends the open question.
@@ -99,6 +107,11 @@ class rebalancer {
   /// What the application was told that the group has assigned; nothing: it knows of no assignment.
   std::optional<std::set<topic_partition>> granted_;
   std::shared_ptr<question> question_;
+  /// The last assignment by the group, until it has been followed. Unlike question_, it outlasts an answer that the
+  /// application gave before it saw the question.
+  std::shared_ptr<const question> to_follow_;
+  /// What the application has assigned by itself since it subscribed, and the group has not assigned since.
+  std::set<topic_partition> self_assigned_;
   /// An eager assignment that waits for the revocation of the last one.
   std::optional<client::assignment_change> next_offer_;
   /// Subscriptions whose effects the engine has not offered yet.

@@ -2,6 +2,7 @@
 #include "rdkafka/consume/subscription.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <string_view>
 #include <utility>
 
@@ -80,7 +81,10 @@ bool subscription::is_all_missing() const {
 void subscription::on_metadata(const client::metadata& cluster) {
   const std::map<std::string, rd_kafka_resp_err_t> before = std::exchange(missing_, {});
   const bool is_classic = context_.engine().config().group_protocol == group_protocol::classic;
+  partition_counts_.clear();
   for (const std::string& name : names_) {
+    if (const client::topic_view* const known = cluster.view().find(name))
+      partition_counts_[name] = known->failure ? 0 : known->partitions.size();
     rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
     if (!matchers_.empty()) {
       if (cluster.matching() && std::ranges::none_of(*cluster.matching(), std::cref(matchers_.at(name))))
@@ -95,6 +99,16 @@ void subscription::on_metadata(const client::metadata& cluster) {
     if (before.contains(name) && before.at(name) == code) continue;
     context_.report(code, "Subscribed topic not available: " + name + ": " + rd_kafka_err2str(code),
                     &context_.client.topics->named(name));
+  }
+}
+
+void subscription::refresh_changed(const std::vector<topic_description>& topics) const {
+  if (!matchers_.empty()) return;
+  for (const topic_description& topic : topics) {
+    const auto known = partition_counts_.find(topic.name);
+    if (known == partition_counts_.end() || known->second == topic.partitions.size() || !names_.contains(topic.name))
+      continue;
+    context_.engine().running().post(client::event::topic_wanted{topic.name, std::chrono::steady_clock::now()});
   }
 }
 

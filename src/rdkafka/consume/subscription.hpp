@@ -33,6 +33,8 @@ class subscription {
   void on_metadata(const client::metadata& cluster);
   /// Whether a pattern matches one of these that has partitions the consumer does not know.
   [[nodiscard]] bool matches_new(const std::vector<topic_description>& topics, const assignment& known) const;
+  /// Requests the metadata of subscribed topics that have another number of partitions than the engine knows.
+  void refresh_changed(const std::vector<topic_description>& topics) const;
 
  private:
   [[nodiscard]] error set_patterns(const std::set<std::string>& names);
@@ -41,6 +43,8 @@ class subscription {
   std::set<std::string> names_;
   std::map<std::string, client::topic_matcher> matchers_;  // for each name, if any is a pattern
   std::map<std::string, rd_kafka_resp_err_t> missing_;     // as reported
+  /// Of the subscribed topics, in the engine's metadata.
+  std::map<std::string, std::size_t> partition_counts_;
 };
 
 }  // namespace kafka::rdkafka
