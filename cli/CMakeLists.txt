@@ -10,6 +10,7 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/demo_records.cpp
   commands/member_ends.cpp
   commands/member_reading.cpp
+  commands/position_jumps.cpp
   commands/produce.cpp
   commands/record_input.cpp
   commands/record_search.cpp
@@ -19,6 +20,7 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/schemas/record_decoder.cpp
   commands/schemas/record_encoder.cpp
   commands/share_reading.cpp
+  commands/time_order.cpp
   session/interrupts.cpp
   session/progress.cpp
   session/reading_range.cpp

@@ -25,7 +25,7 @@ constexpr foreign_word foreign_words[] = {
     {"consume", "--property", "--json, or -f '%k\\t%s\\n' for keys and values"},
     {"consume", "--formatter-property", "--json, or -f '%k\\t%s\\n' for keys and values"},
     {"consume", "--formatter", "--decode-with PROGRAM"},
-    {"consume", "--timeout-ms", "-e to exit at the end of the partitions"},
+    {"consume", "--timeout-ms", "--idle-timeout 5s, or -e to exit at the end of the partitions"},
     {"consume", "--isolation-level", "--read-committed"},
     {"consume", "--consumer-property", "-X KEY=VALUE"},
     {"consume", "--command-property", "-X KEY=VALUE"},

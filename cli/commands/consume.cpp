@@ -3,6 +3,7 @@
 #include <atomic>
 #include <cstdio>
 #include <functional>
+#include <limits>
 #include <memory>
 
 #include <kafka/consumer.hpp>
@@ -11,8 +12,10 @@
 #include "cli/commands/consume_plan.hpp"
 #include "cli/commands/followed_topics.hpp"
 #include "cli/commands/member_reading.hpp"
+#include "cli/commands/reading_timer.hpp"
 #include "cli/commands/record_search.hpp"
 #include "cli/commands/record_writer.hpp"
+#include "cli/commands/time_order.hpp"
 #include "cli/commands/topics/topic_watch.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/progress.hpp"
@@ -33,6 +36,9 @@ using namespace std::chrono_literals;
 constexpr std::chrono::milliseconds new_topics_pause = 5s;
 /// How often the command looks whether a partition without a leader has one.
 constexpr std::chrono::milliseconds retry_pause = 500ms;
+/// How often a bounded read checks its positions. Offsets without a record (transaction markers, compacted records) do
+/// not end a poll, and may be the last ones of a partition.
+constexpr std::chrono::milliseconds position_pause = 20ms;
 
 /// The named topics, or those that match the pattern. The pattern of a group's member never matches internal ones.
 std::vector<std::string> chosen_topics(admin_session& admin, const consume_options& options) {
@@ -100,6 +106,9 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   std::optional<timestamp_ms> begin, end;
   if (options.range.from.what == starting_point::kind::timestamp) begin = options.range.from.value;
   if (options.range.until.what == range_end::kind::timestamp) end = options.range.until.value;
+  const time_range times{begin.value_or(std::numeric_limits<timestamp_ms>::min()), end.value_or(0)};
+  const bool by_time = end && times.begin < times.end;
+  if (by_time) made.limits.set_times(times);
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
   std::map<topic_partition, std::int64_t> too_short;
   made.failed = without_leader(admin, {chosen.begin(), chosen.end()});
@@ -127,7 +136,7 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
       first = -1;
     }
     made.partitions.push_back({where.topic, where.partition, from});
-    if (last) made.limits.of(where.topic).add(where.partition, first, *last);
+    if (last) made.limits.of(where.topic).add(where.partition, first, by_time ? known.bounds.newest : *last, last);
   }
   if (too_short.empty()) return made;
   const std::string reported = describe_short(options.range.from.value, too_short);
@@ -167,13 +176,16 @@ class follower {
   topic_watch watch_;
 };
 
-/// Reads until the limits or the count are reached, or until a signal arrives.
+/// Reads until the limits, the count or a time limit are reached, or until a signal arrives.
 class reading {
  public:
-  reading(const consume_options& options, consumer_config config, reading_plan& planned, record_writer& writer,
-          context& work)
+  /// `order`: takes the records instead of the output, unless it is null.
+  reading(const consume_options& options, consumer_config config, reading_plan& planned, reading_timer& timer,
+          time_order* order, record_writer& writer, context& work)
       : options_(options),
         limits_(planned.limits),
+        timer_(timer),
+        order_(order),
         work_(work),
         writer_(writer),
         fetch_wait_max_(config.fetch_wait_max),
@@ -197,14 +209,17 @@ class reading {
     {
       progress_meter meter(shows_progress(options_, limits_.bounded()));
       while (!finished() && !work_.interrupted.waiting_ended()) {
-        write(next(), meter);
+        const records ready = next();
+        write(ready, meter);
         update_progress(meter);
+        if (!goes_on_after(ready)) break;
       }
       done_.share = share();
       meter.update(done_);
       // On a terminal, the last records take the place of the progress.
       work_.out.flush();
     }
+    limits_.report_cut_short();
     if (const error verdict = watch_.verdict()) throw error(verdict);
     from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
     return shown_;
@@ -232,6 +247,21 @@ class reading {
 
   [[nodiscard]] bool finished() const { return limits_.finished() || (options_.count && shown_ >= *options_.count); }
 
+  /// Notes the positions after a poll whose records were written. Returns false if a time limit is reached.
+  bool goes_on_after(const records& batch) {
+    const auto now = std::chrono::steady_clock::now();
+    if (batch.empty()) limits_.set_positions(from_);
+    limits_.pause_finished(from_);
+    if (!batch.empty() || watch_.sees_outage()) timer_.note_activity(now);
+    return !timer_.is_over(now) && !(timer_.is_idle(now) && has_read_all());
+  }
+
+  [[nodiscard]] bool has_read_all() const {
+    const std::vector<topic_partition> open = limits_.bounded() ? limits_.unfinished() : from_.assigned();
+    return std::ranges::all_of(open, [this](const auto& where) { return from_.is_at_end(where); }) &&
+           from_.metrics().stalls.empty();
+  }
+
   /// How much is read, of what there is or of what is wanted.
   [[nodiscard]] std::optional<double> share() const {
     const std::optional<double> of_all = limits_.share();
@@ -253,15 +283,10 @@ class reading {
       if (!ready.empty()) return ready;
       work_.out.flush();
     }
-    // Offsets without a record (transaction markers, compacted records) do not end a poll, so the position is checked
-    // often.
     polling_ = true;
-    records ready = poll(limits_.bounded() ? 20ms : 1000ms);
+    records ready = poll(timer_.wait(limits_.bounded() ? position_pause : 1000ms, std::chrono::steady_clock::now()));
     polling_ = false;
-    if (ready.empty()) {
-      check_reader();
-      limits_.set_positions(from_);
-    }
+    if (ready.empty()) check_reader();
     return ready;
   }
 
@@ -296,13 +321,20 @@ class reading {
   void write(const records& batch, progress_meter& meter) {
     if (!batch.empty()) last_read_ = std::chrono::steady_clock::now();
     for (const record_view& record : batch) {
-      if (!limits_.take(record.topic(), record.partition(), record.offset())) continue;
+      if (!limits_.take(record)) continue;
+      const std::size_t text_begin = work_.out.text.size();
       const bool is_wanted = writer_.write(record);
       ++done_.records;
       done_.bytes += record.key().size() + record.value().size();
       // A batch may take long to search.
       if (done_.found) update_progress(meter);
       if (!is_wanted) continue;
+      if (order_) {
+        // Leaves the output first, so that it is not printed if there is no room for it.
+        held_.assign(work_.out.text, text_begin);
+        work_.out.text.resize(text_begin);
+        order_->add(shown_record(record), held_);
+      }
       work_.out.step();
       ++shown_;
       if (done_.found) ++*done_.found;
@@ -312,6 +344,9 @@ class reading {
 
   const consume_options& options_;
   topics_limits& limits_;
+  reading_timer& timer_;
+  time_order* const order_;
+  std::string held_;
   context& work_;
   record_writer& writer_;
   work_done done_;
@@ -391,6 +426,48 @@ consumer_config make_groupless_config(const cluster_options& options) {
   return config;
 }
 
+/// `order`: takes the records instead of the output, unless it is null.
+void consume_without_group(const consume_options& options, time_order* order, record_writer& writer, context& work) {
+  consumer_config config = make_groupless_config(options.cluster);
+  if (order && !config.group_id.empty())
+    throw usage_error(
+        "--last and --sort-by-time cannot be used with -X group.id, which commits records that are not printed");
+  config.read_committed = config.read_committed || options.read_committed;
+  const auto give_up_at = std::chrono::steady_clock::now() + options.cluster.timeout;
+  reading_plan planned = make_plan(options, config, work.interrupted);
+  begin_output(options, work);
+  reading_timer timer(options.duration, options.idle_timeout, std::chrono::steady_clock::now());
+  consume_options rest = options;
+  if (order) rest.count.reset();
+  while (!work.interrupted) {
+    if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
+      const std::uint64_t printed = reading(rest, config, planned, timer, order, writer, work).run();
+      if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
+    }
+    // A partition may get a leader soon. The others are read by now.
+    if (planned.failed.empty() || work.interrupted.waiting_ended()) return;
+    const bool may_pass = std::all_of(planned.failed.begin(), planned.failed.end(),
+                                      [](const auto& one) { return one.second.retriable(); });
+    const auto now = std::chrono::steady_clock::now();
+    if (!may_pass || now >= give_up_at || timer.is_over(now)) throw describe_failed(planned.failed);
+    work.interrupted.wait_until(now + retry_pause);
+    if (!work.interrupted) planned = make_plan(options, config, work.interrupted, planned.failed);
+  }
+}
+
+/// Prints no record after an error or a signal, because a part of the records would look like the whole result.
+void consume_in_time_order(const consume_options& options, record_writer& writer, context& work) {
+  std::uint64_t left = options.count.value_or(UINT64_MAX);
+  time_order order(options.last ? time_order::keep::latest : time_order::keep::earliest, options.last.value_or(left));
+  consume_without_group(options, &order, writer, work);
+  if (work.interrupted) return;
+  order.finish([&](std::string_view text) {
+    work.out.text += text;
+    work.out.step();
+    return --left > 0 && !work.interrupted;
+  });
+}
+
 }  // namespace
 
 void consume(const consume_options& options, context& work) {
@@ -399,32 +476,15 @@ void consume(const consume_options& options, context& work) {
   if (options.csv_mark && !options.csv) throw usage_error("--csv-mark requires --csv");
   if (options.format) (void)record_format(*options.format);
   for (const std::string& each : options.filter.notices()) notice("kafka-cli: consume: " + each);
-  if (options.count == 0U) return;
+  if (options.count == 0U || options.last == 0U) return;
   record_writer writer(options, work);
   if (options.share_group) {
     begin_output(options, work);
     return consume_for_share_group(options, writer, work);
   }
   if (options.group) return consume_for_group(options, writer, work);
-  consumer_config config = make_groupless_config(options.cluster);
-  config.read_committed = config.read_committed || options.read_committed;
-  const auto give_up_at = std::chrono::steady_clock::now() + options.cluster.timeout;
-  reading_plan planned = make_plan(options, config, work.interrupted);
-  begin_output(options, work);
-  consume_options rest = options;
-  while (!work.interrupted) {
-    if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
-      const std::uint64_t printed = reading(rest, config, planned, writer, work).run();
-      if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
-    }
-    // A partition may get a leader soon. The others are printed by now.
-    if (planned.failed.empty() || work.interrupted.waiting_ended()) return;
-    const bool may_pass = std::all_of(planned.failed.begin(), planned.failed.end(),
-                                      [](const auto& one) { return one.second.retriable(); });
-    if (!may_pass || std::chrono::steady_clock::now() >= give_up_at) throw describe_failed(planned.failed);
-    work.interrupted.wait_until(std::chrono::steady_clock::now() + retry_pause);
-    if (!work.interrupted) planned = make_plan(options, config, work.interrupted, planned.failed);
-  }
+  if (options.sort_by_time) return consume_in_time_order(options, writer, work);
+  consume_without_group(options, nullptr, writer, work);
 }
 
 }  // namespace kafka::cli

@@ -1,9 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/consume_options.hpp"
 
+#include <algorithm>
+#include <cmath>
+
 #include "cli/commands/commands.hpp"
 #include "cli/session/share_groups.hpp"
 #include "cli/system/console.hpp"
+#include "cli/system/decimal.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
@@ -17,6 +21,9 @@ constexpr const char* consume_examples =
     "  kafka-cli consume orders  print all records and wait for more\n"
     "  kafka-cli consume orders -e --json  print all records and exit\n"
     "  kafka-cli consume orders --from -10 -e -p 0  the last 10 records of partition 0\n"
+    "  kafka-cli consume orders --last 10  the last 10 records of the whole topic\n"
+    "  kafka-cli consume orders -o -1h -e --sort-by-time  the last hour, in time order\n"
+    "  kafka-cli consume orders --idle-timeout 5s  exit after 5 seconds without a record\n"
     "  kafka-cli consume orders -g billing -e  records the group has not read yet\n"
     "  kafka-cli consume jobs --share-group workers -n 1  take one record from a queue\n"
     "  kafka-cli consume orders returns -o @-48h:-24h  records from 48 to 24 hours ago\n"
@@ -34,6 +41,8 @@ constexpr const char* consume_examples =
 struct consume_words {
   std::optional<std::string> from = {};
   bool from_beginning = false;
+  std::optional<std::string> duration = {};
+  std::optional<std::string> idle_timeout = {};
   std::vector<std::string> grep = {};
   std::vector<std::string> grep_key = {};
   std::vector<std::string> grep_header = {};
@@ -61,6 +70,40 @@ void check_sharing(const consume_options& options, const consume_words& given) {
         "limit");
 }
 
+/// Accepts what --timeout does.
+std::optional<std::chrono::milliseconds> time_limit_of(const char* option, const std::optional<std::string>& text) {
+  if (!text) return std::nullopt;
+  using std::chrono::milliseconds;
+  constexpr std::chrono::seconds longest{1'000'000'000};
+  const std::optional<double> seconds = parse_decimal(*text);
+  const milliseconds time = seconds ? milliseconds(std::llround(std::clamp(*seconds, 0.0, 1e10) * 1000))
+                                    : parse_duration(*text).value_or(milliseconds(0));
+  if (time > milliseconds(0) && time <= longest) return time;
+  throw usage_error(std::string(option) + ": \"" + *text +
+                    "\" is not a positive number of seconds, such as 0.5, or a duration, such as 500ms or 2m");
+}
+
+/// Checks --sort-by-time, and turns --last into a sorted read up to the end.
+void finish_order(consume_options& options, const consume_words& given) {
+  if (!options.last && !options.sort_by_time) return;
+  if (options.group || options.share_group)
+    throw usage_error(std::string(options.last ? "--last" : "--sort-by-time") +
+                      " cannot be used with --group or --share-group, because records that are not printed would be "
+                      "consumed too");
+  const bool is_timed = options.duration || options.idle_timeout;
+  if (!options.last) {
+    if (options.stop_at_end || options.range.until != range_end{} || is_timed) return;
+    throw usage_error("--sort-by-time requires an end: --end, a range, --duration or --idle-timeout");
+  }
+  if (options.follow_new || is_timed)
+    throw usage_error("--last cannot be used with --follow-new, --duration or --idle-timeout");
+  options.sort_by_time = options.stop_at_end = true;
+  // Matches may be anywhere in a partition.
+  if (given.from || given.from_beginning || !options.filter.empty()) return;
+  options.range.from = {starting_point::kind::last,
+                        static_cast<std::int64_t>(std::min<std::uint64_t>(*options.last, INT64_MAX))};
+}
+
 void finish_consume(consume_options& options, const consume_words& given) {
   check_sharing(options, given);
   if (given.from && given.from_beginning) throw usage_error("--from and --from-beginning cannot be used together");
@@ -79,6 +122,9 @@ void finish_consume(consume_options& options, const consume_words& given) {
   for (const std::string& each : given.grep) options.filter.add(part::content, each, "--grep");
   for (const std::string& each : given.grep_key) options.filter.add(part::key, each, "--grep-key");
   for (const std::string& each : given.grep_header) options.filter.add(part::header, each, "--grep-header");
+  options.duration = time_limit_of("--duration", given.duration);
+  options.idle_timeout = time_limit_of("--idle-timeout", given.idle_timeout);
+  finish_order(options, given);
 }
 
 /// Which records to read and to show.
@@ -97,15 +143,15 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
               "Times: @2026-11-24T08:15:00Z, @08:15 (today), -48h (48 hours ago), or @ followed by a Unix timestamp "
               "in seconds or milliseconds. The default time zone is UTC.\n"
               "Ranges: 5:9 (offsets 5 to 8), :end (up to the current end), -48h:-24h, @TIME:TIME, @TIME:1h. The end "
-              "of a range is exclusive.");
+              "of a range is exclusive. A range of two times prints only records with timestamps in it.");
   consume.flag("--from-beginning", given.from_beginning, "Same as --from oldest").hidden();
   consume.repeatable("-p,--partition", options.partitions, "Read only these partitions, such as 0,2 (default: all)")
       .split_at(',')
       .whole_from(0);
   consume.add("-g,--group", options.group,
               "Join this consumer group and commit the offsets of the printed records. If the group has no committed "
-              "offset, start at --from (oldest or newest). With --partition, commit offsets without joining the "
-              "group.");
+              "offset, start at --from (oldest or newest). If unread records were deleted, print a warning and "
+              "continue with the oldest record. With --partition, commit offsets without joining the group.");
   consume.add("--share-group", options.share_group,
               "Join this share group and accept each record after printing it. With -e, exit when the group has no "
               "records left to process.");
@@ -122,6 +168,19 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
   consume.flag("-e,--end", options.stop_at_end,
                "Exit after reading the records that existed when the command started. With --group, read only the "
                "partitions assigned to this member, up to their end at the time of assignment.");
+  consume.add("--duration", given.duration, "Exit after reading for this long, such as 30s or 5m");
+  consume.add("--idle-timeout", given.idle_timeout,
+              "Exit when everything is read and no record has arrived for this long, such as 5s. Records that --grep "
+              "rejects count as arrived. Joining a group and outages do not count as idle time.");
+  consume
+      .add("--last", options.last,
+           "Print the N latest records of all partitions together, in time order, and exit. Reads the last N records "
+           "of each partition. With --from or --grep, reads the whole range and prints the N latest matches.")
+      .whole_from(0);
+  consume.flag("--sort-by-time", options.sort_by_time,
+               "Print the records of all partitions in the order of their timestamps, after reading has ended. "
+               "Requires --end, a range, --duration or --idle-timeout. -n selects the earliest records. Fails if the "
+               "output needs more than 256 MiB of memory.");
   consume.flag("--read-committed", options.read_committed,
                "Do not print records of open or aborted transactions (same as -X isolation.level=read_committed)");
   consume.repeatable(
@@ -136,6 +195,7 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
 }  // namespace
 
 bool shows_progress(const consume_options& options, bool is_bounded) {
+  if (options.sort_by_time) return true;
   const bool searches = !options.filter.empty();
   if (is_terminal(output_descriptor)) return searches && (!options.format || options.format->ends_with("\\n"));
   return searches || options.count || is_bounded;

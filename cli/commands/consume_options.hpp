@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,6 +29,12 @@ struct consume_options {
   reading_range range;
   std::optional<std::uint64_t> count;
   bool stop_at_end = false;
+  /// End after reading for so long, or after so long without a record.
+  std::optional<std::chrono::milliseconds> duration;
+  std::optional<std::chrono::milliseconds> idle_timeout;
+  /// Print in the order of the timestamps when reading has ended. `last`: only so many of the latest records.
+  bool sort_by_time = false;
+  std::optional<std::uint64_t> last;
   /// Read topics and partitions, too, that are created while the command runs.
   bool follow_new = false;
   bool read_committed = false;

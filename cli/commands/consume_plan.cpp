@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "cli/text/notice.hpp"
+
 namespace kafka::cli {
 
 position begin_of(starting_point from, const offset_bounds& bounds) {
@@ -49,19 +51,47 @@ error describe_failed(const std::map<topic_partition, error>& failed) {
   return failed.begin()->second.with_context("could not read " + names);
 }
 
-void reading_limits::add(std::int32_t partition, std::int64_t begin, std::int64_t end) {
+void reading_limits::add(std::int32_t partition, std::int64_t begin, std::int64_t end,
+                         std::optional<std::int64_t> likely_end) {
   const auto index = static_cast<std::size_t>(partition);
   if (limits_.size() <= index) limits_.resize(index + 1);
   limit& added = limits_[index];
-  added = {.bounded = true, .finished = false, .end = end, .next = begin};
+  added = {.bounded = true, .finished = false, .end = end, .next = begin, .likely_end = likely_end.value_or(end)};
   ++bounded_;
   ++open_;
   if (begin < 0) {
     total_.reset();
   } else {
     if (begin >= end) finish(added);
-    if (total_ && begin < end) *total_ += static_cast<std::uint64_t>(end - begin);
+    if (total_ && begin < added.likely_end) *total_ += static_cast<std::uint64_t>(added.likely_end - begin);
   }
+}
+
+void reading_limits::move_begin(std::int32_t partition, std::int64_t begin) {
+  limit& of = limits_[static_cast<std::size_t>(partition)];
+  of.next = begin;
+  if (!of.finished || begin >= of.end) return;
+  of.finished = false;
+  ++open_;
+  std::erase(newly_finished_, partition);
+}
+
+bool reading_limits::take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp,
+                               timestamp_type type, std::size_t bytes) {
+  limit& of = limits_[static_cast<std::size_t>(partition)];
+  if (timestamp < range.end) {
+    of.later_records = of.later_bytes = 0;
+    return timestamp >= range.begin;
+  }
+  of.has_later = true;
+  ++of.later_records;
+  of.later_bytes += bytes;
+  if (!of.finished && (of.later_records >= look_ahead_records || of.later_bytes >= look_ahead_bytes)) {
+    of.end = of.next;
+    finish(of);
+    if (type == timestamp_type::create_time) cut_short_.push_back(partition);
+  }
+  return false;
 }
 
 void reading_limits::set_position(std::int32_t partition, std::int64_t position) {
@@ -73,7 +103,8 @@ void reading_limits::set_position(std::int32_t partition, std::int64_t position)
 std::uint64_t reading_limits::left() const noexcept {
   std::uint64_t sum = 0;
   for (const limit& each : limits_) {
-    if (each.bounded && !each.finished) sum += static_cast<std::uint64_t>(each.end - each.next);
+    if (each.bounded && !each.finished && each.next < each.likely_end)
+      sum += static_cast<std::uint64_t>(each.likely_end - each.next);
   }
   return sum;
 }
@@ -90,6 +121,7 @@ void reading_limits::finish(limit& of) {
   if (of.finished) return;
   of.finished = true;
   --open_;
+  newly_finished_.push_back(static_cast<std::int32_t>(&of - limits_.data()));
 }
 
 reading_limits& topics_limits::of(std::string_view topic) {
@@ -130,10 +162,33 @@ std::vector<topic_partition> topics_limits::unfinished() const {
   return open;
 }
 
+void topics_limits::report_cut_short() const {
+  std::string names;
+  std::size_t count = 0;
+  for (const topic_entry& each : topics_) {
+    const std::vector<std::int32_t>& cut = each.limits.cut_short();
+    if (count == 0 && !cut.empty()) names = to_string(topic_partition{each.name, cut.front()});
+    count += cut.size();
+  }
+  if (count == 0) return;
+  if (count > 1) names += " and " + std::to_string(count - 1) + " more";
+  notice("kafka-cli: consume: stopped reading " + names + " after " + std::to_string(look_ahead_records) +
+         " records or " + std::to_string(look_ahead_bytes >> 20U) +
+         " MiB with later timestamps; if records of the range were written even later, -o @TIME:end includes them");
+}
+
 void topics_limits::set_positions(const consumer& reader) {
   for (const topic_partition& where : unfinished()) {
     if (const auto position = reader.position_of(where)) of(where.topic).set_position(where.partition, *position);
   }
+}
+
+void topics_limits::pause_finished(consumer& reader) {
+  std::vector<topic_partition> finished;
+  for (topic_entry& each : topics_) {
+    for (const std::int32_t partition : each.limits.take_finished()) finished.push_back({each.name, partition});
+  }
+  if (!finished.empty()) reader.pause(finished);
 }
 
 }  // namespace kafka::cli

@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/consumer.hpp>
@@ -22,12 +23,26 @@ namespace kafka::cli {
 /// few.
 [[nodiscard]] std::string describe_short(std::int64_t begin, const std::map<topic_partition, std::int64_t>& ends);
 
+/// The timestamps from `begin` up to, not including, `end`.
+struct time_range {
+  timestamp_ms begin = 0;
+  timestamp_ms end = 0;
+};
+
+/// Timestamps need not ascend, and brokers cannot look up the last record before a time. So a partition is read beyond
+/// a range of time, until this many records in a row, or their keys and values of this size, were all later.
+inline constexpr std::uint64_t look_ahead_records = 10'000;
+inline constexpr std::uint64_t look_ahead_bytes = std::uint64_t{8} << 20U;
+
 /// Tracks how far each partition is to be read, and when everything is read. Partitions without an end are read
 /// forever.
 class reading_limits {
  public:
   /// Reads the partition up to, not including, the offset `end`; `begin` is where it starts, -1 if that is not known.
-  void add(std::int32_t partition, std::int64_t begin, std::int64_t end);
+  /// `likely_end`: where a range of time ends if timestamps ascend. It only serves total() and left().
+  void add(std::int32_t partition, std::int64_t begin, std::int64_t end, std::optional<std::int64_t> likely_end = {});
+  /// The partition is read from `begin` instead, although it may have had nothing to read. total() does not change.
+  void move_begin(std::int32_t partition, std::int64_t begin);
 
   /// Whether a record is wanted. Notes that everything before it was read.
   bool take(std::int32_t partition, std::int64_t offset) {
@@ -35,6 +50,18 @@ class reading_limits {
     if (index >= limits_.size() || !limits_[index].bounded) return true;
     return take_bounded(limits_[index], offset);
   }
+  /// Whether a record that take() has accepted is in the range. Ends the partition after the look-ahead. `bytes`: the
+  /// size of its key and value.
+  bool take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp, timestamp_type type,
+                 std::size_t bytes);
+  /// Whether take_time() has rejected a record that is later than the range.
+  [[nodiscard]] bool has_later(std::int32_t partition) const {
+    return limits_[static_cast<std::size_t>(partition)].has_later;
+  }
+  /// The partitions that ended after the look-ahead, and whose timestamps are set by producers.
+  [[nodiscard]] const std::vector<std::int32_t>& cut_short() const noexcept { return cut_short_; }
+  /// The partitions that were finished since the last call.
+  [[nodiscard]] std::vector<std::int32_t> take_finished() { return std::exchange(newly_finished_, {}); }
   /// To be called when everything before `position` was read or left out by the broker.
   void set_position(std::int32_t partition, std::int64_t position);
 
@@ -53,6 +80,11 @@ class reading_limits {
     bool finished = false;
     std::int64_t end = 0;
     std::int64_t next = 0;
+    std::int64_t likely_end = 0;
+    bool has_later = false;
+    /// What was read since the last record that was not later than the range of time.
+    std::uint64_t later_records = 0;
+    std::uint64_t later_bytes = 0;
   };
   bool take_bounded(limit& of, std::int64_t offset) {
     of.next = offset + 1;
@@ -63,6 +95,8 @@ class reading_limits {
 
   /// By partition: a topic's partitions are numbered from 0.
   std::vector<limit> limits_;
+  std::vector<std::int32_t> cut_short_;
+  std::vector<std::int32_t> newly_finished_;
   std::size_t bounded_ = 0;
   std::size_t open_ = 0;
   std::optional<std::uint64_t> total_ = 0;
@@ -82,6 +116,21 @@ class topics_limits {
     }
     return topics_[last_].name != topic || topics_[last_].limits.take(partition, offset);
   }
+  /// Wants only the records of this time. All partitions must have an end.
+  void set_times(time_range range) noexcept { times_ = range; }
+  /// Like the other overload, and also checks the timestamp.
+  bool take(const record_view& record) {
+    if (!take(record.topic(), record.partition(), record.offset())) return false;
+    return !times_ ||
+           topics_[last_].limits.take_time(record.partition(), *times_, record.timestamp(), record.timestamp_type(),
+                                           record.key().size() + record.value().size());
+  }
+  /// Whether a record before this one, which was just taken, was left out because it is later than the range of time.
+  [[nodiscard]] bool follows_later(const record_view& record) const {
+    return times_ && topics_[last_].limits.has_later(record.partition());
+  }
+  /// Prints a notice if partitions were not searched to their ends for records of the range of time.
+  void report_cut_short() const;
   /// Whether the partitions have ends.
   [[nodiscard]] bool bounded() const noexcept { return !topics_.empty(); }
   [[nodiscard]] bool finished() const noexcept;
@@ -90,7 +139,10 @@ class topics_limits {
   [[nodiscard]] std::optional<double> share() const noexcept;
   [[nodiscard]] std::vector<topic_partition> unfinished() const;
   /// Takes over how far the partitions are read, because offsets without a record may be the last before an end.
+  /// Call it only when all records that polls returned were taken.
   void set_positions(const consumer& reader);
+  /// Stops fetching the finished partitions. While one of them is written to, polls might otherwise never be empty.
+  void pause_finished(consumer& reader);
 
  private:
   struct topic_entry {
@@ -100,6 +152,7 @@ class topics_limits {
   /// In the order in which they were added. There are few.
   std::vector<topic_entry> topics_;
   std::size_t last_ = 0;
+  std::optional<time_range> times_;
 };
 
 /// Which partitions are read, from where on, and how far.

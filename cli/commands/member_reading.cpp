@@ -2,6 +2,7 @@
 #include "cli/commands/member_reading.hpp"
 
 #include <algorithm>
+#include <cstdio>
 #include <exception>
 #include <utility>
 
@@ -32,6 +33,12 @@ bool is_passing_poll(const error& why) {
          why == broker_errc::unknown_server_error;
 }
 
+bool names_reset_policy(const cluster_options& options) {
+  consumer_config given{.offset_reset = offset_reset::none};
+  apply_last(options, given);
+  return given.offset_reset != offset_reset::none;
+}
+
 }  // namespace
 
 member_reading::member_reading(const consume_options& options, consumer_config config,
@@ -45,6 +52,12 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       interval_(std::min(interval_max, config.max_poll_interval / 10)),
       writer_(writer),
       look_up_wanted_(std::move(look_up_wanted)),
+      timer_(options.duration, options.idle_timeout, clock::now()),
+      jumps_([this](const topic_partition& where) {
+        const auto patience = std::min(std::max(commit_patience, options_.cluster.timeout), max_poll_interval_ / 2);
+        return from_.beginning_offsets({where}, patience, stop_.get_token()).at(where);
+      }),
+      resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
       watch_(options.cluster, warnings_, probe_, watched()) {
@@ -61,6 +74,10 @@ consumer_config member_reading::listening(consumer_config config) {
   config.on_rebalance.on_assigned = [this](const auto& partitions) {
     owned_ += static_cast<std::int64_t>(partitions.size());
     ++assignments_;
+    timer_.note_activity(clock::now());
+    for (const topic_partition& where : partitions) {
+      if (const auto committed = from_.position_of(where)) jumps_.expect(where, *committed);
+    }
   };
   config.on_rebalance.on_revoked = [this](const auto& partitions) { on_going(partitions, true); };
   config.on_rebalance.on_lost_with_reason = [](const auto& partitions, const error& why) {
@@ -87,7 +104,51 @@ broker_watch::subject member_reading::watched() {
 }
 
 bool member_reading::finished() const {
-  return (options_.count && shown_ >= *options_.count) || (by_hand_ && by_hand_->limits.finished()) || drained_;
+  return (options_.count && shown_ >= *options_.count) || (by_hand_ && by_hand_->limits.finished()) || drained_ ||
+         idled_ || (options_.duration && timer_.is_over(clock::now()));
+}
+
+bool member_reading::is_idle() {
+  if (!timer_.is_idle(clock::now())) return false;
+  const bool is_bounded = by_hand_ && by_hand_->limits.bounded();
+  const std::vector<topic_partition> open = is_bounded ? by_hand_->limits.unfinished() : from_.assigned();
+  if (open.empty()) return gets_nothing();
+  const auto is_read = [this](const topic_partition& where) {
+    const auto position = from_.position_of(where);
+    return from_.is_at_end(where) || (position && member_ends_.passed(where, *position));
+  };
+  return std::ranges::all_of(open, is_read) && from_.metrics().stalls.empty();
+}
+
+bool member_reading::accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next) {
+  const auto move_back = [&](std::int64_t to) {
+    gone_.insert(where);
+    from_.seek(where, position::at(to));
+    jumps_.expect(where, to);
+    return false;
+  };
+  std::optional<position_jumps::jump> found;
+  try {
+    found = jumps_.note(where, offset, next, warnings_.count());
+  } catch (const error& why) {
+    // The gap must not be committed before its cause is known.
+    move_back(jumps_.expected(where));
+    if (!stop_.stop_requested()) get_over(why);
+    return false;
+  }
+  if (!found) return true;
+  if (resumes_at_oldest_ && found->oldest) found->to = *found->oldest;
+  erase_progress();
+  std::fprintf(stderr, "kafka-cli: consume: warning: %s\n", describe_jump(where, *found).c_str());
+  return found->to == offset || move_back(found->to);
+}
+
+void member_reading::note_positions() {
+  for (const topic_partition& where : from_.assigned()) {
+    if (const auto position = from_.position_of(where)) (void)accepts_position(where, *position, *position);
+  }
+  if (by_hand_) by_hand_->limits.set_positions(from_);
+  positions_due_ = clock::now() + interval_;
 }
 
 bool member_reading::is_drained() {
@@ -188,6 +249,9 @@ void member_reading::begin() {
     for (const group_offset& each : from_.committed(names, options_.cluster.timeout, stop_.get_token())) {
       chosen.at(each.partition)->from = position::at(each.offset, each.leader_epoch);
       stored_[each.partition] = each.offset;
+      jumps_.expect(each.partition, each.offset);
+      if (by_hand_->limits.bounded())
+        by_hand_->limits.of(each.partition.topic).move_begin(each.partition.partition, each.offset);
     }
   }
   owned_ = static_cast<std::int64_t>(by_hand_->partitions.size());
@@ -204,14 +268,21 @@ void member_reading::read() {
     // First, because writing may take long, and more may be written to the partitions in the meantime.
     if (drains()) look_up_ends();
     write(ready, meter);
-    if (drains()) drained_ = is_drained();
-    if (drains() && !drained_) check_stalled();
+    // Other partitions may be so busy that no poll is empty.
+    if (!finished() && (drains() || clock::now() >= positions_due_)) note_positions();
+    if (by_hand_) by_hand_->limits.pause_finished(from_);
+    if (!ready.empty() || watch_.sees_outage()) timer_.note_activity(clock::now());
+    idled_ = ready.empty() && is_idle();
+    if (drains()) drained_ = !finished() && is_drained();
+    if (drains() && !finished()) check_stalled();
     if (options_.count) done_.share = static_cast<double>(shown_) / static_cast<double>(*options_.count);
     meter.update(done_);
   }
   flush();
+  if (by_hand_) by_hand_->limits.report_cut_short();
   if (const error verdict = watch_.verdict()) throw error(verdict);
   if (const error failure = try_to_store()) throw error(failure);
+  if (whole_) note_positions();
   store_positions();
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
     throw error(failure);
@@ -219,7 +290,7 @@ void member_reading::read() {
 
 records member_reading::next() {
   error failure;
-  if (!buffered_.empty() || !printed_.empty()) {
+  if (!buffered_.empty() || !printed_.empty() || !work_.out.text.empty()) {
     records ready = from_.poll(0ms, failure);
     if (!ready.empty()) return ready;
     store_before(failure);
@@ -229,12 +300,13 @@ records member_reading::next() {
   if (!failure) {
     const bool has_end = drains() || (by_hand_ && by_hand_->limits.bounded());
     waiting_ = true;
-    records ready = from_.poll(printed_.empty() && !has_end ? poll_patience : interval_, stop_.get_token(), failure);
+    const auto patience = timer_.wait(printed_.empty() && !has_end ? poll_patience : interval_, clock::now());
+    records ready = from_.poll(patience, stop_.get_token(), failure);
     waiting_ = false;
     if (!failure) {
       if (!ready.empty()) return ready;
       check_reader();
-      if (by_hand_) by_hand_->limits.set_positions(from_);
+      note_positions();
       store_positions();
       return ready;
     }
@@ -273,12 +345,12 @@ void member_reading::write(const records& batch, progress_meter& meter) {
 }
 
 void member_reading::write(const record_view& record) {
-  if (by_hand_ && !by_hand_->limits.take(record.topic(), record.partition(), record.offset())) {
+  topic_partition where{std::string(record.topic()), record.partition()};
+  if (gone_.contains(where) || !accepts_position(where, record.offset(), record.offset() + 1)) return;
+  if (by_hand_ && !by_hand_->limits.take(record)) {
     whole_ = false;
     return;
   }
-  topic_partition where{std::string(record.topic()), record.partition()};
-  if (gone_.contains(where)) return;
   if (const auto end = member_ends_.passed(where, record.offset())) return cut_off(where, *end);
   bool shown = false;
   try {
@@ -293,7 +365,9 @@ void member_reading::write(const record_view& record) {
     whole_ = false;
     return;
   }
-  buffered_.insert_or_assign(where, group_offset{where, record.offset() + 1, record.leader_epoch(), {}});
+  // The group has yet to read a record that is later than the range of time.
+  if (!by_hand_ || !by_hand_->limits.follows_later(record))
+    buffered_.insert_or_assign(where, group_offset{where, record.offset() + 1, record.leader_epoch(), {}});
   ++done_.records;
   done_.bytes += record.key().size() + record.value().size();
   if (!shown) return;
@@ -304,6 +378,7 @@ void member_reading::write(const record_view& record) {
 void member_reading::cut_off(const topic_partition& where, std::int64_t end) {
   gone_.insert(where);
   from_.seek(where, position::at(end));
+  jumps_.expect(where, end);
   from_.pause({where});
 }
 
@@ -366,6 +441,7 @@ void member_reading::store_before(const error& why) {
     printed_.clear();
     stored_.clear();
     member_ends_ = {};
+    jumps_.forget_all();
     from_.resume(from_.assigned());
   }
   store();
@@ -406,6 +482,7 @@ void member_reading::on_going(const std::vector<topic_partition>& partitions, bo
     buffered_.erase(one);
     printed_.erase(one);
     stored_.erase(one);
+    jumps_.forget(one);
   }
   if (thrown) std::rethrow_exception(thrown);
 }

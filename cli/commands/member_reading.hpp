@@ -18,6 +18,8 @@
 #include "cli/commands/consume_options.hpp"
 #include "cli/commands/consume_plan.hpp"
 #include "cli/commands/member_ends.hpp"
+#include "cli/commands/position_jumps.hpp"
+#include "cli/commands/reading_timer.hpp"
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/broker_watch.hpp"
@@ -45,8 +47,8 @@ class member_reading {
   member_reading(const member_reading&) = delete;
   member_reading& operator=(const member_reading&) = delete;
 
-  /// Reads until the count or the end is reached, or until a signal arrives. Throws any error, also if the last offsets
-  /// were not committed.
+  /// Reads until the count, the end or a time limit is reached, or until a signal arrives. Throws any error, also if
+  /// the last offsets were not committed.
   void run();
 
  private:
@@ -64,6 +66,13 @@ class member_reading {
   void look_up_ends();
   /// Whether everything that the group gave this member is printed and committed.
   bool is_drained();
+  /// Whether --idle-timeout has passed, and only because there is nothing to read.
+  bool is_idle();
+  /// Checks that the consumer got to `offset` without a reset, and reports one. `next` is expected after it. Returns
+  /// false if the partition was moved back, so that the rest of its polled records must be left out.
+  bool accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next);
+  /// Checks the positions of all partitions and passes them to the limits. All polled records must have been written.
+  void note_positions();
   /// The partitions that have made no progress for so long. Only those of this member.
   [[nodiscard]] std::map<topic_partition, error> stalled_for(std::chrono::milliseconds time) const;
   /// Throws if everything is read but partitions that are stalled for longer than --timeout.
@@ -113,6 +122,13 @@ class member_reading {
   member_ends member_ends_;
   clock::time_point ask_at_{};
   bool drained_ = false;
+  reading_timer timer_;
+  bool idled_ = false;
+  position_jumps jumps_;
+  /// Whether reading continues at the oldest record after unread ones were deleted. --from only says where a group
+  /// without an offset starts, so only a reset policy overrides this.
+  const bool resumes_at_oldest_;
+  clock::time_point positions_due_{};
   /// The last error of a commit, and of a poll.
   error failure_;
   error poll_failure_;

@@ -4,6 +4,7 @@
 
 #include <kafka/share_consumer.hpp>
 
+#include "cli/commands/reading_timer.hpp"
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/share_groups.hpp"
@@ -95,14 +96,21 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
   if (options.release) what = decision::release;
   const interrupts::guard ending(work.interrupted, [&] { from.wakeup(); });
   from.subscribe(options.topics);
+  using clock = std::chrono::steady_clock;
+  reading_timer timer(options.duration, options.idle_timeout, clock::now());
   for (std::uint64_t left = options.count.value_or(UINT64_MAX); left > 0 && !work.interrupted;) {
+    if (timer.is_over(clock::now())) break;
+    // Only a response shows that there was nothing to read, so the idle time ends with one, and not with the clock.
+    const auto responded_at = watch.responded_at();
     from.set_poll_records_max(static_cast<std::size_t>(std::min<std::uint64_t>(left, config.poll_records_max)));
     error problem;
-    const acquired_records found = from.poll(share_poll_patience, problem);
+    const acquired_records found = from.poll(timer.wait(share_poll_patience, clock::now()), problem);
     if (!watch.absorbs(problem) && problem) get_over_problem(problem, options, admin);
     left -= print_and_decide(found, what, writer, work.out);
+    if (!found.empty() || problem || !responded_at) timer.note_activity(clock::now());
     if (!found.empty() || work.interrupted) continue;
     check_reader();
+    if (responded_at && timer.is_idle(*responded_at)) break;
     if (options.stop_at_end && has_finished_all(admin, config.group_id, partitions, first_position(reset))) break;
   }
   if (const error failure = from.close(work.interrupted ? work.interrupted.closing_time() : options.cluster.timeout))

@@ -18,6 +18,7 @@ consumer_config share_watch::attached_to(consumer_config config) {
                                                    config.fetch_wait_max](const request_observation& request) {
     if (request.api != api_key::share_fetch || request.failure) return;
     responded_at_ = clock::now();
+    has_response_ = true;
     if (request.duration > patience) is_late_ = true;
   };
   return config;

@@ -25,6 +25,11 @@ class share_watch {
   /// stall has lasted for --timeout.
   [[nodiscard]] bool absorbs(const error& problem);
 
+  /// When a broker last responded to a fetch, if one has.
+  [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> responded_at() const noexcept {
+    return has_response_ ? std::optional(responded_at_.load()) : std::nullopt;
+  }
+
  private:
   using clock = std::chrono::steady_clock;
 
@@ -32,6 +37,7 @@ class share_watch {
   bool has_reported_ = false;
   /// The consumer's IO thread sets these.
   std::atomic<bool> is_late_{false};
+  std::atomic<bool> has_response_{false};
   std::atomic<clock::time_point> responded_at_{clock::now()};
   /// The last stall that a poll has reported, and when.
   error stall_;
