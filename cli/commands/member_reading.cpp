@@ -54,8 +54,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       look_up_wanted_(std::move(look_up_wanted)),
       timer_(options.duration, options.idle_timeout, clock::now()),
       jumps_([this](const topic_partition& where) {
-        const auto patience = std::min(std::max(commit_patience, options_.cluster.timeout), max_poll_interval_ / 2);
-        return from_.beginning_offsets({where}, patience, stop_.get_token()).at(where);
+        return from_.beginning_offsets({where}, lookup_patience(), stop_.get_token()).at(where);
       }),
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
       fetch_wait_max_(config.fetch_wait_max),
@@ -75,9 +74,7 @@ consumer_config member_reading::listening(consumer_config config) {
     owned_ += static_cast<std::int64_t>(partitions.size());
     ++assignments_;
     timer_.note_activity(clock::now());
-    for (const topic_partition& where : partitions) {
-      if (const auto committed = from_.position_of(where)) jumps_.expect(where, *committed);
-    }
+    expect_committed(partitions);
   };
   config.on_rebalance.on_revoked = [this](const auto& partitions) { on_going(partitions, true); };
   config.on_rebalance.on_lost_with_reason = [](const auto& partitions, const error& why) {
@@ -132,7 +129,7 @@ bool member_reading::accepts_position(const topic_partition& where, std::int64_t
     found = jumps_.note(where, offset, next, warnings_.count());
   } catch (const error& why) {
     // The gap must not be committed before its cause is known.
-    move_back(jumps_.expected(where));
+    move_back(jumps_.expected(where).value_or(offset));
     if (!stop_.stop_requested()) get_over(why);
     return false;
   }
@@ -143,12 +140,34 @@ bool member_reading::accepts_position(const topic_partition& where, std::int64_t
   return found->to == offset || move_back(found->to);
 }
 
-void member_reading::note_positions() {
-  for (const topic_partition& where : from_.assigned()) {
-    if (const auto position = from_.position_of(where)) (void)accepts_position(where, *position, *position);
-  }
+bool member_reading::note_positions() {
   if (by_hand_) by_hand_->limits.set_positions(from_);
+  bool accepted = true;
+  for (const topic_partition& where : from_.assigned()) {
+    const auto position = from_.position_of(where);
+    if (position && !accepts_position(where, *position, *position)) accepted = false;
+  }
   positions_due_ = clock::now() + interval_;
+  return accepted;
+}
+
+void member_reading::expect_committed(const std::vector<topic_partition>& partitions) {
+  for (const topic_partition& where : partitions) {
+    if (const auto position = from_.position_of(where)) jumps_.expect(where, *position);
+  }
+  // Fetching has begun already. After a warning, a position may be the result of a reset.
+  if (warnings_.count() == 0 || partitions.empty()) return;
+  try {
+    for (const group_offset& each : from_.committed(partitions, lookup_patience(), stop_.get_token()))
+      jumps_.expect(each.partition, each.offset);
+  } catch (const error& why) {
+    if (!stop_.stop_requested())
+      notice(std::string("kafka-cli: consume: could not check whether unread records were deleted: ") + why.what());
+  }
+}
+
+std::chrono::milliseconds member_reading::lookup_patience() const {
+  return std::min(std::max(commit_patience, options_.cluster.timeout), max_poll_interval_ / 2);
 }
 
 bool member_reading::is_drained() {
@@ -268,12 +287,14 @@ void member_reading::read() {
     // First, because writing may take long, and more may be written to the partitions in the meantime.
     if (drains()) look_up_ends();
     write(ready, meter);
-    // Other partitions may be so busy that no poll is empty.
-    if (!finished() && (drains() || clock::now() >= positions_due_)) note_positions();
-    if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (!ready.empty() || watch_.sees_outage()) timer_.note_activity(clock::now());
-    idled_ = ready.empty() && is_idle();
-    if (drains()) drained_ = !finished() && is_drained();
+    if (!finished()) {
+      idled_ = ready.empty() && is_idle();
+      drained_ = drains() && is_drained();
+      // Other partitions may be so busy that no poll is empty.
+      if ((idled_ || drained_ || clock::now() >= positions_due_) && !note_positions()) idled_ = drained_ = false;
+    }
+    if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (drains() && !finished()) check_stalled();
     if (options_.count) done_.share = static_cast<double>(shown_) / static_cast<double>(*options_.count);
     meter.update(done_);
@@ -282,7 +303,7 @@ void member_reading::read() {
   if (by_hand_) by_hand_->limits.report_cut_short();
   if (const error verdict = watch_.verdict()) throw error(verdict);
   if (const error failure = try_to_store()) throw error(failure);
-  if (whole_) note_positions();
+  if (whole_) (void)note_positions();
   store_positions();
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
     throw error(failure);
@@ -306,7 +327,7 @@ records member_reading::next() {
     if (!failure) {
       if (!ready.empty()) return ready;
       check_reader();
-      note_positions();
+      (void)note_positions();
       store_positions();
       return ready;
     }
@@ -452,17 +473,29 @@ void member_reading::store_positions() {
   std::map<topic_partition, std::int64_t> positions;
   bool moved = false;
   for (topic_partition& where : from_.assigned()) {
-    const auto position = from_.position_of(where);
+    const auto position = jumps_.expected(where);
     if (!position) continue;
     const auto known = stored_.find(where);
     moved = moved || known == stored_.end() || known->second < *position;
     positions.emplace(std::move(where), *position);
   }
   if (!moved) return;
-  error failure;
-  from_.commit(failure, std::min(commit_patience, max_poll_interval_ / 2), work_.interrupted.late());
-  // A failed commit is retried after the next poll. Even if it never succeeds, no record is read twice.
-  if (!failure) stored_ = std::move(positions);
+  const auto patience = std::min(commit_patience, max_poll_interval_ / 2);
+  try {
+    if (warnings_.count() == 0) {
+      from_.commit(patience, work_.interrupted.late());
+    } else {
+      // A position may have been reset since it was checked. The checked ones lack only their leader epochs.
+      std::vector<group_offset> checked;
+      checked.reserve(positions.size());
+      for (const auto& [where, offset] : positions) checked.push_back({where, offset});
+      from_.commit(checked, patience, work_.interrupted.late());
+    }
+  } catch (const error&) {
+    // The commit is retried after the next poll. Even if it never succeeds, no record is read twice.
+    return;
+  }
+  stored_ = std::move(positions);
 }
 
 void member_reading::on_going(const std::vector<topic_partition>& partitions, bool may_store) {

@@ -72,7 +72,12 @@ class member_reading {
   /// false if the partition was moved back, so that the rest of its polled records must be left out.
   bool accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next);
   /// Checks the positions of all partitions and passes them to the limits. All polled records must have been written.
-  void note_positions();
+  /// Returns false if one was moved back. A reset may change a position at any time, so a conclusion from positions
+  /// holds only if this returns true afterwards.
+  bool note_positions();
+  /// Notes where the group has stopped in newly assigned partitions.
+  void expect_committed(const std::vector<topic_partition>& partitions);
+  [[nodiscard]] std::chrono::milliseconds lookup_patience() const;
   /// The partitions that have made no progress for so long. Only those of this member.
   [[nodiscard]] std::map<topic_partition, error> stalled_for(std::chrono::milliseconds time) const;
   /// Throws if everything is read but partitions that are stalled for longer than --timeout.

@@ -30,8 +30,10 @@ class position_jumps {
 
   /// Reading begins at this offset, or was moved there on purpose.
   void expect(const topic_partition& where, std::int64_t offset) { partitions_[where].next = offset; }
-  /// The partition must be known.
-  [[nodiscard]] std::int64_t expected(const topic_partition& where) const { return partitions_.at(where).next; }
+  [[nodiscard]] std::optional<std::int64_t> expected(const topic_partition& where) const {
+    const auto found = partitions_.find(where);
+    return found == partitions_.end() ? std::nullopt : std::optional(found->second.next);
+  }
   void forget(const topic_partition& where) { partitions_.erase(where); }
   void forget_all() noexcept { partitions_.clear(); }
 
