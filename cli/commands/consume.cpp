@@ -107,7 +107,10 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   if (options.range.from.what == starting_point::kind::timestamp) begin = options.range.from.value;
   if (options.range.until.what == range_end::kind::timestamp) end = options.range.until.value;
   const time_range times{begin.value_or(std::numeric_limits<timestamp_ms>::min()), end.value_or(0)};
-  const bool by_time = end && times.begin < times.end;
+  // A group commits offsets, so it could not leave out a later record and still come back to it.
+  const bool commits = options.group || !config.group_id.empty();
+  const bool by_time = end && times.begin < times.end && !commits;
+  bool ends_at_later_record = false;
   if (by_time) made.limits.set_times(times);
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
   std::map<topic_partition, std::int64_t> too_short;
@@ -137,6 +140,12 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
     }
     made.partitions.push_back({where.topic, where.partition, from});
     if (last) made.limits.of(where.topic).add(where.partition, first, by_time ? known.bounds.newest : *last, last);
+    if (end && commits && last && *last + 1 < known.bounds.newest) ends_at_later_record = true;
+  }
+  if (ends_at_later_record) {
+    notice(
+        "kafka-cli: consume: with a group, a partition ends before its first record with a timestamp after the range; "
+        "any records of the range that follow it stay unread");
   }
   if (too_short.empty()) return made;
   const std::string reported = describe_short(options.range.from.value, too_short);

@@ -83,7 +83,7 @@ bool reading_limits::take_time(std::int32_t partition, const time_range& range, 
     of.later_records = of.later_bytes = 0;
     return timestamp >= range.begin;
   }
-  of.has_later = true;
+
   ++of.later_records;
   of.later_bytes += bytes;
   if (!of.finished && (of.later_records >= look_ahead_records || of.later_bytes >= look_ahead_bytes)) {

@@ -54,10 +54,6 @@ class reading_limits {
   /// size of its key and value.
   bool take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp, timestamp_type type,
                  std::size_t bytes);
-  /// Whether take_time() has rejected a record that is later than the range.
-  [[nodiscard]] bool has_later(std::int32_t partition) const {
-    return limits_[static_cast<std::size_t>(partition)].has_later;
-  }
   /// The partitions that ended after the look-ahead, and whose timestamps are set by producers.
   [[nodiscard]] const std::vector<std::int32_t>& cut_short() const noexcept { return cut_short_; }
   /// The partitions that were finished since the last call.
@@ -81,7 +77,6 @@ class reading_limits {
     std::int64_t end = 0;
     std::int64_t next = 0;
     std::int64_t likely_end = 0;
-    bool has_later = false;
     /// What was read since the last record that was not later than the range of time.
     std::uint64_t later_records = 0;
     std::uint64_t later_bytes = 0;
@@ -124,10 +119,6 @@ class topics_limits {
     return !times_ ||
            topics_[last_].limits.take_time(record.partition(), *times_, record.timestamp(), record.timestamp_type(),
                                            record.key().size() + record.value().size());
-  }
-  /// Whether a record before this one, which was just taken, was left out because it is later than the range of time.
-  [[nodiscard]] bool follows_later(const record_view& record) const {
-    return times_ && topics_[last_].limits.has_later(record.partition());
   }
   /// Prints a notice if partitions were not searched to their ends for records of the range of time.
   void report_cut_short() const;

@@ -386,9 +386,8 @@ void member_reading::write(const record_view& record) {
     whole_ = false;
     return;
   }
-  // The group has yet to read a record that is later than the range of time.
-  if (!by_hand_ || !by_hand_->limits.follows_later(record))
-    buffered_.insert_or_assign(where, group_offset{where, record.offset() + 1, record.leader_epoch(), {}});
+
+  buffered_.insert_or_assign(where, group_offset{where, record.offset() + 1, record.leader_epoch(), {}});
   ++done_.records;
   done_.bytes += record.key().size() + record.value().size();
   if (!shown) return;

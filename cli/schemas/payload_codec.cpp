@@ -3,6 +3,7 @@
 
 #include <charconv>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "cli/schemas/avro_logical.hpp"
@@ -79,7 +80,11 @@ std::string hash_of(const registry::registered_schema& source) {
   };
   add(registry::to_string(source.schema.type));
   add(source.schema.text);
-  for (const registry::resolved_reference& each : source.dependencies) add(each.schema.text);
+  // Exported files contain this hash, and it has always covered one schema per name.
+  std::set<std::string_view> names;
+  for (const registry::resolved_reference& each : source.dependencies) {
+    if (names.insert(each.reference.name).second) add(each.schema.text);
+  }
   char digits[16];
   return {digits, std::to_chars(digits, digits + sizeof digits, hash, 16).ptr};
 }

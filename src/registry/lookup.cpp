@@ -33,11 +33,12 @@ std::string in_context_of(const std::string& parent, const std::string& subject)
 }
 
 /// Below a URL that names a context, a registry finds an id only if the subject has it. Records of a copied topic, or
-/// with subjects that are named after their types, have other ids.
+/// with subjects that are named after their types, have other ids. The user may also lack the permission for the
+/// subject.
 bool may_ask_without_subject(const call& wanted, const error& failure) {
   return wanted.what == call::kind::by_id && wanted.id.guid.is_zero() && !wanted.subject.empty() &&
          !wanted.subject.starts_with(":.") &&
-         (failure.code() == errc::schema_not_found || failure.code() == errc::subject_not_found);
+         (failure.code().category() == category() || failure == client_errc::authentication_failed);
 }
 
 error too_large() {

@@ -37,19 +37,19 @@ class UnorderedRanges(TimestampTest):
 
     def test_the_end_of_the_look_ahead_is_reported(self):
         topic = self.stamped([1100] + [3000] * 9999 + [1200] + [3000] * 10000 + [1300])
-        for way in ((), ("-g", "far", "-p", "0")):
-            out, told = self.run_cli("consume", topic, "-o", "@1000:2000", *way)
-            self.assertEqual(out, b"1100\n1200\n")
-            self.assertRegex(told, f"stopped reading {topic}-0 after 10000 records .* later timestamps")
+        out, told = self.run_cli("consume", topic, "-o", "@1000:2000")
+        self.assertEqual(out, b"1100\n1200\n")
+        self.assertRegex(told, f"stopped reading {topic}-0 after 10000 records .* later timestamps")
 
     def test_large_records_shorten_the_look_ahead(self):
         topic = self.stamped([1100])
         self.out("produce", topic, stdin=(b"x" * 500000 + b"\n") * 20)
         self.assertIn("stopped reading", self.run_cli("consume", topic, "-o", "@1000:2000")[1])
 
-    def test_a_group_does_not_commit_beyond_a_later_record(self):
+    def test_a_group_stops_before_a_later_record_and_says_so(self):
         topic = self.stamped([1100, 3000, 1200, 3100])
-        self.assertEqual(self.values(topic, "-g", "ranged", "-p", "0", "-o", "@1000:2000"), [1100, 1200])
+        self.assertEqual(self.values(topic, "-g", "ranged", "-p", "0", "-o", "@1000:2000"), [1100])
+        self.assertIn("stay unread", self.run_cli("consume", topic, "-X", "group.id=automatic", "-o", "@1000:2000")[1])
         self.assertEqual(self.values(topic, "-g", "ranged", "-p", "0", "-e"), [3000, 1200, 3100])
 
 

@@ -47,6 +47,8 @@ bool uses_keytab(const property_texts& texts) {
 /// Whether librdkafka would run a command to get the ticket of `sasl.kerberos.principal`. Applications that leave the
 /// ticket cache to others turn that off, and may then name any principal.
 bool expects_kinit(const property_texts& texts) {
+  // Configurations copy this default without meaning it.
+  if (texts.get("sasl.kerberos.principal") == "kafkaclient") return false;
   const std::string command = texts.get("sasl.kerberos.kinit.cmd");
   constexpr std::array<std::string_view, 5> idle = {"", ":", "true", "/bin/true", "/usr/bin/true"};
   return texts.number("sasl.kerberos.min.time.before.relogin") != 0 &&

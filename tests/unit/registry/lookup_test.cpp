@@ -75,6 +75,12 @@ TEST_CASE("an id that a subject lacks is requested alone, unless the subject nam
   CHECK(run_lookup({.id = {7}, .subject = ":.eu:s"}, responses, found));
 }
 
+TEST_CASE("an id is requested alone if the registry denies or rejects its subject") {
+  lookup requests({.id = {7}, .subject = "s"});
+  REQUIRE_FALSE(requests.take(read_rejection(GENERATE(400, 403, 422), "{}"), ""));
+  CHECK(requests.next()->name() == "GET /schemas/ids/7");
+}
+
 TEST_CASE("a long rejection is shortened, and keeps its cause wherever that is") {
   const std::string schema(100'000, 'x');
   for (const std::string& text :
