@@ -89,7 +89,7 @@ fake_cluster start_embedded_cluster(workload& load, cli::cluster_options& option
   }
   if (load.replication > 16) throw cli::usage_error("the embedded cluster of a run is limited to 16 brokers");
   // Its logs are in memory.
-  if (std::ranges::find(load.topic_configs, "retention.bytes", &named_values::value_type::first) ==
+  if (std::ranges::find(load.topic_configs, std::string("retention.bytes"), &named_values::value_type::first) ==
       load.topic_configs.end()) {
     if (load.backlog_bytes > std::uint64_t{4} << 30U)
       throw cli::usage_error(
