@@ -53,6 +53,7 @@ class load_test {
   bool linger(double seconds, const std::function<bool()>& done);
   /// The same before the load starts. Throws with the text of `missing` unless that becomes empty.
   void set_up(const std::function<std::string()>& missing);
+  [[nodiscard]] static std::int64_t in_seconds(double seconds) { return load_time() + nanoseconds_of(seconds); }
   void pass_time(std::int64_t deadline);
   [[nodiscard]] bool must_end() const noexcept { return result_.interrupted || !result_.failure.empty(); }
 
@@ -72,6 +73,9 @@ class load_test {
   std::optional<generator> generator_;
   std::optional<recorder> recorder_;
 };
+
+/// For how many seconds the settings let a record wait in a producer and on a broker.
+[[nodiscard]] double intended_wait(const client_settings& clients, const workload& load);
 
 /// The values of a workload. Throws cli::usage_error if its file is unusable.
 [[nodiscard]] payload make_payload(const workload& load);

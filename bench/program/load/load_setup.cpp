@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+// What load_test does before the load: it meets the other processes, creates the topics and waits for the groups.
+#include <random>
+#include <utility>
+
+#include <kafka/partitioner.hpp>
+
+#include "bench/program/load/load_test.hpp"
+#include "bench/program/units.hpp"
+#include "cli/text/usage_error.hpp"
+
+namespace kafka::bench {
+namespace {
+
+std::uint32_t random_number() {
+  return std::random_device()();
+}
+
+std::int64_t checksum_of(const workload& load, const producer_config& config) {
+  std::string text = std::to_string(load.rate) + " " + std::to_string(static_cast<int>(config.acks)) + " " +
+                     std::to_string(config.linger.count()) + " " + std::string(to_string(config.compression));
+  // The path of a payload file may differ between machines.
+  for (const auto& [name, value] : describe(load)) text += name == "payload" ? "" : name + "=" + value + "\n";
+  return crc32_partition(text, INT32_MAX);
+}
+
+}  // namespace
+
+void load_test::meet() {
+  const std::string topic = "kafka-bench-" + load_.run_name;
+  if (load_.index == 0) {
+    listener_.on_names(topic);
+    topics_.create_meeting_topic(topic);
+  }
+  set_up([&] { return topics_.exists(topic) ? "" : "process 0 has not created the topic " + topic; });
+  team_.emplace(load_, plan_.clients, topic);
+  // Until process 0 has written to it, the topic may be somebody else's.
+  set_up([&] {
+    return load_.index == 0 || team_->announced(team::step::joined).contains(0)
+               ? ""
+               : "process 0 has not joined the run in " + topic;
+  });
+  const std::int64_t own = random_number();
+  team_->announce(team::step::joined, own);
+  set_up([&] {
+    return team_->announced(team::step::joined).contains(load_.index) ? "" : "nothing was read from " + topic;
+  });
+  if (team_->announced(team::step::joined).at(load_.index) != own) {
+    throw cli::usage_error("the run " + load_.run_name + " already has, or had, a process " +
+                           std::to_string(load_.index) + ": check --index, or choose another --run-name");
+  }
+  is_in_team_ = true;
+  const std::int64_t own_checksum = checksum_of(load_, plan_.clients.producer);
+  team_->announce(team::step::agreed, own_checksum);
+  set_up([&]() -> std::string {
+    for (const auto& [index, checksum] : team_->announced(team::step::agreed)) {
+      if (checksum != own_checksum)
+        throw cli::usage_error("process " + std::to_string(index) + " has another workload: compare their --dry-run");
+    }
+    return team_->all_have(team::step::agreed) ? "" : team_->missing(team::step::agreed) + " has not joined the run";
+  });
+}
+
+void load_test::prepare() {
+  if (load_.processes > 1) meet();
+  if (load_.index == 0) {
+    plan_.tag = random_number();
+  } else {
+    set_up([&] { return team_->announced(team::step::created).empty() ? "process 0 has not created the topics" : ""; });
+    plan_.tag = static_cast<std::uint32_t>(team_->announced(team::step::created).begin()->second);
+  }
+  plan_.topics = topics_.names(plan_.tag);
+  result_.id = topics_.prefix(plan_.tag);
+  if (load_.index == 0) {
+    if (!team_) listener_.on_names(result_.id);
+    listener_.on_notice("preparing " + result_.id);
+    topics_.create(plan_.topics);
+    set_up([&] { return topics_.unusable_topic(plan_.topics); });
+    if (team_) team_->announce(team::step::created, plan_.tag);
+  }
+  generator_.emplace(plan_);
+  recorder_.emplace(plan_, *generator_, result_, listener_.on_interval);
+  set_up([&] {
+    const std::string group = topics_.unsettled_group(plan_.topics);
+    return !group.empty() || generator_->members_are_ready() ? group : "a member does not know its offsets yet";
+  });
+  // A new cluster has no coordinator at first. That is no finding about the load.
+  recorder_->collect();
+  result_.errors.clear();
+
+  result_.settings.emplace_back("threads", count_text(generator_->threads()));
+  result_.settings.emplace_back("brokers", count_text(topics_.brokers()));
+  for (auto& each : describe(plan_.clients, load_)) result_.settings.push_back(std::move(each));
+}
+
+}  // namespace kafka::bench
