@@ -239,6 +239,22 @@ class Encoding(SchemaTest):
             self.assertIn("field item.id", self.produce(*source, lines=['{"item":{"id":"x"}}'], code=1))
             self.assertIn("field user.id", self.produce(*source, lines=['{"user":{"id":7}}'], code=1))
 
+    def test_the_hash_of_a_schema_covers_only_the_first_reference_of_each_name(self):
+        def add(subject, text, *references):
+            named = [{"name": name, "subject": each, "version": 1} for name, each in references]
+            return self.registry.register(subject, {"schema": text, "schemaType": "JSON", "references": named})
+
+        add("a/id", '{"type":"string"}')
+        add("b/id", '{"type":"integer"}')
+        add("a", '{"title":"a"}', ("id.json", "a/id"))
+        add("b", '{"title":"b"}', ("id.json", "b/id"))
+        self.send(frame(add("main", "{}", ("a/a.json", "a"), ("b/b.json", "b")), b"1"))
+        expected = 0xCBF29CE484222325
+        for byte in b'JSON{}{"type":"string"}{"title":"a"}{"title":"b"}':
+            expected = (expected ^ byte) * 0x100000001B3 % 2**64
+        self.assertEqual(json.loads(self.consume(*self.url, "--json")[0][0])["value_schema"]["hash"], f"{expected:x}")
+        self.assertIn("GET /subjects/b%2Fid/versions/1?deleted=true", self.registry.requests)
+
     def test_produce_takes_the_lines_and_rows_that_consume_prints(self):
         value = frame(self.registry.add(f"{self.name}-value", PAY), PAY_BYTES)
         self.send(value)
