@@ -142,7 +142,7 @@ class protobuf_json_check {
       const proto_field* const field = fields_.find(type, member.name);
       if (!field) fail(std::string(type.full_name()) + " has no such field");
       if (!given.insert(field).second) fail("it is also given under its other name");
-      if (member.is == json_kind::null) continue;
+      if (member.is == json_kind::null && !holds_null(*field)) continue;
       if (const auto* const oneof = field->containing_oneof(); oneof && !given.insert(oneof).second)
         fail("another field of the oneof " + std::string(oneof->name()) + " is also set");
       field->is_repeated() ? check_items(*field, member, depth) : check_single(*field, member, depth);
@@ -243,6 +243,12 @@ const proto_field* protobuf_fields::find(const pb::Descriptor& type, std::string
 bool has_own_json(const pb::Descriptor& type) {
   constexpr std::string_view names[] = {"Any", "Duration", "FieldMask", "ListValue", "Struct", "Timestamp", "Value"};
   return is_wrapper(type) || std::ranges::count(names, well_known_name(type)) > 0;
+}
+
+bool holds_null(const pb::FieldDescriptor& field) {
+  return !field.is_repeated() &&
+         ((field.enum_type() && field.enum_type()->full_name() == "google.protobuf.NullValue") ||
+          (field.message_type() && field.message_type()->full_name() == "google.protobuf.Value"));
 }
 
 void check_protobuf_json(const pb::Descriptor& type, const json_value& value, protobuf_fields& fields) {

@@ -27,6 +27,9 @@ class protobuf_fields {
 /// Whether it is a well-known type whose JSON is not an object with its fields.
 [[nodiscard]] bool has_own_json(const google::protobuf::Descriptor& type);
 
+/// Whether JSON null is a value of the field. For other fields, it means that they are not set.
+[[nodiscard]] bool holds_null(const google::protobuf::FieldDescriptor& field);
+
 /// Throws a schema_error that names the field unless the value is the standard JSON of such a message.
 void check_protobuf_json(const google::protobuf::Descriptor& type, const json_value& value, protobuf_fields& fields);
 

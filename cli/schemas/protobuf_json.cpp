@@ -120,13 +120,6 @@ float proto_float_of(const std::string& text) {
                                                                      : std::strtof(text.c_str(), nullptr);
 }
 
-/// For other fields, null means that they are not set.
-bool holds_null(const pb::FieldDescriptor& field) {
-  return !field.is_repeated() &&
-         ((field.enum_type() && field.enum_type()->full_name() == "google.protobuf.NullValue") ||
-          (field.message_type() && field.message_type()->full_name() == "google.protobuf.Value"));
-}
-
 }  // namespace
 
 protobuf_json::protobuf_json(const pb::DescriptorPool& pool)

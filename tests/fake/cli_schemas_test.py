@@ -467,6 +467,14 @@ class Protobuf(SchemaTest):
         self.produce(*self.url, lines=['{"big_id":"-9223372036854775808","list":[1e2],"map":{"-1":1},"b":null,"d":"NaN","e":0,"x":1}'])
         self.assertEqual(self.consume(*self.url)[0], ['{"bigId":"-9223372036854775808","list":[100],"map":{"-1":1},"d":"NaN","e":"A","x":1}'])
 
+    def test_a_null_that_is_a_value_counts_as_a_set_field_of_its_oneof(self):
+        self.registry.add(f"{self.name}-value", """syntax = "proto3"; import "google/protobuf/struct.proto";
+            message M { oneof o { string s = 1; google.protobuf.NullValue n = 2; google.protobuf.Value v = 3; } }""", "PROTOBUF")
+        for line in ('{"s":"x","n":null}', '{"v":null,"s":"x"}'):
+            self.assertIn("another field of the oneof o", self.produce(*self.url, lines=[line], code=1))
+        self.produce(*self.url, lines=['{"s":null,"n":null}', '{"v":null}'])
+        self.assertEqual(self.consume(*self.url)[0], ['{"n":null}', '{"v":null}'])
+
     def test_local_files_and_descriptor_sets_replace_the_registry(self):
         order, imports = self.file("shop/order.proto", ORDER.replace('import "google/type/date.proto";', "").replace("google.type.Date", "Unit")), self.folder / "all"
         self.file("all/common/unit.proto", UNIT)
