@@ -50,6 +50,14 @@ const pb::FileDescriptor& file_with_messages(const pb::FileDescriptor& file) {
   return passes_on ? file_with_messages(*file.public_dependency(0)) : file;
 }
 
+/// The text that declares the messages of `file`, which is the schema or one of its imports.
+const std::string& text_of_file(const registry::registered_schema& source, const pb::FileDescriptor& file) {
+  const auto found = std::ranges::find_if(source.dependencies, [&](const registry::resolved_reference& each) {
+    return each.reference.name == file.name();
+  });
+  return (found == source.dependencies.end() ? source.schema : found->schema).text;
+}
+
 /// Whether message indexes count the entry message of a map field.
 enum class map_entries : std::uint8_t { skipped, counted };
 
@@ -83,7 +91,7 @@ class protobuf_schema final : public compiled_schema {
   explicit protobuf_schema(const registry::registered_schema& source)
       : file_(file_with_messages(build_proto_file(pool_, source, &nesting_))),
         declared_(nesting_.file(std::string(file_.name()))),
-        entries_(shows_map_entries(source.schema.text) ? map_entries::counted : map_entries::skipped) {}
+        entries_(shows_map_entries(text_of_file(source, file_)) ? map_entries::counted : map_entries::skipped) {}
 
   payload_codec& at(std::span<const std::int32_t> indexes) override {
     // Python's serializer always counts the entries of maps.

@@ -60,6 +60,7 @@ if(KAFKA_SANITIZE MATCHES "thread")  # it limits the CPU time of the codecs, whi
 endif()
 if(KAFKA_HAVE_PROTOBUF)
   add_cli_test(Protobuf cli_schemas_test Protobuf)
+  add_cli_test(MessageIndexes cli_schema_lookups_test MessageIndexes)
   include("${CMAKE_CURRENT_LIST_DIR}/protobuf_serde.cmake")
 endif()
 add_cli_test(Tunnels cli_tunnels_test Tunnels)

@@ -11,6 +11,11 @@ from cli_test import PATIENCE
 from schema_test_case import SchemaTest, frame, guid_of, main
 
 ENCRYPT = {"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"}
+NESTED = "message A { int32 a = 1; } message B { int32 b = 1; } }"
+WITH_MAP = 'syntax = "proto3"; message O { map<int32, int32> tags = 1; ' + NESTED
+# Confluent's registry prints a descriptor like this.
+WITH_ENTRY = """syntax = "proto3"; message O { repeated TagsEntry tags = 1;
+    message TagsEntry { option map_entry = true; int32 key = 1; int32 value = 2; } """ + NESTED
 
 
 class SchemaRules(SchemaTest):
@@ -64,6 +69,16 @@ class SchemaContexts(SchemaTest):
         self.send(frame(self.registry.add("named after its type", '"int"'), b"\2"))
         self.registry.intercept = lambda request: (404, {"error_code": 40403}) if "?subject=" in request.path else None
         self.assertEqual(self.consume(*self.url), (["1"], []))
+
+
+class MessageIndexes(SchemaTest):
+    def test_a_schema_that_only_imports_a_file_publicly_counts_the_messages_that_this_file_shows(self):
+        self.registry.add("o.proto", WITH_ENTRY, "PROTOBUF")
+        number = self.registry.add(f"{self.name}-value", 'syntax = "proto3"; import public "o.proto";', "PROTOBUF", ["o.proto"])
+        self.send(frame(number, b"\4\0\2\x08\1"))
+        self.assertEqual(self.consume(*self.url), (['{"a":1}'], []))
+        self.produce(*self.url, "--message", "O.A", lines=['{"a":1}'])
+        self.assertEqual(self.values()[1], self.values()[0])
 
 
 class DecodeErrors(SchemaTest):
