@@ -31,6 +31,8 @@ class payload_codec {
   /// Only for Protobuf: the full name of the message, and its path for frames.
   std::string message;
   std::vector<std::int32_t> message_indexes;
+  /// Whether the path depends on how the entries of maps are counted.
+  bool follows_map = false;
 };
 
 /// A schema with its references. A Protobuf schema has a codec for each message; the others have only one.

@@ -133,6 +133,7 @@ class protobuf_schema final : public compiled_schema {
     message_codec& out = codecs_.try_emplace(&message, type_of(message), factory_, json_).first->second;
     out.message = message.name;
     out.message_indexes = indexes_of(message, entries_);
+    out.follows_map = out.message_indexes != indexes_of(message, other_count());
     return out;
   }
 

@@ -72,6 +72,30 @@ class SchemaContexts(SchemaTest):
 
 
 class MessageIndexes(SchemaTest):
+    def write_b(self, text, *options):
+        return self.produce("--schema-file", self.file("o.proto", text), "--message", "O.B", *options, lines=['{"b":1}'])
+
+    def test_a_message_of_a_file_gets_the_indexes_that_it_has_in_the_schema_with_the_given_id(self):
+        properties = self.properties(f"schema.registry.url={self.registry.url}")
+        for text in (WITH_ENTRY, WITH_MAP.replace("message O", "message First {} message O")):
+            self.assertNotIn("readers", self.write_b(WITH_MAP, *properties, "--schema-id", str(self.registry.add("s", text, "PROTOBUF"))))
+        self.assertEqual(self.values(), [frame(1, b"\4\0\4\x08\1"), frame(2, b"\4\2\2\x08\1")])
+
+    def test_a_message_of_a_file_gets_the_indexes_of_a_schema_that_the_registry_has_normalized(self):
+        normalized = {"schema": WITH_MAP, "schemaType": "PROTOBUF", "id": 9, "version": 1}
+        self.registry.intercept = lambda request: (200, {"id": 9} if request.path.endswith("/versions") else normalized)
+        self.write_b(WITH_ENTRY, *self.url)
+        self.write_b(WITH_ENTRY, *self.url, "--register")
+        self.assertEqual(self.values(), [frame(9, b"\4\0\2\x08\1")] * 2)
+
+    def test_indexes_that_the_registered_schema_does_not_confirm_cause_a_notice(self):
+        properties = self.properties(f"schema.registry.url={self.registry.url}")
+        self.registry.add("s", 'syntax = "proto3"; message Other {}', "PROTOBUF")
+        self.assertIn("schema 1 has no message of this name", self.write_b(WITH_MAP, *properties, "--schema-id", "1"))
+        self.assertIn("how schema 1 shows map fields", self.write_b(WITH_MAP, "--schema-id", "1"))
+        self.assertNotIn("readers", self.write_b('syntax = "proto3"; message O { ' + NESTED, "--schema-id", "1"))
+        self.assertNotIn("readers", self.write_b(WITH_MAP))
+
     def test_a_schema_that_only_imports_a_file_publicly_counts_the_messages_that_this_file_shows(self):
         self.registry.add("o.proto", WITH_ENTRY, "PROTOBUF")
         number = self.registry.add(f"{self.name}-value", 'syntax = "proto3"; import public "o.proto";', "PROTOBUF", ["o.proto"])

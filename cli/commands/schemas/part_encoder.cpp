@@ -77,7 +77,7 @@ part_encoder::target& part_encoder::from_id(const registry::schema_id& id) {
   return known;
 }
 
-const compiled_schema* part_encoder::try_id(const registry::schema_id& id) {
+compiled_schema* part_encoder::try_id(const registry::schema_id& id) {
   // A failed lookup leaves an entry without a schema.
   if (const auto known = by_id_.find(id); known != by_id_.end()) return known->second.schema.get();
   std::string cause;
@@ -150,6 +150,22 @@ registry::schema_ptr part_encoder::find_or_register(const std::string& subject, 
   });
 }
 
+void part_encoder::take_registered_indexes(payload_codec& codec, const registry::schema_id& id) {
+  // A schema that was found by its content can differ only in how it shows maps.
+  if (!choice_.id && !codec.follows_map) return;
+  const std::string risk = "kafka-cli: produce: readers may take " + codec.message + " for another message, because ";
+  compiled_schema* const registered = try_id(id);
+  try {
+    if (registered) {
+      codec.message_indexes = registered->named('.' + codec.message).message_indexes;
+    } else if (codec.follows_map) {
+      notice(risk + "its index depends on how schema " + id.str() + " shows map fields; use --registry URL");
+    }
+  } catch (const schema_error&) {
+    notice(risk + "schema " + id.str() + " has no message of this name");
+  }
+}
+
 void part_encoder::check_rules(const target& to, bool is_copy) {
   for (const registry::schema_rule& rule : to.schema->rules) {
     if (!rule.applies_to_writing) continue;
@@ -194,6 +210,8 @@ part_encoder::encoded part_encoder::encode(const json_value& value, const json_v
   if (options_.id_in_header && !is_set(id)) throw schema_error("there is no schema ID to put in a header");
   // Readers from before GUIDs know only numbers, and only in front of the payload.
   if (!is_for_header && id.number >= 0) id.guid = {};
+  if (is_set(id) && !choice_.files.empty() && !codec.message.empty() && indexed_.insert(&codec).second)
+    take_registered_indexes(codec, id.number >= 0 ? registry::schema_id{id.number} : id);
   bytes_.clear();
   if (is_set(id)) registry::append_frame(bytes_, id, codec.message_indexes);
   const std::size_t frame_size = bytes_.size();

@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -54,8 +55,10 @@ class part_encoder {
   [[nodiscard]] target from_files();
   [[nodiscard]] target& from_id(const registry::schema_id& id);
   /// Null without a registry, and, with one notice, if the lookup fails.
-  [[nodiscard]] const compiled_schema* try_id(const registry::schema_id& id);
+  [[nodiscard]] compiled_schema* try_id(const registry::schema_id& id);
   [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
+  /// For a message of a schema file: readers follow its indexes in the schema that the registry has for `id`.
+  void take_registered_indexes(payload_codec& codec, const registry::schema_id& id);
   /// Throws schema_error if a serializer would change the data. `is_copy`: the data may have been changed already.
   void check_rules(const target& to, bool is_copy);
 
@@ -66,6 +69,8 @@ class part_encoder {
   /// What the command line selects.
   target chosen_;
   std::map<registry::schema_id, target> by_id_;
+  /// The messages for which take_registered_indexes was called.
+  std::set<const payload_codec*> indexed_;
   std::string bytes_;
   bool has_reported_lookup_ = false;
   bool has_reported_mismatch_ = false;
