@@ -104,6 +104,14 @@ std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& sour
   return out;
 }
 
+std::string transforms_of(const compiled_schema& schema) {
+  std::string out;
+  for (const registry::schema_rule& each : schema.rules) {
+    if (each.applies_to_writing && !each.is_condition) out.append(each.name).append("\n").append(each.type) += '\n';
+  }
+  return out;
+}
+
 std::string describe_rule(const registry::schema_rule& rule) {
   return "the rule \"" + rule.name + "\" (" + rule.type + ')';
 }

@@ -62,6 +62,10 @@ class compiled_schema {
 /// For messages: `the rule "hide" (ENCRYPT)`.
 [[nodiscard]] std::string describe_rule(const registry::schema_rule& rule);
 
+/// The names and types of the rules that change data when it is written; empty if there are none. A checksum that users
+/// store covers this text, so its definition must not change.
+[[nodiscard]] std::string transforms_of(const compiled_schema& schema);
+
 /// Throws schema_error.
 [[nodiscard]] std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& source);
 

@@ -50,10 +50,25 @@ class SchemaRules(SchemaTest):
         lines, (told,) = self.consume(*self.url, "--json")
         self.assertIn('shown as they are stored, because kafka-cli cannot run the rule "hide"', told)
         (line,) = self.consume(*self.properties(f"schema.registry.url={self.registry.url}"), "--json")[0]
-        self.assertIn("not applied to anything that was edited", self.produce(*self.url, "--json", "--quiet", lines=lines))
-        self.produce(*self.url, "--json", lines=[line])
-        self.assertIn("ENCRYPT", self.produce(*self.url, "--json", lines=[line.replace('"cipher"', '"secret"')], code=1))
+        for each in (line, *lines):
+            self.assertNotIn("ENCRYPT", self.produce(*self.url, "--json", lines=[each]))
+            self.assertIn("ENCRYPT", self.produce(*self.url, "--json", lines=[each.replace('"cipher"', '"secret"')], code=1))
         self.assertEqual(self.values(), [value] * 3)
+        self.assertNotIn("base64", lines[0])
+
+    def test_a_line_is_rejected_if_the_target_has_other_rules_for_its_schema(self):
+        self.send(frame(self.add("s", domainRules=[ENCRYPT | {"name": "trim", "type": "CEL_FIELD"}]), b"\x0csecret"))
+        target = self.new_registry()
+        target.add("s", '"string"', rule_set={"domainRules": [ENCRYPT]})
+        self.assertIn("ENCRYPT", self.produce("--registry", target.url, "--json", lines=self.consume(*self.url, "--json")[0], code=1))
+
+    def test_a_line_without_a_checksum_is_written_with_a_warning_even_with_quiet(self):
+        value = frame(self.add("s", domainRules=[ENCRYPT]), b"\x0ccipher")
+        self.send(value)
+        line = json.loads(self.consume(*self.url, "--json")[0][0])
+        del line["value_schema"]["data_check"]
+        self.assertIn("even if they have clear text", self.produce(*self.url, "--json", "--quiet", lines=[json.dumps(line)]))
+        self.assertEqual(self.values(), [value] * 2)
 
 
 class SchemaContexts(SchemaTest):

@@ -114,4 +114,16 @@ bool read_original(const decoded_part& given, std::string& bytes) {
          check == check_of(given, bytes, digits);
 }
 
+void append_with_data_check(std::string& out, const decoded_part& shown, std::string_view transforms) {
+  check_digits digits{};
+  out += shown.description.raw;
+  out.back() = ',';
+  out.append(R"("data_check":")").append(check_of(shown, transforms, digits)).append("\"}");
+}
+
+bool matches_data_check(const decoded_part& given, std::string_view transforms) {
+  check_digits digits{};
+  return given.description.text_of("data_check") == check_of(given, transforms, digits);
+}
+
 }  // namespace kafka::cli

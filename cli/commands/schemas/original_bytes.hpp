@@ -28,4 +28,11 @@ void append_with_original(std::string& out, const decoded_part& shown, std::stri
 /// Replaces `bytes` with those in the description. Returns false if it has none, or if anything was edited.
 [[nodiscard]] bool read_original(const decoded_part& given, std::string& bytes);
 
+/// For data that rules have changed, if its bytes must not be exported. Appends the description with the member
+/// "data_check", which ties `shown` to `transforms`, the result of transforms_of.
+void append_with_data_check(std::string& out, const decoded_part& shown, std::string_view transforms);
+
+/// Whether the description has a "data_check" that was made for this data and these rules.
+[[nodiscard]] bool matches_data_check(const decoded_part& given, std::string_view transforms);
+
 }  // namespace kafka::cli

@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <utility>
 
+#include "cli/commands/schemas/original_bytes.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/schemas/schema_files.hpp"
 #include "cli/text/escapes.hpp"
@@ -166,7 +167,15 @@ void part_encoder::take_registered_indexes(payload_codec& codec, const registry:
   }
 }
 
-void part_encoder::check_rules(const target& to, bool is_copy) {
+void part_encoder::check_rules(const target& to, const json_value& value, const json_value* description) {
+  if (to.schema->rules.empty()) return;
+  const registry::schema_id described = id_in(description);
+  // A line with the original bytes gets here only if it was edited.
+  const bool may_be_copy = description && description->text_of("hash") == to.schema->hash &&
+                           !description->find("check") &&
+                           (described == to.id || (described.number >= 0 && described.number == to.id.number));
+  const bool has_check = may_be_copy && description->find("data_check");
+  const bool is_copy = has_check && matches_data_check({value.raw, *description, {}}, transforms_of(*to.schema));
   for (const registry::schema_rule& rule : to.schema->rules) {
     if (!rule.applies_to_writing) continue;
     const auto cause = [&] {
@@ -176,7 +185,12 @@ void part_encoder::check_rules(const target& to, bool is_copy) {
     if (rule.is_condition) {
       if (!std::exchange(has_reported_condition_, true))
         notice("kafka-cli: produce: " + cause() + ", so records are not checked against it");
-    } else if (!is_copy) {
+    } else if (has_check) {
+      if (!is_copy)
+        throw schema_error(cause() +
+                           ", and the data or the rules have changed since consume; if all that the rule "
+                           "would change is as it was stored, remove \"data_check\" from the line");
+    } else if (!may_be_copy) {
       throw schema_error(cause() +
                          "; write such records with a serializer that runs the rule, or copy them unchanged with "
                          "consume --no-registry");
@@ -184,7 +198,8 @@ void part_encoder::check_rules(const target& to, bool is_copy) {
       // Even with --quiet, because an edited field may be stored in clear text.
       erase_progress();
       std::fprintf(stderr,
-                   "kafka-cli: produce: warning: %s; it is not applied to anything that was edited after consume\n",
+                   "kafka-cli: produce: warning: %s; lines without a checksum are written as they are, even if they "
+                   "have clear text\n",
                    visible(cause()).c_str());
     }
   }
@@ -201,9 +216,7 @@ part_encoder::encoded part_encoder::encode(const json_value& value, const json_v
   if (!is_described && !chosen_.schema) chosen_ = from_subject();
   const target& to = is_described ? from_id(described) : chosen_;
   if (description) check_description(*description, is_set(described) && (is_described || !is_set(to.id)), *to.schema);
-  // A line with a checksum gets here if it was edited. Without one, that cannot be known.
-  check_rules(to, description && description->text_of("hash") == to.schema->hash && !description->find("check") &&
-                      (described == to.id || (described.number >= 0 && described.number == to.id.number)));
+  check_rules(to, value, description);
   const bool takes_message = choice_.message.empty() && description && !to.schema->named({}).message.empty();
   payload_codec& codec = to.schema->named(takes_message ? description->text_of("message") : choice_.message);
   registry::schema_id id = is_set(to.id) ? to.id : described;

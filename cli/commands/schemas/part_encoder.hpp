@@ -59,8 +59,8 @@ class part_encoder {
   [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
   /// For a message of a schema file: readers follow its indexes in the schema that the registry has for `id`.
   void take_registered_indexes(payload_codec& codec, const registry::schema_id& id);
-  /// Throws schema_error if a serializer would change the data. `is_copy`: the data may have been changed already.
-  void check_rules(const target& to, bool is_copy);
+  /// Throws schema_error if a serializer would change the data, unless it comes from a record that has the schema.
+  void check_rules(const target& to, const json_value& value, const json_value* description);
 
   const schema_options& options_;
   const schema_choice& choice_;

@@ -75,12 +75,17 @@ bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, st
     if (of.file ? decode_with_file(of, data.view(), frame) : frame && decode_with_registry(of, record, *frame)) {
       description = of.description;
       if (of.use == registry_use::decode_with_original) {
-        of.description_with_original.clear();
-        append_with_original(of.description_with_original,
+        of.description_with_check.clear();
+        append_with_original(of.description_with_check,
                              {of.json, of.parsed_description, id_header.value_or(bytes_view())}, data.view());
-        description = of.description_with_original;
+        description = of.description_with_check;
         (&of == &key_ ? record.has_original_key : record.has_original_value) = true;
-      } else if (of.use == registry_use::decode_with_notice) {
+      } else if (!of.transforms.empty()) {
+        of.description_with_check.clear();
+        append_with_data_check(of.description_with_check, {of.json, of.parsed_description, {}}, of.transforms);
+        description = of.description_with_check;
+      }
+      if (of.use == registry_use::decode_with_notice) {
         of.use = registry_use::decode;
         report("decoded",
                "records are decoded to JSON because schema.registry.url is set; use --no-registry to get their bytes");
@@ -174,7 +179,9 @@ void record_decoder::decode_payload(part& of, const compiled_schema& schema, pay
   if (!codec.message.empty()) append_json_text(of.description, "message", codec.message);
   append_json_text(of.description, "hash", schema.hash);
   of.description += is_complete ? "}" : R"(,"partial":true})";
-  if (of.use == registry_use::decode_with_original) of.parsed_description = parse_json(of.description);
+  of.transforms = transforms_of(schema);
+  if (of.use == registry_use::decode_with_original || !of.transforms.empty())
+    of.parsed_description = parse_json(of.description);
   if (!is_complete)
     report("partial " + codec.message, "unknown fields and extensions of " + codec.message + " are not shown");
 }

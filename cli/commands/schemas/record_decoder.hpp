@@ -94,7 +94,9 @@ class record_decoder {
     /// For shown_record, and what it was made for.
     std::string description = {};
     json_value parsed_description = {};
-    std::string description_with_original = {};
+    std::string description_with_check = {};
+    /// The result of transforms_of for the described schema.
+    std::string transforms = {};
     const payload_codec* described_codec = nullptr;
     registry::schema_id described_id = {};
     bool is_described_complete = true;
