@@ -74,8 +74,8 @@ class SchemaRules(SchemaTest):
 class SchemaContexts(SchemaTest):
     def test_one_id_stands_for_the_schema_of_the_context_that_has_the_subject(self):
         self.registry.add("default", '"int"')
-        own = {f"/schemas/ids/1?subject={self.name}-value": '"boolean"', f"/schemas/ids/1?subject={self.name}-key": '["int","null"]'}
-        self.registry.intercept = lambda request: (200, {"schema": own[request.path]}) if request.path in own else None
+        self.registry.context(".eu").add(f"{self.name}-value", '"boolean"')
+        self.registry.context(".us").add(f"{self.name}-key", '["int","null"]')
         self.produce(*self.url, "--schema-id", "1", "--key-schema-id", "1", "-k", "5", "-v", "false")
         self.run_cli("produce", "other", *self.url, "--schema-id", "1", "-k", "k", "-v", "0")
         self.assertEqual(sorted(self.consume("other", *self.url, "-f", "%k %s\\n")[0]), ["5 false", "k 0"])

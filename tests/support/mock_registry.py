@@ -1,16 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A schema registry on a loopback port, for what the real one of the integration tests lacks: GUIDs, rules, logins and faults."""
+"""A schema registry on a loopback port, for what the real one of the integration tests lacks: GUIDs, contexts, rules, logins and faults."""
 
 import http.server
 import json
 import ssl
 import threading
 import uuid
-from urllib.parse import unquote
+from urllib.parse import parse_qs, unquote
 
 
 def guid_of(number):
     return uuid.UUID(int=0xABC0 << 112 | number)
+
+
+def missing(code):
+    return 404, {"error_code": code, "message": "Not found"}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
@@ -32,25 +36,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class MockRegistry:
-    """`intercept(request)` may return a status and a body in place of the registry's."""
+class Context:
+    """The subjects and ids of one schema context. Its GUIDs are those of `guid_base` plus the id."""
 
-    def __init__(self, certificate=None):
-        self.schemas, self.subjects, self.requests, self.headers = {}, {}, [], []
-        self.intercept = lambda _: None
-        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
-        self.server.registry, self.server.daemon_threads = self, True
-        self.server.handle_error = lambda *_: None
-        if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate)
-            self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
-        self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server.server_address[1]}"
-        threading.Thread(target=self.server.serve_forever, args=(0.01,), daemon=True).start()
-
-    def stop(self):
-        self.server.shutdown()
-        self.server.server_close()
+    def __init__(self, guid_base=0):
+        self.schemas, self.subjects, self.guid_base = {}, {}, guid_base
 
     def add(self, subject, schema, kind=None, references=(), rule_set=None):
         """Returns the id. `references` are subjects, whose first version is used under the same name."""
@@ -69,15 +59,11 @@ class MockRegistry:
 
     def version(self, subject, number):
         return 200, self.schemas[number] | {"subject": subject, "version": self.subjects[subject].index(number) + 1, "id": number,
-                                            "guid": str(guid_of(number))}
+                                            "guid": str(guid_of(self.guid_base + number))}
 
-    def respond(self, path, body):
-        def missing(code):
-            return 404, {"error_code": code, "message": "Not found"}
-
-        words = [unquote(each) for each in path.partition("?")[0].split("/")[1:]]
+    def handle(self, words, body):
         if words[0] == "schemas":
-            number = int(words[2]) if words[1] == "ids" else uuid.UUID(words[2]).int & 0xFFFFFFFF
+            number = int(words[2]) if words[1] == "ids" else uuid.UUID(words[2]).int % 2**32 - self.guid_base
             return (200, self.schemas[number]) if number in self.schemas else missing(40403)
         if len(words) == 1:
             return 200, list(self.subjects)
@@ -91,3 +77,55 @@ class MockRegistry:
             return 200, list(range(1, len(numbers) + 1))
         index = len(numbers) if words[3] == "latest" else int(words[3])
         return self.version(words[1], numbers[index - 1]) if index <= len(numbers) else missing(40402)
+
+
+class MockRegistry(Context):
+    """The default context. `intercept(request)` may return a status and a body in place of the registry's."""
+
+    def __init__(self, certificate=None):
+        super().__init__()
+        self.contexts, self.requests, self.headers = {".": self}, [], []
+        self.intercept = lambda _: None
+        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server.registry, self.server.daemon_threads = self, True
+        self.server.handle_error = lambda *_: None
+        if certificate:
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            context.load_cert_chain(certificate)
+            self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
+        self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server.server_address[1]}"
+        threading.Thread(target=self.server.serve_forever, args=(0.01,), daemon=True).start()
+
+    def stop(self):
+        self.server.shutdown()
+        self.server.server_close()
+
+    def context(self, name):
+        """`name` begins with a dot."""
+        return self.contexts.setdefault(name, Context(1000 * len(self.contexts)))
+
+    def respond(self, path, body):
+        """Chooses the context as Confluent's registry does."""
+        path, _, query = path.partition("?")
+        words = [unquote(each) for each in path.split("/")[1:]]
+        if words[:2] == ["schemas", "guids"]:
+            owners = [name for name, each in self.contexts.items() if each.handle(words, None)[0] == 200]
+            if len(words) == 4:
+                return 200, [{"context": name, "id": uuid.UUID(words[2]).int % 2**32 - self.contexts[name].guid_base} for name in owners]
+            return self.contexts[owners[0]].handle(words, None) if owners else missing(40403)
+        is_by_id, is_registration = words[0] == "schemas", body and len(words) == 3
+        subject = parse_qs(query).get("subject", [""])[0] if is_by_id else "".join(words[1:2])
+        names = ["."] if is_registration or not subject else list(self.contexts)
+        if subject.startswith(":."):
+            _, name, subject = subject.split(":", 2)
+            names = [name]
+        if not is_by_id and subject:
+            words[1] = subject
+        for name in names:
+            context = self.context(name)
+            if is_by_id and int(words[2]) not in context.subjects.get(subject, ()):
+                continue
+            status, response = context.handle(words, body)
+            if status == 200:
+                return status, response | {"subject": f":{name}:{subject}"} if name != "." and isinstance(response, dict) else response
+        return missing(40403) if is_by_id and names[0] != "." else self.context(names[0]).handle(words, body)
