@@ -77,6 +77,11 @@ error lookup::take(const error& failure, std::string_view body) {
     const error why = failure ? failure : take_reference(body);
     return why ? why.with_context("the reference " + path_.back().one.reference.name) : walk();
   }
+  if (step_ == step::context_of_guid) {
+    // Not every registry has this request.
+    if (!failure) subject_with_context_ = read_only_context(body);
+    return walk();
+  }
   // The schema is registered, even if another node of the registry does not know it yet.
   if (registered_schema again; !failure && !read_schema(body, true, again)) {
     found_.version = again.version;
@@ -93,6 +98,12 @@ error lookup::take_first(std::string_view body) {
   subject_with_context_ = found_.subject.starts_with(":.") ? found_.subject : wanted_.subject;
   found_.subject = wanted_.what == call::kind::by_id ? std::string() : wanted_.subject;
   if (wanted_.what == call::kind::by_id) found_.version = -1;
+  // The response for a GUID names no subject, and the default context may have other schemas for the references.
+  if (!wanted_.id.guid.is_zero() && !found_.schema.references.empty() && !subject_with_context_.starts_with(":.")) {
+    step_ = step::context_of_guid;
+    next_ = request_for_contexts(wanted_.id);
+    return {};
+  }
   if (wanted_.what != call::kind::add || found_.version > 0) return walk();
   // Most registries respond only with the id.
   step_ = step::version_of_added;

@@ -46,7 +46,7 @@ class lookup {
   [[nodiscard]] call_result finish();
 
  private:
-  enum class step : std::uint8_t { first, version_of_added, reference };
+  enum class step : std::uint8_t { first, version_of_added, context_of_guid, reference };
   /// A schema whose references are being read.
   struct open_schema {
     resolved_reference one;

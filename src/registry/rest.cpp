@@ -176,6 +176,10 @@ rest_request request_by_id(const schema_id& id, std::string_view subject) {
   return {.path = "/schemas/ids/" + id.str() + (subject.empty() ? "" : "?subject=" + escaped_subject(subject))};
 }
 
+rest_request request_for_contexts(const schema_id& guid) {
+  return {.path = "/schemas/guids/" + guid.str() + "/ids"};
+}
+
 rest_request request_by_subject(std::string_view subject, std::int32_t version) {
   const bool is_latest = version == latest_version;
   return {.path = subject_path(subject) + "/versions/" + (is_latest ? "latest" : std::to_string(version)),
@@ -251,6 +255,14 @@ error read_versions(std::string_view body, std::vector<std::int32_t>& out) {
   }
   std::ranges::sort(out);
   return {};
+}
+
+std::string read_only_context(std::string_view body) {
+  std::vector<std::string_view> elements;
+  std::vector<json_field> fields;
+  if (!split_json_array(body, elements) || elements.size() != 1 || !split_json_object(elements[0], fields)) return {};
+  const std::string context = string_of(fields, "context");
+  return context.size() > 1 && context.starts_with('.') ? ':' + context + ':' : std::string();
 }
 
 error read_rejection(int status, std::string_view body) {

@@ -25,6 +25,7 @@ struct rest_request {
 
 /// `subject` selects the context of a number, unless it is empty. A GUID is the same in all contexts.
 [[nodiscard]] rest_request request_by_id(const schema_id& id, std::string_view subject);
+[[nodiscard]] rest_request request_for_contexts(const schema_id& guid);
 [[nodiscard]] rest_request request_by_subject(std::string_view subject, std::int32_t version);
 /// Also finds a version that was soft-deleted, as old records still need it.
 [[nodiscard]] rest_request request_for_reference(std::string_view subject, std::int32_t version);
@@ -39,6 +40,10 @@ struct rest_request {
 [[nodiscard]] error read_schema(std::string_view body, bool needs_text, registered_schema& out);
 [[nodiscard]] error read_subjects(std::string_view body, std::vector<std::string>& out);
 [[nodiscard]] error read_versions(std::string_view body, std::vector<std::int32_t>& out);
+
+/// For the response to request_for_contexts: `:.NAME:` if it lists one context, and that is not the default. Otherwise
+/// empty.
+[[nodiscard]] std::string read_only_context(std::string_view body);
 
 /// The error for a response with another status than 2xx. It is retriable if the registry is busy or broken. The
 /// registry's text is omitted for rejected credentials, because it may repeat them.

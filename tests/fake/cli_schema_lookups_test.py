@@ -80,6 +80,15 @@ class SchemaContexts(SchemaTest):
         self.run_cli("produce", "other", *self.url, "--schema-id", "1", "-k", "k", "-v", "0")
         self.assertEqual(sorted(self.consume("other", *self.url, "-f", "%k %s\\n")[0]), ["5 false", "k 0"])
 
+    def test_the_references_of_a_guid_are_those_of_its_context(self):
+        for context, symbols in ((self.registry, ["PAID", "OPEN"]), (self.registry.context(".eu"), ["OPEN", "PAID"])):
+            context.add("State", {"type": "enum", "name": "State", "symbols": symbols})
+            guid = guid_of(context.guid_base + context.add("order", {"type": "array", "items": "State"}, references=["State"]))
+            self.send(b"\2\0\0", headers=[("__value_schema_id", b"\1" + guid.bytes)])
+        self.assertEqual(self.consume(*self.url), (['["PAID"]', '["OPEN"]'], []))
+        self.registry.intercept = lambda request: (404, b"") if request.path.endswith("/ids") else None
+        self.assertEqual(self.consume(*self.url)[0][0], '["PAID"]')
+
     def test_an_id_that_the_subject_lacks_is_looked_up_without_it(self):
         self.send(frame(self.registry.add("named after its type", '"int"'), b"\2"))
         self.registry.intercept = lambda request: (404, {"error_code": 40403}) if "?subject=" in request.path else None
