@@ -200,7 +200,9 @@ class protobuf_serde {
       if (path.starts_with("google/protobuf/") || path.starts_with("google/type/") || path.starts_with("confluent/"))
         continue;
       if (!versions.contains(imported)) {
-        const schema_ptr found = resolve(*imported, path, versions, failure, stop);
+        // The registry resolves references in the context of the subject that has them.
+        const std::string context = subject.starts_with(":.") ? subject.substr(0, subject.find(':', 1) + 1) : "";
+        const schema_ptr found = resolve(*imported, context + path, versions, failure, stop);
         if (!found) return nullptr;
         versions[imported] = found->version;
       }

@@ -89,6 +89,15 @@ class SchemaContexts(SchemaTest):
         self.registry.intercept = lambda request: (404, b"") if request.path.endswith("/ids") else None
         self.assertEqual(self.consume(*self.url)[0][0], '["PAID"]')
 
+    def test_the_references_of_a_file_are_registered_in_the_context_of_its_subject(self):
+        self.registry.context(".eu").add("State", {"type": "enum", "name": "State", "symbols": ["PAID", "OPEN"]})
+        files = ("--schema-file", self.file("state.avsc", {"type": "enum", "name": "State", "symbols": ["OPEN", "PAID"]}),
+                 "--schema-file", self.file("order.avsc", {"type": "array", "items": "State"}))
+        for options in (("--register",), ()):
+            self.produce(*self.url, *files, "--subject", f":.eu:{self.name}-value", *options, lines=['["OPEN"]'])
+        self.assertEqual(self.consume(*self.url), (['["OPEN"]'] * 2, []))
+        self.assertEqual(self.registry.subjects, {})
+
     def test_an_id_that_the_subject_lacks_is_looked_up_without_it(self):
         self.send(frame(self.registry.add("named after its type", '"int"'), b"\2"))
         self.registry.intercept = lambda request: (404, {"error_code": 40403}) if "?subject=" in request.path else None

@@ -122,6 +122,11 @@ class ProtobufSerde(SchemaTest):
         self.registry.intercept = lambda request: (200, other) if request.path.endswith("?subject=s") else None
         self.assertEqual(self.serde("Order", "read", "s", lines=[value(number, "00")]), [TEA])
 
+    def test_imports_are_registered_in_the_context_that_the_subject_names(self):
+        self.assertEqual(self.serde("Order", "register", ":.eu:s"), [value(3, "00")])
+        self.assertEqual(list(self.registry.context(".eu").subjects), ["common/unit.proto", "common/price.proto", "s"])
+        self.assertEqual(self.registry.subjects, {})
+
     def test_a_failure_of_the_registry_is_not_remembered(self):
         self.registry.intercept = lambda _: (409, {"error_code": 409, "message": "no"}) if len(self.registry.requests) == 1 else None
         failed, written = self.serde("Order", "register", "s", lines=[TEA, TEA])

@@ -126,10 +126,13 @@ part_encoder::target part_encoder::from_files() {
     for (registry::schema_reference& each : one.references) each.version = versions.at({each.name, each.version});
     return one;
   };
+  // The registry resolves references in the context of the subject that has them.
+  const std::string own = subject();
+  const std::string context = own.starts_with(":.") ? own.substr(0, own.find(':', 1) + 1) : "";
   for (registry::resolved_reference& each : read.dependencies)
     versions[{each.reference.name, each.reference.version}] =
-        find_or_register(each.reference.subject, with_versions(each.schema))->version;
-  const registry::schema_ptr found = find_or_register(subject(), with_versions(read.schema));
+        find_or_register(context + each.reference.subject, with_versions(each.schema))->version;
+  const registry::schema_ptr found = find_or_register(own, with_versions(read.schema));
   out.id = {found->id, found->guid};
   out.schema->rules = found->rules;
   return out;
