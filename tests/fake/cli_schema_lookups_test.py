@@ -66,7 +66,8 @@ class SchemaRules(SchemaTest):
         value = frame(self.add("s", domainRules=[ENCRYPT]), b"\x0ccipher")
         self.send(value)
         line = json.loads(self.consume(*self.url, "--json")[0][0])
-        del line["value_schema"]["data_check"]
+        # Exported files contain the checksum, so it must not change.
+        self.assertEqual(line["value_schema"].pop("data_check"), "356fb46e3792ca18")
         self.assertIn("even if they have clear text", self.produce(*self.url, "--json", "--quiet", lines=[json.dumps(line)]))
         self.assertEqual(self.values(), [value] * 2)
 
