@@ -15,7 +15,7 @@ import time
 import unittest
 
 import cli_test
-from cli_test import PATIENCE, CliTest
+from cli_test import PATIENCE, CliTest, without_slow_notice
 
 
 class GroupsTest(CliTest):
@@ -220,7 +220,7 @@ class Groups(GroupsTest):
             if stored_on_the_way is None and len(got) > 200000:
                 stored_on_the_way = int(self.lag("slow")[0][0])
         self.assertEqual(process.wait(PATIENCE), 0)
-        self.assertEqual(process.stderr.read(), b"")
+        self.assertEqual(without_slow_notice(process.stderr.read()), "")
         self.assertEqual(got.splitlines(), lines)
         self.assertGreater(stored_on_the_way, 1000)
         self.assertLess(stored_on_the_way, 4000)

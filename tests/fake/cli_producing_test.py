@@ -21,7 +21,7 @@ import unittest
 import zlib
 
 import cli_test
-from cli_test import PATIENCE, CliTest, Fake, unused_port
+from cli_test import PATIENCE, CliTest, Fake, unused_port, without_slow_notice
 
 LINE = b'{"value":"%d"}\n'
 
@@ -312,6 +312,10 @@ class Outages(ProducingTest):
         self.addCleanup(self.put_away, process)
         return process
 
+    @staticmethod
+    def next_notice(process):
+        return next(filter(None, map(without_slow_notice, process.stderr)), "")
+
     def test_a_stream_ends_at_the_first_line_that_is_given_up(self):
         fake = Fake()
         process = self.start_with(fake, "-X", "delivery.timeout.ms=4000", "produce", "logs", stdin=subprocess.PIPE)
@@ -320,7 +324,7 @@ class Outages(ProducingTest):
             pass
         fake.end()
         process.stdin.write(b"second\n")
-        told = process.stderr.readline().decode()
+        told = self.next_notice(process)
         # The notice comes before the delivery timeout, after which no further line would be read.
         self.assertIn("brokers are unreachable; records are waiting to be sent: ", told)
         self.assertIn(fake.brokers, told)
@@ -354,7 +358,7 @@ class Outages(ProducingTest):
         self.addCleanup(fake.process.send_signal, signal.SIGCONT)
         producing.stdin.write(b"meanwhile\n")
         for process in (producing, consuming, member):
-            self.assertIn(b"brokers are unreachable", process.stderr.readline())
+            self.assertIn("brokers are unreachable", self.next_notice(process))
         fake.process.send_signal(signal.SIGCONT)
         for process in (producing, consuming, member):
             self.assertRegex(process.stderr.readline(), rb"brokers are available again after \d+\.\d s")
@@ -375,7 +379,7 @@ class Outages(ProducingTest):
             fake.process.send_signal(signal.SIGSTOP)
             self.addCleanup(fake.process.send_signal, signal.SIGCONT)
             os.close(writing)
-            self.assertIn(b"brokers are unreachable", process.stderr.readline())
+            self.assertIn("brokers are unreachable", self.next_notice(process))
             self.assertLess(os.lseek(lines.fileno(), 0, os.SEEK_CUR), 3_000_000)
         fake.process.send_signal(signal.SIGCONT)
         self.assertEqual(process.wait(PATIENCE), 0)
@@ -454,7 +458,7 @@ class Transactions(ProducingTest):
             self.assertLess(time.monotonic(), end)
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 130)
-        told = process.stderr.read().decode()
+        told = without_slow_notice(process.stderr.read())
         self.assertEqual(told, "kafka-cli: produce: interrupted: the transaction was aborted\n")
         self.assertEqual(self.committed(name), [])
 
@@ -545,7 +549,7 @@ class Verifiable(ProducingTest):
                 lines.append(process.stdout.readline())  # a line is there as soon as its message is acknowledged
             process.send_signal(signal.SIGTERM)
             out, told = process.communicate(timeout=PATIENCE)
-            self.assertEqual((process.returncode, told), (143, b""))
+            self.assertEqual((process.returncode, without_slow_notice(told)), (143, ""))
             _, failed = self.check_frame([json.loads(line) for line in lines + out.splitlines()])
             self.assertEqual(failed, [], "what was sent is waited for")
 

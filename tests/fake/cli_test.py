@@ -22,6 +22,7 @@ import unittest
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from outages import without_slow_notice
 from ports import unused_port
 
 CLI = "kafka-cli"
@@ -65,10 +66,11 @@ class CliTest(unittest.TestCase):
 
     def run_cli(self, *arguments, stdin=b"", brokers=None, code=0):
         """Runs a command, checks its exit code, returns what it wrote as bytes and what it complained of as text."""
+        began = time.monotonic()
         done = subprocess.run([CLI, *arguments], input=stdin, capture_output=True, timeout=PATIENCE,
                               env=self.environment(brokers), check=False)
         self.assertEqual(done.returncode, code, (arguments, done.stdout[-2000:], done.stderr[-2000:]))
-        return done.stdout, done.stderr.decode()
+        return done.stdout, done.stderr.decode() if brokers else without_slow_notice(done.stderr, time.monotonic() - began)
 
     def out(self, *arguments, **more):
         return self.run_cli(*arguments, **more)[0]
@@ -402,7 +404,7 @@ class Consume(CliTest):
         # A record that comes later is what shows it to a consumer with nothing left to write.
         self.out("produce", name, "-v", "more")
         self.assertEqual(process.wait(PATIENCE), 0)
-        self.assertEqual(process.stderr.read(), b"")
+        self.assertEqual(without_slow_notice(process.stderr.read()), "")
 
     def test_data_is_written_when_nothing_more_comes(self):
         name = self.topic()
@@ -412,7 +414,7 @@ class Consume(CliTest):
         for number, code in ((signal.SIGTERM, 143),):
             process.send_signal(number)
             self.assertEqual(process.wait(PATIENCE), code)
-        self.assertEqual(process.stderr.read(), b"")
+        self.assertEqual(without_slow_notice(process.stderr.read()), "")
 
     def test_ctrl_c_ends_in_order(self):
         process = self.start("consume", "numbers")
@@ -421,7 +423,7 @@ class Consume(CliTest):
         process.send_signal(signal.SIGINT)
         self.assertEqual(process.wait(PATIENCE), 130)
         self.assertEqual(process.stdout.read(), b"")
-        self.assertEqual(process.stderr.read(), b"")
+        self.assertEqual(without_slow_notice(process.stderr.read()), "")
 
 
 class Interruptions(CliTest):

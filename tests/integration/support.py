@@ -19,7 +19,7 @@ from typing import NamedTuple, Optional
 from cluster import Cluster
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
-from outages import complaints  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
+from outages import complaints, without_slow_notice  # noqa: E402,F401  pylint: disable=wrong-import-position,unused-import
 
 # Longer than any healthy run takes on a busy machine, shorter than ctest's own limit.
 PATIENCE = 90
@@ -83,11 +83,12 @@ class ClusterTest(unittest.TestCase):
 
     def run_cli(self, *arguments, stdin=b"", brokers=None, code=0):
         """Runs a command, checks its exit code (None: any); returns what it wrote as bytes, and its complaints as text."""
+        began = time.monotonic()
         done = subprocess.run([self.cli, *arguments], input=stdin, capture_output=True, timeout=PATIENCE,
                               env=self.environment(brokers), check=False)
         if code is not None:
             self.assertEqual(done.returncode, code, (arguments, done.stdout[-2000:], done.stderr[-2000:]))
-        return done.stdout, done.stderr.decode()
+        return done.stdout, done.stderr.decode() if brokers else without_slow_notice(done.stderr, time.monotonic() - began)
 
     def out(self, *arguments, **more):
         return self.run_cli(*arguments, **more)[0]
