@@ -290,9 +290,8 @@ class Delivery(ProducingTest):
         end = time.monotonic() + PATIENCE
         while b"before" not in self.run_quietly("consume", "slow", "-e", environment=environment):
             self.assertLess(time.monotonic(), end)
-        fake.process.send_signal(signal.SIGSTOP)
+        fake.suspend()
         self.addCleanup(fake.process.send_signal, signal.SIGCONT)
-        self.assertTrue(os.WIFSTOPPED(os.waitpid(fake.process.pid, os.WUNTRACED)[1]))  # not all threads stop at once
         self.feed(process, b"on its way\n")
         process.send_signal(signal.SIGINT)
         return fake, process
@@ -354,7 +353,7 @@ class Outages(ProducingTest):
         self.feed(producing, b"before\n")
         for reader in (consuming, member):
             self.assertEqual(reader.stdout.read(7), b"before\n")
-        fake.process.send_signal(signal.SIGSTOP)
+        fake.suspend()
         self.addCleanup(fake.process.send_signal, signal.SIGCONT)
         producing.stdin.write(b"meanwhile\n")
         for process in (producing, consuming, member):
@@ -376,7 +375,7 @@ class Outages(ProducingTest):
             os.write(writing, b"first\n")
             while b"first" not in self.quietly(fake, "consume", "t", "-e"):
                 pass
-            fake.process.send_signal(signal.SIGSTOP)
+            fake.suspend()
             self.addCleanup(fake.process.send_signal, signal.SIGCONT)
             os.close(writing)
             self.assertIn("brokers are unreachable", self.next_notice(process))
@@ -568,7 +567,7 @@ class Verifiable(ProducingTest):
         self.addCleanup(fake.end)
         process = self.popen(*self.arguments("t", "--throughput", "200", brokers=fake.brokers))
         lines = [process.stdout.readline() for _ in range(5)]
-        fake.process.send_signal(signal.SIGSTOP)
+        fake.suspend()
         self.addCleanup(fake.process.send_signal, signal.SIGCONT)
         began = time.monotonic()
         with self.assertRaises(subprocess.TimeoutExpired):

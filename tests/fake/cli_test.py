@@ -45,6 +45,11 @@ class Fake:
             [CLI, "fake", "--port", "0", *arguments], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
         self.brokers = self.process.stdout.readline().strip()
 
+    def suspend(self):
+        """Returns when all threads have stopped. Until the one that gets the signal runs, the others keep responding."""
+        self.process.send_signal(signal.SIGSTOP)
+        os.waitpid(self.process.pid, os.WUNTRACED)
+
     def end(self, number=signal.SIGINT):
         self.process.send_signal(number)
         code = self.process.wait(PATIENCE)
@@ -487,7 +492,7 @@ class Interruptions(CliTest):
         process = self.start("consume", name, "-g", "twice")
         self.assertEqual(process.stdout.readline(), b"only\n")
         # Nobody can leave meanwhile.
-        self.fake.process.send_signal(signal.SIGSTOP)
+        self.fake.suspend()
         self.addCleanup(self.fake.process.send_signal, signal.SIGCONT)
         # As timeout(1) does, only more often: signals that come together may arrive as one.
         end = time.monotonic() + 0.05
