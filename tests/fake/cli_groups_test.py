@@ -210,13 +210,13 @@ class Groups(GroupsTest):
 
     def test_a_member_whose_lines_are_taken_slowly_keeps_its_partitions(self):
         topic, lines = self.long_lines(4000)
-        process = self.start("consume", topic, "-g", "slow", "-n", "4000", "-X", "max.poll.interval.ms=1000")
+        process = self.start("consume", topic, "-g", "slow", "-n", "4000", "-X", "max.poll.interval.ms=3000")
         got, stored_on_the_way = b"", None
         while len(got) < 4000 * 100:
             piece = os.read(process.stdout.fileno(), 8192)
             self.assertTrue(piece)
             got += piece
-            time.sleep(0.08)
+            time.sleep(0.24)
             if stored_on_the_way is None and len(got) > 200000:
                 stored_on_the_way = int(self.lag("slow")[0][0])
         self.assertEqual(process.wait(PATIENCE), 0)

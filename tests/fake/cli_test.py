@@ -507,8 +507,17 @@ class Interruptions(CliTest):
             pipe = os.path.join(folder, "pipe")
             os.mkfifo(pipe)
             process = self.start("produce", "t", pipe)
+            self.wait_until_it_takes_signals(process)
             time.sleep(1)
             self.end(process)
+
+    def wait_until_it_takes_signals(self, process):
+        """A command blocks those that it waits for. The C library blocks all of them while it starts a thread."""
+        end, blocked = time.monotonic() + PATIENCE, set()
+        while blocked != {signal.SIGTERM}:
+            self.assertLess(time.monotonic(), end)
+            mask = int(Path(f"/proc/{process.pid}/status").read_text().split("SigBlk:")[1].split()[0], 16)
+            blocked = {number for number in (signal.SIGTERM, signal.SIGALRM) if mask >> (number - 1) & 1}
 
 
 class Kcat(CliTest):

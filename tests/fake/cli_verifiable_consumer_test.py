@@ -179,11 +179,13 @@ class VerifiableConsumer(CliTest):
         topic = self.filled(10)
         latest = self.member(topic, "--reset-policy", "latest")
         self.assertTrue(latest.wait_for(lambda _: latest.owned(), PATIENCE))
-        time.sleep(1)
-        self.write(topic, range(10, 13))
-        event = latest.wait_for(lambda events: next((each for each in events if each["name"] == "records_consumed"), None),
-                                PATIENCE)
-        self.assertEqual(event["partitions"][0]["minOffset"], 10)
+        # No event shows that the member has looked up the end, so this writes until it reads something.
+        until, event = time.monotonic() + PATIENCE, None
+        while not event:
+            self.assertLess(time.monotonic(), until)
+            self.write(topic, range(10, 13))
+            event = latest.wait_for(lambda events: next((each for each in events if each["name"] == "records_consumed"), None), 0.2)
+        self.assertGreaterEqual(event["partitions"][0]["minOffset"], 10)
         self.finish(latest)
         none = MemberLog(self.start(*self.arguments(topic, "--reset-policy", "none", group="other")), "none")
         self.assertEqual(none.process.wait(PATIENCE), 0)
