@@ -6,6 +6,7 @@ Usage: run_test.py KAFKA_BENCH KAFKA_CLI [unittest's own arguments]
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -72,7 +73,7 @@ class Run(RunTest):
         self.assertEqual(running.returncode, 0 if result["summary"]["passed"] else 1)
         self.assertEqual([result["records"][key] for key in ("due", "acknowledged", "read", "lost")], [100, 100, 200, 0])
         self.assertIn(result["summary"]["headline"], out)
-        self.assertIn(" measure ", err)
+        self.assertRegex(err, " (measure|drain) ")  # after a stall, only the latest interval gets a line
         self.assertIn("&#60;b&#62;", (self.folder / "report.html").read_text())
         self.assertEqual((self.names("topics"), self.names("groups")), (["kafka-bench-theirs"], ["theirs"]))
         self.assertEqual(self.in_topic("kafka-bench-theirs"), 1)
@@ -95,14 +96,15 @@ class Run(RunTest):
                                                                   "--topic-config", "retention.bytes=1000000", "-i", "100ms")):
             with self.subTest(load):
                 running = self.start(BENCH, "run", *load, "--json")
-                next(line for line in running.stderr if " s " in line or " ms " in line)
+                next(line for line in running.stderr if re.search(r" m?s +[a-z-]+ +[0.]*[1-9]", line))  # an acknowledged record
                 running.send_signal(signal.SIGINT)
                 result = json.loads(self.finish(running, 130)[0])
                 self.assertTrue(result["interrupted"] and result["records"]["due"] > 0)
                 self.assertEqual((self.names("topics"), self.names("groups")), ([], []))
 
     def test_a_generator_that_was_suspended_says_so(self):
-        running = self.start(BENCH, "run", *ENDLESS)
+        # Only a sender that waits for its next record notices. At this rate, none is due when the first line is printed.
+        running = self.start(BENCH, "run", "--rate", "7", *ENDLESS[2:])
         self.await_load(running)
         running.send_signal(signal.SIGSTOP)
         self.bench("run", "--rate", "10", "-d", "1", "--warm-up", "0")  # takes a second
@@ -175,7 +177,8 @@ class Processes(RunTest):
 
     def test_ctrl_c_in_one_process_ends_all_and_a_stray_one_disturbs_none(self):
         running = self.start_all(*ENDLESS)
-        self.await_load(running[1])
+        for each in running:
+            self.await_load(each)
         self.assertIn("already has, or had, a process 1", self.bench(*self.SHARED, *SHORT, "--index", "1", code=2)[1])
         self.assertIn("exists", self.bench(*self.SHARED, *SHORT, "--index", "0", code=2)[1])
         self.assertEqual([each.poll() for each in running], [None] * 3)
