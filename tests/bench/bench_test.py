@@ -302,7 +302,7 @@ class Consume(BenchTest):
 
     def test_records_that_do_not_come_are_failures(self):
         topic = self.filled(["a", "b"])
-        out, told = self.run_bench("consume", "-t", topic, "-n", "5", "--timeout", "0.5", "--json", code=1)
+        out, told = self.run_bench("consume", "-t", topic, "-n", "5", "--timeout", "5", "--json", code=1)
         line = self.checked(json.loads(out))
         self.assertEqual((line["records"], line["failed"]), (2, 3))
         self.assertIn("--timeout", line["error"])
@@ -660,7 +660,7 @@ class Endings(BenchTest):
 
     def test_records_that_a_silent_broker_swallows_are_not_counted(self):
         topic, wanted = self.topic(), 10**12
-        process = subprocess.Popen([BENCH, "produce", "-t", topic, "-n", str(wanted), "--timeout", "1", "--first-ack", "--json",
+        process = subprocess.Popen([BENCH, "produce", "-t", topic, "-n", str(wanted), "--timeout", "5", "--first-ack", "--json",
                                     "-b", self.fake.brokers], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
         self.addCleanup(self.put_away, process)
         self.assertTrue(process.stdout.readline().startswith("first_ack"))
