@@ -68,7 +68,7 @@ class LoadRunsOnNodes(LoadRunTest):
         self.assert_all_read(result, 17_000)
         self.assertGreater(result["summary"]["until_acknowledged_ms"]["max"], 2000)
         self.assertIn("Broker 2 ", " ".join(result["summary"]["findings"]))
-        self.assertNotIn(result["id"].encode(), self.out("topics", "list"))
+        self.wait_until(lambda: result["id"].encode() not in self.out("topics", "list"), "the topic's end on another broker")
 
 
 if __name__ == "__main__":
