@@ -541,7 +541,9 @@ class Verifiable(ProducingTest):
         self.assertEqual((events[-1]["sent"], events[-1]["acked"]), (0, 0))
 
     def test_sigterm_ends_it_in_order(self):
-        for more in (("--throughput", "100"), ("--max-messages", "-1"), ("--throughput", "0")):
+        # The default buffer holds two million messages, whose events may take longer to print than the command waits.
+        small_buffer = ("--command-config", self.file(b"buffer.memory=100000\n"))
+        for more in (("--throughput", "100"), ("--max-messages", "-1", *small_buffer), ("--throughput", "0")):
             process = self.popen(*self.arguments("endless", *more))
             lines = [process.stdout.readline()]
             while more[1] != "0" and len(lines) < 5:
