@@ -69,7 +69,7 @@ void override_with(const cluster_options& options, Config& config) {
 /// An attempt must fail before the command's own timeout. Then the client can try another broker, or the error can say
 /// what a single broker did not do.
 void limit_waits(const cluster_options& options, connection_config& config) {
-  const std::chrono::milliseconds part = options.timeout * 2 / 5;
+  const std::chrono::milliseconds part = std::max(options.timeout * 2 / 5, std::chrono::milliseconds(1));
   config.connect_timeout =
       std::min(config.connect_timeout, options.timeout_given ? part : std::min(part, first_answer));
   if (options.timeout_given) return;

@@ -119,6 +119,11 @@ class Doctor(CliTest):
                 self.assertEqual(process.wait(PATIENCE), 130)
                 self.assertNotIn(cli_test.FORCED_EXIT, process.stderr.read())
 
+    def test_the_shortest_timeout_expires_and_is_no_configuration_error(self):
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            told = self.run_cli("topics", "list", "--timeout", "1ms", brokers=f"127.0.0.1:{silent.getsockname()[1]}", code=1)[1]
+        self.assertIn("timed_out", told)
+
     def test_doctor_names_a_silent_token_endpoint_before_the_timeout(self):
         with socket.create_server(("127.0.0.1", 0)) as silent:
             endpoint = f"127.0.0.1:{silent.getsockname()[1]}"
