@@ -106,6 +106,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   session/confirmation.cpp
   session/live_view.cpp
   session/registry_session.cpp
+  session/time_lookup.cpp
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)

@@ -5,6 +5,7 @@
 #include <functional>
 #include <limits>
 #include <memory>
+#include <set>
 
 #include <kafka/consumer.hpp>
 
@@ -19,6 +20,7 @@
 #include "cli/commands/topics/topic_watch.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/progress.hpp"
+#include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/moment.hpp"
@@ -85,6 +87,50 @@ std::map<topic_partition, std::int64_t> count_records(starting_point from, consu
   return find_records(std::move(config), last ? side::last : side::first, from.value, logs, timeout, interrupted);
 }
 
+/// Looks up the times again that brokers have not found in logs with deleted records; see list_checked_offsets.
+void check_times(admin_session& admin, const cluster_options& cluster, interrupts& interrupted,
+                 std::optional<timestamp_ms> begin, std::optional<timestamp_ms> end,
+                 std::map<topic_partition, range_bounds>& logs) {
+  std::vector<assignment> queries;
+  std::vector<std::int64_t*> targets;
+  for (auto& [where, known] : logs) {
+    if (known.bounds.failure || known.bounds.oldest == 0) continue;
+    for (const auto& [time, offset] : {std::pair(begin, &known.since_begin), std::pair(end, &known.since_end)}) {
+      if (!time || *offset >= 0) continue;
+      queries.push_back({where.topic, where.partition, position::since(*time)});
+      targets.push_back(offset);
+    }
+  }
+  if (queries.empty()) return;
+  auto target = targets.begin();
+  for (const offset_result& each : list_checked_offsets(admin, cluster, interrupted, queries)) {
+    if (each.failure) logs.at({each.topic, each.partition}).bounds.failure = each.failure;
+    **target++ = each.offset;
+  }
+}
+
+/// Replaces start times by offsets; see list_checked_offsets. The consumer looks up those that remain, such as in
+/// partitions without a leader.
+void resolve_times(admin_session& admin, const cluster_options& cluster, interrupts& interrupted,
+                   std::vector<assignment>& partitions) {
+  std::set<topic_partition> names;
+  for (const assignment& each : partitions) names.insert({each.topic, each.partition});
+  const std::map<topic_partition, error> unled = without_leader(admin, names);
+  std::vector<assignment> queries;
+  std::vector<position*> targets;
+  for (assignment& each : partitions) {
+    if (unled.contains({each.topic, each.partition})) continue;
+    queries.push_back(each);
+    targets.push_back(&each.from);
+  }
+  if (queries.empty()) return;
+  auto target = targets.begin();
+  for (const offset_result& each : list_checked_offsets(admin, cluster, interrupted, queries)) {
+    if (!each.failure && each.offset >= 0) **target = position::at(each.offset);
+    ++target;
+  }
+}
+
 /// Looks up the partitions of the topics and, if needed, their bounds, before anything is read. If a partition ends
 /// before the start offset, a reset policy says where to begin instead. Without one, the partition is reported and not
 /// read. It is an error if that happens to all partitions. `only`: the partitions to plan for, if not all that the
@@ -101,6 +147,8 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   if (!options.stop_at_end && !needs_bounds(options.range)) {
     for (const topic_partition& where : chosen)
       made.partitions.push_back({where.topic, where.partition, begin_of(options.range.from, offset_bounds{})});
+    if (options.range.from.what == starting_point::kind::timestamp)
+      resolve_times(admin, options.cluster, interrupted, made.partitions);
     return made;
   }
   std::optional<timestamp_ms> begin, end;
@@ -117,6 +165,7 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   made.failed = without_leader(admin, {chosen.begin(), chosen.end()});
   std::erase_if(chosen, [&](const topic_partition& where) { return made.failed.contains(where); });
   auto logs = look_up_bounds(admin, chosen, begin, end, config.read_committed);
+  check_times(admin, options.cluster, interrupted, begin, end, logs);
   std::erase_if(logs, [&](const auto& one) {
     if (one.second.bounds.failure) made.failed.emplace(one.first, one.second.bounds.failure);
     return static_cast<bool>(one.second.bounds.failure);

@@ -57,6 +57,35 @@ class Moving(MovingTest):
         # The group has nothing stored for the new one: it begins at its beginning, not at 10.
         self.assertEqual(self.read_as_group("again", 30, "--from", "oldest"), list(range(100, 130)))
 
+    def test_times_are_found_while_deleted_segments_await_removal(self):
+        topic = "segments"
+        self.create(topic, "segment.ms=1000", "retention.ms=-1")
+        # Brokers roll segments by the timestamps of the records, so each record gets its own.
+        for second in (10, 20, 30, 40):
+            self.run_cli("produce", topic, "--json", stdin=b'{"value":"%d","timestamp":%d000}\n' % (second, 1700000000 + second))
+        self.run_cli("records", "delete", topic, "--before", "2", "--yes")
+        early, between, late = (str(1700000000 + second) for second in (5, 35, 45))
+
+        self.assertEqual(self.out("consume", topic, "-o", f"@{early}:{between}"), b"30\n")
+        self.assertEqual(self.out("consume", topic, "-o", f"@{early}", "--idle-timeout", "1ms"), b"30\n40\n")
+        times = [word for time in (early, between, late) for word in ("--since", f"@{time}")]
+        self.assertEqual(self.out("offsets", topic, *times).split()[-3:], [b"2", b"3", b"-"])
+        self.assertEqual(self.out("groups", "reset-offsets", "by-time", "-t", topic, "--to-datetime", f"@{early}").split()[-1], b"2")
+        for time, kept in ((early, b"30\n40\n"), (late, b"")):
+            self.run_cli("records", "delete", topic, "--before", f"@{time}", "--yes")
+            self.assertEqual(self.out("consume", topic, "-e"), kept)
+
+    def test_a_time_is_found_after_a_deleted_record_with_a_later_timestamp(self):
+        topic = "outlier"
+        self.create(topic, "segment.ms=1000", "retention.ms=-1")
+        # The first two records share a segment.
+        for second in (50, 10, 60, 70):
+            self.run_cli("produce", topic, "--json", stdin=b'{"value":"%d","timestamp":%d000}\n' % (second, 1700000000 + second))
+        self.run_cli("records", "delete", topic, "--before", "1", "--yes")
+        self.assertEqual(self.out("consume", topic, "-o", "@1700000040:1700000065"), b"60\n")
+        self.run_cli("records", "delete", topic, "--before", "@1700000040", "--yes")
+        self.assertEqual(self.out("consume", topic, "-e"), b"60\n70\n")
+
     def test_records_deleted_past_a_stored_position_reset_it_once(self):
         self.create("shortened")
         self.send("shortened", 0, 10)

@@ -8,6 +8,7 @@
 #include "cli/session/admin_session.hpp"
 #include "cli/session/confirmation.hpp"
 #include "cli/session/failures.hpp"
+#include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/integer.hpp"
@@ -46,7 +47,7 @@ void finish_records_delete(records_delete_options& options, const records_delete
 
 /// Up to where each partition loses its records. `failed` gets those of which that cannot be found out.
 std::vector<records_before> ends_of(const records_delete_options& options, admin_session& admin,
-                                    std::map<topic_partition, error>& failed) {
+                                    interrupts& interrupted, std::map<topic_partition, error>& failed) {
   std::vector<records_before> out;
   std::vector<topic_partition> partitions = partitions_of(admin, {options.topic});
   failed = without_leader(admin, {partitions.begin(), partitions.end()});
@@ -59,7 +60,7 @@ std::vector<records_before> ends_of(const records_delete_options& options, admin
     std::vector<assignment> queries;
     queries.reserve(partitions.size());
     for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, sought});
-    std::vector<offset_result> offsets = admin->list_offsets(queries);
+    std::vector<offset_result> offsets = list_checked_offsets(admin, options.cluster, interrupted, queries);
     for (const offset_result& each : offsets) {
       if (each.failure) failed.emplace(topic_partition{each.topic, each.partition}, each.failure);
     }
@@ -126,7 +127,7 @@ void show(std::vector<deleted_records> outcomes, const std::map<topic_partition,
 void delete_records(const records_delete_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   std::map<topic_partition, error> failed;
-  const std::vector<records_before> wanted = ends_of(options, admin, failed);
+  const std::vector<records_before> wanted = ends_of(options, admin, work.interrupted, failed);
   if (wanted.empty()) return show({}, failed, work);
   if (options.dry_run) {
     check_policy(options.topic.topic, admin);

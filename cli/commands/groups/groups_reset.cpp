@@ -9,6 +9,7 @@
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/session/share_groups.hpp"
+#include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/escapes.hpp"
@@ -129,7 +130,8 @@ bool check_leaders(admin_session& admin, resets& partitions) {
   return unled.empty();
 }
 
-void look_up(admin_session& admin, resets& partitions, position from, std::int64_t partition_reset::* to) {
+void look_up(admin_session& admin, const cluster_options& cluster, interrupts& interrupted, resets& partitions,
+             position from, std::int64_t partition_reset::* to) {
   std::vector<assignment> queries;
   std::vector<partition_reset*> asked;
   for (partition_reset& each : partitions) {
@@ -137,7 +139,7 @@ void look_up(admin_session& admin, resets& partitions, position from, std::int64
     queries.push_back({each.where.topic, each.where.partition, from});
     asked.push_back(&each);
   }
-  const auto offsets = admin->list_offsets(queries);
+  const auto offsets = list_checked_offsets(admin, cluster, interrupted, queries);
   for (std::size_t index = 0; index < asked.size(); ++index) {
     asked[index]->*to = offsets.at(index).offset;
     asked[index]->failure = offsets[index].failure;
@@ -193,10 +195,11 @@ void reset_offsets(const groups_reset_options& options, context& work) {
   resets partitions = chosen(options, is_share, admin, work.interrupted);
   // Whoever continues at the new offsets wants all of them, and a leader will be back. What does not exist will not.
   const bool all_led = check_leaders(admin, partitions);
-  look_up(admin, partitions, position::oldest(), &partition_reset::oldest);
-  look_up(admin, partitions, position::newest(), &partition_reset::newest);
+  look_up(admin, options.cluster, work.interrupted, partitions, position::oldest(), &partition_reset::oldest);
+  look_up(admin, options.cluster, work.interrupted, partitions, position::newest(), &partition_reset::newest);
   if (options.target.what == kind::time)
-    look_up(admin, partitions, position::since(options.target.value), &partition_reset::sought);
+    look_up(admin, options.cluster, work.interrupted, partitions, position::since(options.target.value),
+            &partition_reset::sought);
   for (partition_reset& each : partitions) plan_reset(options.target, each);
   const bool stored = options.yes && all_led;
   if (stored) store(admin, options.group, is_share, partitions);

@@ -2,6 +2,7 @@
 #include "cli/commands/commands.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
+#include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/escapes.hpp"
@@ -67,7 +68,7 @@ void show_offsets(const offsets_options& options, context& work) {
     for (const timestamp_ms time : options.times)
       queries.push_back({where.topic, where.partition, position::since(time)});
   }
-  const std::vector<offset_result> offsets = admin->list_offsets(queries);
+  const std::vector<offset_result> offsets = list_checked_offsets(admin, options.cluster, work.interrupted, queries);
   failures wrong;
   if (!options.json && options.times.empty()) {
     append_heading(work.out.text, {"topic", "partition", "oldest", "newest"});

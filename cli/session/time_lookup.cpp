@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/session/time_lookup.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include <kafka/consumer.hpp>
+
+#include "cli/session/topic_offsets.hpp"
+#include "cli/text/notice.hpp"
+
+namespace kafka::cli {
+namespace {
+
+/// How many offsets at the end of a log are read to test a result. The very last may be transaction markers.
+constexpr std::int64_t tail_offsets = 100;
+
+/// The times for which a broker has found no record in a partition.
+struct open_times {
+  std::vector<std::pair<timestamp_ms, offset_result*>> results;
+  /// The offsets that are searched.
+  std::int64_t begin = 0;
+  std::int64_t end = 0;
+};
+using open_partitions = std::map<topic_partition, open_times>;
+
+void resolve_with(const record_view& record, open_partitions& open) {
+  const auto found = open.find({std::string(record.topic()), record.partition()});
+  if (found == open.end() || record.offset() >= found->second.end) return;
+  auto& results = found->second.results;
+  const auto is_reached = [&record](const auto& each) { return record.timestamp() >= each.first; };
+  for (const auto& each : results) {
+    if (!is_reached(each)) continue;
+    each.second->offset = record.offset();
+    each.second->timestamp = record.timestamp();
+    each.second->leader_epoch = record.leader_epoch();
+  }
+  std::erase_if(results, is_reached);
+}
+
+void read_for_times(open_partitions open, const cluster_options& cluster, interrupts& interrupted) {
+  consumer_config config = make_consumer_config(cluster);
+  config.group_id.clear();
+  config.group_instance_id.clear();
+  config.read_committed = false;
+  config.offset_reset = offset_reset::earliest;
+  consumer reader(std::move(config));
+  const interrupts::guard waking(interrupted, [&reader] { reader.wakeup(); });
+  std::vector<assignment> partitions;
+  partitions.reserve(open.size());
+  for (const auto& [where, times] : open)
+    partitions.push_back({where.topic, where.partition, position::at(times.begin)});
+  reader.assign(std::move(partitions));
+
+  auto moved_at = std::chrono::steady_clock::now();
+  std::int64_t last_sum = -1;
+  while (!open.empty()) {
+    if (interrupted) throw error(client_errc::closed, "interrupted");
+    for (const record_view& record : reader.poll(std::chrono::milliseconds(20))) resolve_with(record, open);
+    std::int64_t sum = 0;
+    for (auto next = open.begin(); next != open.end();) {
+      const std::int64_t reached = reader.position_of(next->first).value_or(0);
+      sum += reached;
+      const bool is_done = next->second.results.empty() || reached >= next->second.end;
+      if (is_done) reader.pause({next->first});
+      next = is_done ? open.erase(next) : std::next(next);
+    }
+    const auto now = std::chrono::steady_clock::now();
+    if (std::exchange(last_sum, sum) != sum) moved_at = now;
+    if (!open.empty() && now - moved_at > cluster.timeout)
+      throw error(client_errc::timed_out, "no progress in " + to_string(open.begin()->first));
+  }
+}
+
+/// The partitions whose last records are as late as a time that was not found. Does not change the results.
+std::set<topic_partition> with_later_tail(open_partitions open, const cluster_options& cluster,
+                                          interrupts& interrupted) {
+  if (open.empty()) return {};
+  std::map<topic_partition, offset_result> found;
+  for (auto& [where, times] : open) {
+    times.begin = std::max(times.begin, times.end - tail_offsets);
+    for (auto& [time, result] : times.results) result = &found[where];
+  }
+  try {
+    read_for_times(std::move(open), cluster, interrupted);
+  } catch (const error&) {
+    // Nothing suggests that these results are wrong, and a lookup does not need the permission to read.
+    if (interrupted) throw;
+  }
+  std::set<topic_partition> later;
+  for (const auto& [where, result] : found) {
+    if (result.offset >= 0) later.insert(where);
+  }
+  return later;
+}
+
+/// Since the first lookup, records may have arrived, and deleted segments may have been removed.
+void look_up_again(admin_session& admin, const open_partitions& open) {
+  std::vector<assignment> queries;
+  std::vector<offset_result*> targets;
+  for (const auto& [where, times] : open) {
+    for (const auto& [time, result] : times.results) {
+      queries.push_back({where.topic, where.partition, position::since(time)});
+      targets.push_back(result);
+    }
+  }
+  if (queries.empty()) return;
+  const std::vector<offset_result> results = admin->list_offsets(queries);
+  for (std::size_t index = 0; index < targets.size(); ++index) *targets[index] = results.at(index);
+}
+
+}  // namespace
+
+std::vector<offset_result> list_checked_offsets(admin_session& admin, const cluster_options& cluster,
+                                                interrupts& interrupted, const std::vector<assignment>& queries) {
+  std::vector<offset_result> results = admin->list_offsets(queries);
+  open_partitions open;
+  std::vector<topic_partition> partitions;
+  for (std::size_t index = 0; index < queries.size(); ++index) {
+    const assignment& query = queries[index];
+    offset_result& result = results.at(index);
+    if (query.from.what() != position::kind::timestamp || result.failure || result.offset >= 0) continue;
+    const auto [entry, is_new] = open.try_emplace({query.topic, query.partition});
+    if (is_new) partitions.push_back(entry->first);
+    entry->second.results.emplace_back(query.from.value(), &result);
+  }
+
+  // Time 0 finds a record in any log that is not empty, unless deleted segments are in the way.
+  open_partitions hidden, shortened;
+  for (const auto& [where, log] : look_up_bounds(admin, partitions, 0, {}, false)) {
+    open_times& times = open.at(where);
+    times.begin = log.bounds.oldest;
+    times.end = log.bounds.newest;
+    if (log.bounds.failure) {
+      for (const auto& [time, result] : times.results) result->failure = log.bounds.failure;
+    } else if (log.bounds.oldest > 0 && log.bounds.oldest < log.bounds.newest) {
+      (log.since_begin < 0 ? hidden : shortened).emplace(where, std::move(times));
+    }
+  }
+  look_up_again(admin, shortened);
+  for (auto& [where, times] : shortened)
+    std::erase_if(times.results, [](const auto& each) { return each.second->failure || each.second->offset >= 0; });
+  std::erase_if(shortened, [](const auto& each) { return each.second.results.empty(); });
+  // If timestamps do not ascend, the deleted part of the first segment may be in the way.
+  for (const topic_partition& where : with_later_tail(shortened, cluster, interrupted))
+    hidden.insert(shortened.extract(where));
+  if (hidden.empty()) return results;
+
+  const std::string names = to_string(hidden.begin()->first) +
+                            (hidden.size() > 1 ? " and " + std::to_string(hidden.size() - 1) + " more" : "");
+  notice("reading " + names + " to find the time, because deleted records keep brokers from looking it up");
+  try {
+    read_for_times(std::move(hidden), cluster, interrupted);
+  } catch (const error& why) {
+    throw why.with_context("searching " + names + " for a time after records were deleted");
+  }
+  return results;
+}
+
+}  // namespace kafka::cli

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <vector>
+
+#include "cli/session/admin_session.hpp"
+
+namespace kafka::cli {
+
+/// Like admin::list_offsets, but checks each result that says that no record is as late as the requested time.
+///
+/// A broker searches only the first segment that has such a timestamp, and finds nothing if DeleteRecords has deleted
+/// those records. The segment stays at least until the next retention check. Partitions that show signs of this are
+/// read instead, with a notice. Throws kafka::error if that fails, and after a signal.
+[[nodiscard]] std::vector<offset_result> list_checked_offsets(admin_session& admin, const cluster_options& cluster,
+                                                              interrupts& interrupted,
+                                                              const std::vector<assignment>& queries);
+
+}  // namespace kafka::cli
