@@ -11,6 +11,7 @@
 
 #include "cli/commands/consume_options.hpp"
 #include "cli/commands/consume_plan.hpp"
+#include "cli/commands/end_check.hpp"
 #include "cli/commands/followed_topics.hpp"
 #include "cli/commands/member_reading.hpp"
 #include "cli/commands/reading_timer.hpp"
@@ -41,6 +42,8 @@ constexpr std::chrono::milliseconds retry_pause = 500ms;
 /// How often a bounded read checks its positions. Offsets without a record (transaction markers, compacted records) do
 /// not end a poll, and may be the last ones of a partition.
 constexpr std::chrono::milliseconds position_pause = 20ms;
+/// How long --idle-timeout waits for the ends of the partitions, unless --timeout is longer.
+constexpr std::chrono::milliseconds end_patience = 10s;
 
 /// The named topics, or those that match the pattern. The pattern of a group's member never matches internal ones.
 std::vector<std::string> chosen_topics(admin_session& admin, const consume_options& options) {
@@ -310,14 +313,27 @@ class reading {
     const auto now = std::chrono::steady_clock::now();
     if (batch.empty()) limits_.set_positions(from_);
     limits_.pause_finished(from_);
-    if (!batch.empty() || watch_.sees_outage()) timer_.note_activity(now);
+    timer_.note_activity(batch.empty() ? watch_.unreachable_at() : now);
     return !timer_.is_over(now) && !(timer_.is_idle(now) && has_read_all());
   }
 
-  [[nodiscard]] bool has_read_all() const {
+  bool has_read_all() {
     const std::vector<topic_partition> open = limits_.bounded() ? limits_.unfinished() : from_.assigned();
-    return std::ranges::all_of(open, [this](const auto& where) { return from_.is_at_end(where); }) &&
-           from_.metrics().stalls.empty();
+    const auto is_at_end = [this](const topic_partition& where) { return from_.is_at_end(where); };
+    if (!std::ranges::all_of(open, is_at_end) || !from_.metrics().stalls.empty()) return false;
+    if (finished() || work_.interrupted.waiting_ended()) return true;
+    // The lookup may take long, and the reader of the output may be waiting.
+    work_.out.flush();
+    const auto patience = std::max(end_patience, options_.cluster.timeout);
+    bool is_confirmed = false;
+    polling_ = true;
+    try {
+      is_confirmed = confirms_end(from_, open, watch_, timer_, patience);
+    } catch (const error& why) {
+      get_over(why);
+    }
+    polling_ = false;
+    return is_confirmed;
   }
 
   /// How much is read, of what there is or of what is wanted.
@@ -453,13 +469,10 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
     chosen = make_plan(options, config, work.interrupted);
   } else {
     // A member searches for its coordinator forever, and waits for topics that may be created later. So this first
-    // checks that there is a cluster at all, and topics to read up to their ends.
+    // checks that there is a cluster at all, and topics for a command that is to end.
     admin_session admin(options.cluster, work.interrupted);
-    if (options.stop_at_end) {
-      (void)chosen_partitions(admin, options);
-    } else {
-      (void)admin->describe_cluster();
-    }
+    (void)admin->describe_cluster();
+    check_topics_of_member(options, admin);
   }
   if (work.interrupted) return;
   const auto failed = chosen ? chosen->failed : std::map<topic_partition, error>();
@@ -527,6 +540,18 @@ void consume_in_time_order(const consume_options& options, record_writer& writer
 }
 
 }  // namespace
+
+void check_topics_of_member(const consume_options& options, admin_session& admin) {
+  const bool needs_topics = options.stop_at_end || options.idle_timeout;
+  if (!needs_topics && !options.duration) return;
+  try {
+    (void)chosen_partitions(admin, options);
+  } catch (const error& why) {
+    const bool is_missing = why == broker_errc::unknown_topic_or_partition || why == client_errc::invalid_argument;
+    if (needs_topics || !is_missing) throw;
+    notice(std::string("kafka-cli: consume: waiting for a topic: ") + why.what());
+  }
+}
 
 void consume(const consume_options& options, context& work) {
   if (options.json && options.format) throw usage_error("--json and -f cannot be used together");

@@ -15,6 +15,7 @@
 
 namespace kafka::cli {
 
+class admin_session;
 class record_writer;
 
 struct consume_options {
@@ -64,7 +65,10 @@ struct consume_options {
 
 /// The work of the command `consume`.
 void consume(const consume_options& options, context& work);
-/// Its part for --share-group.
+/// A member of a group waits for topics that do not exist. Throws kafka::error if the command would then never end, and
+/// prints a notice if it would end without a message.
+void check_topics_of_member(const consume_options& options, admin_session& admin);
+/// The part of `consume` for --share-group.
 void consume_for_share_group(const consume_options& options, record_writer& writer, context& work);
 
 }  // namespace kafka::cli

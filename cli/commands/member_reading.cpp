@@ -6,6 +6,7 @@
 #include <exception>
 #include <utility>
 
+#include "cli/commands/end_check.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/output_reader.hpp"
 
@@ -108,13 +109,25 @@ bool member_reading::finished() const {
 bool member_reading::is_idle() {
   if (!timer_.is_idle(clock::now())) return false;
   const bool is_bounded = by_hand_ && by_hand_->limits.bounded();
-  const std::vector<topic_partition> open = is_bounded ? by_hand_->limits.unfinished() : from_.assigned();
+  std::vector<topic_partition> open = is_bounded ? by_hand_->limits.unfinished() : from_.assigned();
   if (open.empty()) return gets_nothing();
-  const auto is_read = [this](const topic_partition& where) {
+  std::erase_if(open, [this](const topic_partition& where) {
     const auto position = from_.position_of(where);
-    return from_.is_at_end(where) || (position && member_ends_.passed(where, *position));
-  };
-  return std::ranges::all_of(open, is_read) && from_.metrics().stalls.empty();
+    return position && member_ends_.passed(where, *position);
+  });
+  const auto is_at_end = [this](const topic_partition& where) { return from_.is_at_end(where); };
+  if (!std::ranges::all_of(open, is_at_end) || !from_.metrics().stalls.empty()) return false;
+  bool is_confirmed = false;
+  error failure;
+  waiting_ = true;
+  try {
+    is_confirmed = confirms_end(from_, open, watch_, timer_, lookup_patience(), stop_.get_token());
+  } catch (const error& why) {
+    failure = why;
+  }
+  waiting_ = false;
+  if (failure) get_over(failure);
+  return is_confirmed;
 }
 
 bool member_reading::accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next) {
@@ -287,7 +300,7 @@ void member_reading::read() {
     // First, because writing may take long, and more may be written to the partitions in the meantime.
     if (drains()) look_up_ends();
     write(ready, meter);
-    if (!ready.empty() || watch_.sees_outage()) timer_.note_activity(clock::now());
+    timer_.note_activity(ready.empty() ? watch_.unreachable_at() : clock::now());
     if (!finished()) {
       idled_ = ready.empty() && is_idle();
       drained_ = drains() && is_drained();

@@ -16,19 +16,22 @@ class reading_timer {
   reading_timer(std::optional<milliseconds> duration, std::optional<milliseconds> idle, time_point now)
       : end_(duration ? now + *duration : time_point::max()), idle_(idle), active_at_(now) {}
 
-  /// Starts the idle time again.
-  void note_activity(time_point now) noexcept { active_at_ = now; }
+  /// Starts the idle time again at this time, unless it has started later.
+  void note_activity(time_point at) noexcept { active_at_ = std::max(active_at_, at); }
 
   [[nodiscard]] bool is_over(time_point now) const noexcept { return now >= end_; }
   /// Whether the idle time has passed. The caller must still check that nothing keeps records from arriving.
   [[nodiscard]] bool is_idle(time_point now) const noexcept { return idle_ && now >= active_at_ + *idle_; }
 
+  /// What is left of the duration, at most `longest`.
+  [[nodiscard]] milliseconds left(milliseconds longest, time_point now) const noexcept {
+    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(std::min(now + longest, end_) - now));
+  }
+
   /// How long a poll may wait, at most `longest`.
   [[nodiscard]] milliseconds wait(milliseconds longest, time_point now) const noexcept {
-    time_point until = std::min(now + longest, end_);
     // Short polls also let the caller notice outages, which do not count as idle time.
-    if (idle_) until = std::min(until, now + idle_check);
-    return std::max(milliseconds(0), std::chrono::ceil<milliseconds>(until - now));
+    return left(idle_ ? std::min(longest, idle_check) : longest, now);
   }
 
  private:

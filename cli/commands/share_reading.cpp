@@ -90,7 +90,11 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
         "kafka-cli: consume: this new share group receives only records written from now on; use groups "
         "reset-offsets to read earlier records");
   std::vector<topic_partition> partitions;
-  if (options.stop_at_end) partitions = partitions_of(admin, parse_topic_choices(options.topics));
+  if (options.stop_at_end) {
+    partitions = partitions_of(admin, parse_topic_choices(options.topics));
+  } else {
+    check_topics_of_member(options, admin);
+  }
 
   decision what = options.reject ? decision::reject : decision::accept;
   if (options.release) what = decision::release;

@@ -125,6 +125,7 @@ void broker_watch::look(const std::stop_token& stop) {
   if (seen.is_throttled && !seen.is_cut_off && !seen.is_connecting) held_up_at_ = throttled_at_ = now;
   if (outage_.is_only_late()) held_up_at_ = now;
   lasts_ = outage_.lasts() && outage_.why() != outage::cause::slow;
+  if (outage_.lasts() && outage_.why() == outage::cause::unreachable) unreachable_at_ = now;
   if (outage_.needs_probe()) probe_.ask(seen.brokers);
   report_pace(seen, news);
   report_outage(seen, news, stop);

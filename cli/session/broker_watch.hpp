@@ -92,6 +92,8 @@ class broker_watch {
 
   /// Whether responses are overdue, and brokers are not known to be merely slow.
   [[nodiscard]] bool sees_outage() const noexcept { return lasts_.load(std::memory_order_relaxed); }
+  /// When brokers were last known to be unreachable. On a slow link, every response may be overdue for a moment.
+  [[nodiscard]] outage::clock::time_point unreachable_at() const noexcept { return unreachable_at_.load(); }
   /// When the command last waited for a slow broker or for the end of a quota's pause. That is no lack of progress.
   [[nodiscard]] outage::clock::time_point held_up_at() const noexcept { return held_up_at_.load(); }
   /// Whether this error of a poll only repeats the report that brokers are slow or throttle the client. A consumer has
@@ -121,6 +123,7 @@ class broker_watch {
   /// How long the outage must last before it is reported.
   std::chrono::milliseconds reported_from_{};
   std::atomic<bool> lasts_{false};
+  std::atomic<outage::clock::time_point> unreachable_at_{};
   std::atomic<outage::clock::time_point> held_up_at_{};
   outage::clock::time_point throttled_at_{};
   mutable std::mutex mutex_;

@@ -7,6 +7,7 @@ Usage: cli_endings_test.py KAFKA_CLI [unittest's own arguments]
 import contextlib
 import json
 import os
+import signal
 import subprocess
 import sys
 import time
@@ -88,6 +89,36 @@ class TimeLimits(EndingTest):
             for text in ("0", "0s", "-1", "soon", "1e30"):
                 self.assertIn(option, self.run_cli("consume", "any", f"{option}={text}", code=2)[1])
 
+    def test_idle_timeout_does_not_end_while_a_broker_holds_back_a_record(self):
+        for name, way in (("plain", ()), ("member", ("-g", "held")), ("by-hand", ("-g", "held-by-hand", "-p", "0"))):
+            topic = f"held-{name}"
+            self.out("topics", "create", topic, "-p", "1")
+            self.out("produce", topic, stdin=b"x" * 500000 + b"\n")
+            # The large record fills the pipe. The fetch for the small one waits for more bytes.
+            process = self.start("consume", topic, "--idle-timeout", "1ms", "-X", "fetch.min.bytes=1000", "-X", "fetch.max.wait.ms=1000", *way)
+            self.assertEqual(process.stdout.read(1), b"x")
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                process.wait(0.55)  # a consumer's first fetches are short
+            self.out("produce", topic, stdin=b"small\n")
+            with self.subTest(name):
+                self.assertEqual(process.stdout.read().split()[1:], [b"small"])
+                self.assertEqual(process.wait(cli_test.PATIENCE), 0)
+
+    @unittest.skipUnless(hasattr(signal, "SIGSTOP"), "needs SIGSTOP")
+    def test_a_broker_that_has_just_stopped_responding_is_not_idle(self):
+        fake = self.start("fake", "--port", "0")
+        brokers = fake.stdout.readline().decode().strip()
+        self.out("topics", "create", "frozen", "-p", "1", brokers=brokers)
+        self.out("produce", "frozen", stdin=b"x" * 500000 + b"\n", brokers=brokers)
+        process = self.start("consume", "frozen", "-b", brokers, "--idle-timeout", "1ms")
+        self.assertEqual(process.stdout.read(1), b"x")
+        fake.send_signal(signal.SIGSTOP)
+        os.waitpid(fake.pid, os.WUNTRACED)
+        process.stdout.readline()
+        self.assertTrue(any(b"unreachable" in line for line in process.stderr))
+        fake.send_signal(signal.SIGCONT)
+        self.assertEqual(process.wait(cli_test.PATIENCE), 0)
+
 
 class TimeLimitsOfGroups(EndingTest):
     def test_joining_is_not_idle_time_and_everything_is_committed(self):
@@ -119,6 +150,11 @@ class TimeLimitsOfGroups(EndingTest):
         self.out("configs", "set", "group:workers", "share.auto.offset.reset=earliest")
         self.assertEqual(len(self.lines(topic, "--share-group", "workers", "--idle-timeout", "1s")), 10)
         self.assertEqual(self.lines(topic, "--share-group", "workers", "--duration", "200ms"), [])
+
+    def test_a_missing_topic_fails_with_idle_timeout_and_gets_a_notice_with_duration(self):
+        for way in (("absent", "-g", "waiting"), ("--pattern", "absent.*", "-g", "matching"), ("absent", "--share-group", "sharing")):
+            self.assertIn("absent", self.run_cli("consume", *way, "--idle-timeout", "1ms", code=1)[1])
+            self.assertRegex(self.run_cli("consume", *way, "--duration", "1ms")[1], "waiting for a topic.*absent")
 
 
 class Retention(EndingTest):
