@@ -249,6 +249,7 @@ class reading {
         order_(order),
         work_(work),
         writer_(writer),
+        commits_(config.auto_commit && !config.group_id.empty()),
         fetch_wait_max_(config.fetch_wait_max),
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
         idle_(planned.partitions.empty()),
@@ -394,26 +395,39 @@ class reading {
 
   void write(const records& batch, progress_meter& meter) {
     if (!batch.empty()) last_read_ = std::chrono::steady_clock::now();
+    bool has_ended = false;
     for (const record_view& record : batch) {
-      if (!limits_.take(record)) continue;
-      const std::size_t text_begin = work_.out.text.size();
-      const bool is_wanted = writer_.write(record);
-      ++done_.records;
-      done_.bytes += record.key().size() + record.value().size();
-      // A batch may take long to search.
-      if (done_.found) update_progress(meter);
-      if (!is_wanted) continue;
-      if (order_) {
-        // Leaves the output first, so that it is not printed if there is no room for it.
-        held_.assign(work_.out.text, text_begin);
-        work_.out.text.resize(text_begin);
-        order_->add(shown_record(record), held_);
-      }
-      work_.out.step();
-      ++shown_;
-      if (done_.found) ++*done_.found;
-      if (options_.count && shown_ >= *options_.count) return;
+      // Decoding a batch, or printing it for a slow reader, may take longer than the duration.
+      has_ended = has_ended || (options_.count && shown_ >= *options_.count) ||
+                  (options_.duration && timer_.is_over(std::chrono::steady_clock::now()));
+      const bool is_handled = !has_ended && limits_.take(record) && write(record, meter);
+      if (!is_handled && commits_)
+        left_out_.try_emplace({std::string(record.topic()), record.partition()}, record.offset());
     }
+    if (!commits_) return;
+    work_.out.flush();
+    for (const auto& [where, offset] : std::exchange(left_out_, {})) from_.seek(where, position::at(offset));
+  }
+
+  /// Returns false if a signal kept the record from being printed or filtered out.
+  bool write(const record_view& record, progress_meter& meter) {
+    const std::size_t text_begin = work_.out.text.size();
+    const bool is_wanted = writer_.write(record);
+    ++done_.records;
+    done_.bytes += record.key().size() + record.value().size();
+    // A batch may take long to search.
+    if (done_.found) update_progress(meter);
+    if (!is_wanted) return !writer_.stopped();
+    if (order_) {
+      // Leaves the output first, so that it is not printed if there is no room for it.
+      held_.assign(work_.out.text, text_begin);
+      work_.out.text.resize(text_begin);
+      order_->add(shown_record(record), held_);
+    }
+    work_.out.step();
+    ++shown_;
+    if (done_.found) ++*done_.found;
+    return true;
   }
 
   const consume_options& options_;
@@ -425,6 +439,10 @@ class reading {
   record_writer& writer_;
   work_done done_;
   std::uint64_t shown_ = 0;
+  /// Whether the consumer commits automatically, which covers all records that earlier polls have returned.
+  const bool commits_;
+  /// With `commits_`: in each partition, the first record of the current batch that was left out.
+  std::map<topic_partition, std::int64_t> left_out_;
   /// For the watch: how long a broker may hold a fetch, and whether a poll is waiting.
   const std::chrono::milliseconds fetch_wait_max_;
   std::atomic<bool> polling_{false};
@@ -461,9 +479,10 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
     const bool oldest = options.range.from.what == starting_point::kind::oldest;
     config.offset_reset = oldest ? offset_reset::earliest : offset_reset::latest;
   }
-  config.auto_commit = false;
   config.read_committed = config.read_committed || options.read_committed;
   apply_last(options.cluster, config);
+  // The command commits what it has printed. Automatic commits would add the records that were only polled.
+  config.auto_commit = false;
   std::optional<reading_plan> chosen;
   if (by_hand) {
     chosen = make_plan(options, config, work.interrupted);

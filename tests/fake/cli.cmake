@@ -19,6 +19,7 @@ foreach(test IN ITEMS
     cli_producing_test.Transactions cli_producing_test.Verifiable cli_verifiable_consumer_test.VerifiableConsumer
     cli_consuming_test.Ranges cli_consuming_test.Markers cli_consuming_test.Selections
     cli_endings_test.BusyTopics cli_endings_test.TimeLimits cli_endings_test.TimeLimitsOfGroups cli_endings_test.Retention
+    cli_endings_test.AutomaticCommits
     cli_timestamps_test.UnorderedRanges cli_timestamps_test.TimeOrder
     cli_doctor_test.Doctor cli_habits_test.Habits cli_profiles_test.Profiles
     cli_groups_test.Groups cli_groups_test.LagInSeconds cli_groups_test.Offsets cli_groups_test.Resets)

@@ -119,6 +119,30 @@ class TimeLimits(EndingTest):
         fake.send_signal(signal.SIGCONT)
         self.assertEqual(process.wait(cli_test.PATIENCE), 0)
 
+    def test_duration_ends_in_the_middle_of_a_batch(self):
+        topic = self.topic()
+        self.out("produce", topic, "--linger", "1000", stdin=numbers(0, 400))
+        # The full pipe holds the command back until the duration has passed.
+        process = self.start("consume", topic, "--duration", "500ms", "-f", "%s" + " " * 10000 + "\n")
+        process.stdout.read(1)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            process.wait(0.6)
+        self.assertLess(process.stdout.read().count(b"\n"), 100)
+        self.assertEqual(process.wait(cli_test.PATIENCE), 0)
+
+
+class AutomaticCommits(EndingTest):
+    def test_records_after_a_limit_are_not_committed(self):
+        topic = self.filled(partitions=1)
+        ways = {"count": ("-X", "group.id=count", "-n", "3"),
+                "offsets": ("-X", "group.id=offsets", "-o", ":3"),
+                "times": ("-X", "group.id=times", "-o", "@1000000:1003000"),
+                "member": ("-g", "member", "-X", "enable.auto.commit=true", "-n", "3")}
+        for group, way in ways.items():
+            with self.subTest(group):
+                self.assertEqual(self.lines(topic, *way), list("012"))
+                self.assertEqual(self.committed(group), [3])
+
 
 class TimeLimitsOfGroups(EndingTest):
     def test_joining_is_not_idle_time_and_everything_is_committed(self):
