@@ -107,7 +107,7 @@ TEST_CASE("what a failed batch held can be had back from what tells of it, and s
       api_key::produce, [](auto& request) { return request.fail(broker_errc::topic_authorization_failed); }, 1);
   reported_batches reported;
   producer sender(
-      {.bootstrap_servers = cluster.bootstrap_servers(), .linger = 50ms, .on_delivery = reported.handler()});
+      {.bootstrap_servers = cluster.bootstrap_servers(), .linger = 1min, .on_delivery = reported.handler()});
   for (std::uint64_t index = 0; index < 10; ++index) {
     const std::string value = std::to_string(index);
     sender.send({.topic = "t", .value = value, .opaque = index}, detached);
@@ -207,6 +207,7 @@ TEST_CASE("try_send is false without room, never waits, and takes records again 
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(),
+                   .linger = 1min,  // so that only full batches take a buffer
                    .batch_bytes_max = 20'000,
                    .buffer_memory = 100'000,
                    .max_block = 10min});
@@ -492,11 +493,12 @@ std::vector<std::string> committed_in(const fake_cluster& cluster, const std::st
   consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .read_committed = true});
   reader.assign({{topic, 0, position::oldest()}});
   std::vector<std::string> out;
-  while (true) {
-    const records some = reader.poll(500ms);
-    if (some.empty()) return out;
-    for (const record_view& one : some) out.push_back(one.value().str());
+  const auto end = std::chrono::steady_clock::now() + 30s;
+  while (reader.position_of({topic, 0}) != cluster.end_offset(topic, 0)) {
+    if (std::chrono::steady_clock::now() > end) FAIL("the consumer has not reached the end");
+    for (const record_view& one : reader.poll(10ms)) out.push_back(one.value().str());
   }
+  return out;
 }
 
 TEST_CASE("transactions through the blocking face: committed is seen, aborted is not, offsets go with them") {
@@ -560,8 +562,10 @@ TEST_CASE("a commit that cannot be made in time leaves the outcome open, and is 
   const auto holding =
       cluster.control(api_key::end_txn, [](auto& request) { return request.fail(broker_errc::not_coordinator); });
   error failure;
-  sender.commit(failure, 300ms);
-  REQUIRE(failure == client_errc::timed_out);
+  do {  // a commit that times out before its request is sent has a known outcome
+    sender.commit(failure, 300ms);
+    REQUIRE(failure == client_errc::timed_out);
+  } while (std::ranges::count(cluster.requests(), api_key::end_txn, &recorded_request::key) == 0);
   sender.abort(failure);
   REQUIRE(failure == client_errc::invalid_state);
   cluster.remove_control(holding);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Which records purge, flush and the end of a transaction cover.
+#include <algorithm>
 #include <future>
 
 #include "producer_scene.hpp"
@@ -135,8 +136,10 @@ TEST_CASE("a commit that timed out and is retried after close reports an unknown
   writer.send(test::producer_scene::keyed("a"), detached);
   REQUIRE_FALSE(writer.flush());
   error failure;
-  writer.commit(failure, 20ms);
-  REQUIRE(failure == client_errc::timed_out);
+  do {  // a commit that times out before its request is sent has a known outcome
+    writer.commit(failure, 20ms);
+    REQUIRE(failure == client_errc::timed_out);
+  } while (std::ranges::count(scene.cluster.requests(), api_key::end_txn, &recorded_request::key) == 0);
   (void)writer.close();
   writer.commit(failure);
   CHECK(failure == client_errc::closed);

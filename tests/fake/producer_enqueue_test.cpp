@@ -22,6 +22,7 @@ std::string topic_number(int number) {
 
 TEST_CASE("enqueue accepts records for topics without metadata and preserves the order per topic") {
   fake_cluster cluster;
+  cluster.stop_node(1);  // until all topics are wanted
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
   constexpr int topics = 40;
   constexpr int each = 50;
@@ -32,6 +33,7 @@ TEST_CASE("enqueue accepts records for topics without metadata and preserves the
       sender.enqueue({.topic = topic_number(number), .value = value, .partition = 0},
                      [&](const delivery_result& result) { delivered += result ? 1 : 0; });
     }
+    if (round == 0) cluster.start_node(1);
   }
   REQUIRE_FALSE(sender.flush(30s));
   REQUIRE(delivered == topics * each);
@@ -106,7 +108,8 @@ TEST_CASE("without a callback, the next flush reports that an enqueued record fa
 }
 
 TEST_CASE("a transaction contains the records enqueued during it, and the next transaction contains none of them") {
-  fake_cluster cluster;
+  fake_cluster cluster({.auto_create_topics = false});
+  cluster.create_topic("kept");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "t"});
   sender.init_transactions();
   sender.begin();
@@ -117,6 +120,7 @@ TEST_CASE("a transaction contains the records enqueued during it, and the next t
   sender.enqueue({.topic = "dropped", .value = "v", .partition = 0},
                  [&](const delivery_result& result) { failure = result.error(); });
   sender.abort();
+  cluster.create_topic("dropped");
   sender.begin();
   sender.send({.topic = "dropped", .value = "good", .partition = 0});
   sender.commit();
@@ -146,7 +150,7 @@ TEST_CASE("a commit fails if a record was rejected and the failure was not repor
 
 TEST_CASE("purge discards records that wait for their topic") {
   fake_cluster cluster;
-  cluster.control(api_key::metadata, [](fake_request& request) { return request.delay(200ms); });
+  cluster.control(api_key::metadata, [](fake_request& request) { return request.swallow(); });
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
   std::promise<error> reported;
   sender.enqueue({.topic = "new", .value = "v"}, [&](const delivery_result& one) { reported.set_value(one.error()); });

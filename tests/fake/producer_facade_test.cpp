@@ -289,10 +289,13 @@ TEST_CASE("close delivers what it can and fails the rest as closed, within its d
   REQUIRE_FALSE(good.close());
   REQUIRE(delivered == 1);
 
-  cluster.control(api_key::produce, [](auto& request) { return request.swallow(); });
+  std::promise<void> arrived;
+  const auto swallow = [&](fake_request& request) { return arrived.set_value(), request.swallow(); };
+  cluster.control(api_key::produce, swallow, 1);
   producer stuck({.bootstrap_servers = cluster.bootstrap_servers(), .connection = {.request_timeout = 1min}});
   std::optional<error> reported;
   stuck.send({.topic = "t", .value = "v"}, [&](const delivery_result& result) { reported = result.error(); });
+  REQUIRE(arrived.get_future().wait_for(30s) == std::future_status::ready);
   const auto begin = std::chrono::steady_clock::now();
   REQUIRE(stuck.close(300ms) == client_errc::timed_out);
   REQUIRE(std::chrono::steady_clock::now() - begin < 30s);
@@ -356,6 +359,8 @@ TEST_CASE("records that close gives up say why they could not be sent") {
   cluster.stop_node(1);
   std::optional<error> reported;
   sender.send({.topic = "t", .value = "w"}, [&](const delivery_result& result) { reported = result.error(); });
+  for (const auto failed = sender.metrics().connections.failed; sender.metrics().connections.failed == failed;)
+    std::this_thread::yield();
   REQUIRE(sender.close(500ms) == client_errc::timed_out);
   REQUIRE(reported == client_errc::closed);
   CHECK_THAT(reported->cause(), Catch::Matchers::Contains(cluster.bootstrap_servers()));
