@@ -156,9 +156,12 @@ TEST_CASE_METHOD(choice_fixture,
   config.log = [&](log_level, std::string_view line) {
     if (line.find(": assigned ") != std::string_view::npos) given = true;
   };
+  const auto holding = cluster.control(api_key::find_coordinator,
+                                       [](auto& one) { return one.fail(broker_errc::coordinator_not_available); });
   consumer reader(config);
   reader.subscribe({"t"});
   (void)reader.poll(0ms);
+  cluster.remove_control(holding);
   const auto end = std::chrono::steady_clock::now() + 30s;
   while (!given && std::chrono::steady_clock::now() < end) std::this_thread::yield();
   REQUIRE(given);  // and no poll has heard of it

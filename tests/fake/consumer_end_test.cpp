@@ -47,6 +47,7 @@ TEST_CASE_METHOD(end_fixture, "close reports partitions as lost if the member ex
   consumer reader(config);
   reader.subscribe({"t"});
   while (reader.poll(1s).empty()) continue;
+  reported.clear();                           // on a busy machine, the interval may have passed before, too
   (void)until([] { return false; }, 1000ms);  // the user, who does not poll
   REQUIRE_FALSE(reader.close());
   REQUIRE(reported == " lost why");

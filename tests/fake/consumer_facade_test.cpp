@@ -167,9 +167,11 @@ TEST_CASE_METHOD(facade_fixture, "a closed consumer says so") {
 TEST_CASE_METHOD(facade_fixture, "the end offset follows the log") {
   cluster.create_topic("t");
   cluster.append("t", 0, numbered(0, 5));
+  cluster.stop_node(1);
   consumer reader(config);
   reader.assign({{"t", 0, position::oldest()}});
   REQUIRE_FALSE(reader.end_offset_of({"t", 0}));
+  cluster.start_node(1);
   REQUIRE(read(reader, 5).size() == 5);
   REQUIRE(reader.end_offset_of({"t", 0}) == 5);
 }

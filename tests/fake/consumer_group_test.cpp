@@ -336,7 +336,11 @@ TEST_CASE_METHOD(group_fixture, "the offsets of returned records are committed w
   REQUIRE(until({&reader}, [&] { return reader.assigned().size() == 2; }));
   write(0, 4);
   REQUIRE(read({&reader}, 4).size() == 4);
-  REQUIRE(reader.poll(1200ms).empty());
+  const std::jthread watch([&] {
+    (void)until({}, [&] { return stored(0) == 2 && stored(1) == 2; });
+    reader.wakeup();
+  });
+  REQUIRE(reader.poll(1min).empty());
   REQUIRE(stored(0) == 2);
   REQUIRE(stored(1) == 2);
 }

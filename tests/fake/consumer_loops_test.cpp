@@ -373,7 +373,7 @@ TEST_CASE_METHOD(loop_fixture, "run gives partitions to another member between t
       reader.run(
           [&](const record_view& record) {
             if (is_second) second_reads = true;
-            if (!second_reads) (void)until([&] { return second_reads.load(); }, 5ms);
+            if (!second_reads) (void)until([&] { return second_reads.load(); }, 25ms);
             seen.add(record);
           },
           stop.get_token(), [&](const error&) { ++failures; });
@@ -397,7 +397,9 @@ TEST_CASE_METHOD(loop_fixture,
                  "run skips what it polled of partitions that are lost, and reads it again if they come back") {
   write(0, 200);
   consumer_config config = settings();
-  config.max_poll_interval = 1s;
+  config.max_poll_interval = 10s;
+  std::atomic<bool> is_lost = false;
+  config.log = [&](log_level, std::string_view line) { is_lost = is_lost || line.find("lost t-") != line.npos; };
   std::vector<topic_partition> lost;
   config.on_rebalance.on_lost = [&](const auto& which) { lost = which; };
   consumer reader = member(config);
@@ -408,11 +410,14 @@ TEST_CASE_METHOD(loop_fixture,
   reader.run(
       [&](const record_view& record) {
         if (!lost.empty() && handled_before < 0) handled_before = static_cast<int>(seen.count());
-        (void)until([] { return false; }, 5ms);
+        // The loop commits every 100 ms, so it does after the 59th record.
+        (void)until([] { return false; }, seen.count() == 58 ? 100ms : 5ms);
         seen.add(record);
         if (seen.count() == 60) {
+          CHECK(until([&] { return stored() == 59; }));
           cluster.control(
               api_key::heartbeat, [](auto& request) { return request.fail(broker_errc::unknown_member_id); }, 1);
+          CHECK(until([&] { return is_lost.load(); }));
         }
         if (seen.different() == 200) stop.request_stop();
       },
@@ -535,7 +540,10 @@ TEST_CASE_METHOD(loop_fixture, "run_parallel reads no further ahead of busy hand
       1,
       [&](const record_view&) {
         // As much as waits to be polled may be polled at once when there is room for one more.
-        if (++handled == 1) (void)until([&] { return (polled = reader.metrics().total.records) > 40; }, 250ms);
+        if (++handled == 1) {
+          (void)until([&] { return reader.metrics().total.records > 1; });
+          (void)until([&] { return (polled = reader.metrics().total.records) > 40; }, 250ms);
+        }
         if (handled == 200) stop.request_stop();
       },
       stop.get_token());
@@ -657,7 +665,7 @@ TEST_CASE_METHOD(loop_fixture, "partitions that go to another member are waited 
           3,
           [&](const record_view& record) {
             if (is_second) second_reads = true;
-            if (!second_reads) (void)until([&] { return second_reads.load(); }, 1ms);
+            if (!second_reads) (void)until([&] { return second_reads.load(); }, 10ms);
             seen.add(record);
           },
           stop.get_token());
@@ -694,6 +702,7 @@ TEST_CASE_METHOD(loop_fixture, "run_parallel reads only so far ahead of its hand
       1,
       [&](const record_view&) {
         if (++count > 1) return;
+        (void)until([&] { return reader.position_of({"long", 0}) >= 1000; });
         std::int64_t before = -1;
         while (before != ahead) {
           before = ahead;

@@ -108,17 +108,22 @@ TEST_CASE_METHOD(overloaded, "the stall of run ends when the handler returns, al
   }
   constexpr std::int64_t slow_offset = 8;
   std::chrono::steady_clock::time_point returned_at;
+  const auto loop_stalls = [&] {
+    std::vector<stall> out = reader.metrics().stalls;
+    std::erase_if(out, [](const stall& one) { return one.last_error.cause().find("the loop") == std::string::npos; });
+    return out;
+  };
   reader.run([&](const record_view& record) {
     if (record.offset() < slow_offset) return;
     if (record.offset() == slow_offset) {
-      CHECK(comes_true([&] { return !reader.metrics().stalls.empty(); }));
+      CHECK(comes_true([&] { return !loop_stalls().empty(); }));
       returned_at = std::chrono::steady_clock::now();
       return;
     }
     consumer_metrics next = reader.metrics();
     CHECK(next.lag[jobs] == backlog - record.offset());
     // On a busy machine, this call of the handler may be a stall of its own.
-    for (const stall& one : next.stalls) CHECK(one.lasts <= std::chrono::steady_clock::now() - returned_at);
+    for (const stall& one : loop_stalls()) CHECK(one.lasts <= std::chrono::steady_clock::now() - returned_at);
     reader.stop();
   });
 }

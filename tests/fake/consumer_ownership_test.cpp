@@ -24,14 +24,14 @@ using namespace std::chrono_literals;
 using lines = std::multiset<std::string>;
 
 constexpr auto patience = 30s;
-constexpr auto short_session = "400";
 
 /// One partition; "first" reads four records of it, and is lost while "second" reads ten.
 struct ownership_fixture {
-  ownership_fixture()
-      : cluster({.broker_configs = {{"group.initial.rebalance.delay.ms", "10"},
-                                    {"group.min.session.timeout.ms", short_session},
-                                    {"group.consumer.session.timeout.ms", short_session},
+  explicit ownership_fixture(std::chrono::milliseconds session = 400ms)
+      : session_timeout(session),
+        cluster({.broker_configs = {{"group.initial.rebalance.delay.ms", "10"},
+                                    {"group.min.session.timeout.ms", std::to_string(session.count())},
+                                    {"group.consumer.session.timeout.ms", std::to_string(session.count())},
                                     {"group.consumer.heartbeat.interval.ms", "50"}}}) {
     cluster.create_topic("t", 1);
     protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
@@ -48,7 +48,7 @@ struct ownership_fixture {
     out.group_protocol = protocol;
     out.auto_commit = false;
     if (protocol != group_protocol::consumer) {
-      out.session_timeout = 400ms;
+      out.session_timeout = session_timeout;
       out.heartbeat_interval = 50ms;
     }
     return out;
@@ -103,8 +103,14 @@ struct ownership_fixture {
     }));
   }
 
+  const std::chrono::milliseconds session_timeout;
   fake_cluster cluster;
   group_protocol protocol = group_protocol::classic;
+};
+
+/// For tests in which no session may expire.
+struct long_session_fixture : ownership_fixture {
+  long_session_fixture() : ownership_fixture(1min) {}
 };
 
 TEST_CASE_METHOD(ownership_fixture,
@@ -197,7 +203,8 @@ TEST_CASE_METHOD(ownership_fixture, "a member that commits by itself stores noth
   REQUIRE(stored() == 10);
 }
 
-TEST_CASE_METHOD(ownership_fixture, "offsets of partitions that a member keeps are committed in the next generation") {
+TEST_CASE_METHOD(long_session_fixture,
+                 "offsets of partitions that a member keeps are committed in the next generation") {
   cluster.create_topic("two", 2);
   for (const std::int32_t partition : {0, 1}) cluster.append("two", partition, {{-1, 1000, std::nullopt, "early", {}}});
   const auto member = [&](const std::string& name) {
@@ -275,7 +282,7 @@ class looping {
   std::jthread thread_;
 };
 
-TEST_CASE_METHOD(ownership_fixture,
+TEST_CASE_METHOD(long_session_fixture,
                  "offsets of a deleted topic that threads still handle are not committed for the recreated one") {
   gate held;
   std::atomic<bool> reported{false};
@@ -400,7 +407,7 @@ TEST_CASE_METHOD(ownership_fixture, "what is lost while it is given up is not be
   REQUIRE_FALSE(has("behind it"));
 }
 
-TEST_CASE_METHOD(ownership_fixture, "offsets of a deleted topic are not committed for a new one of the same name") {
+TEST_CASE_METHOD(long_session_fixture, "offsets of a deleted topic are not committed for a new one of the same name") {
   consumer reader(settings("first"));
   reader.subscribe({"t"});
   lines seen;

@@ -342,6 +342,7 @@ TEST_CASE_METHOD(workers_fixture, "a new member gets partitions promptly, and no
         8,
         [&](const record_view& record) {
           (void)until([] { return false; }, record.offset() % 50 == 0 ? 20ms : 1ms);
+          if (!is_second && record.offset() > 250) (void)until([&] { return second_has > 0; }, 25ms);
           const std::lock_guard lock(mutex);
           ++times[record.value().str()];
           if (is_second) ++second_has;
