@@ -218,11 +218,11 @@ TEST_CASE_METHOD(async_group_fixture, "heartbeats go out while a handler is busy
 
 TEST_CASE_METHOD(async_group_fixture, "a poll that waits longer than max_poll_interval keeps the member's place") {
   consumer_config config = settings();
-  config.max_poll_interval = 400ms;
+  config.max_poll_interval = 2s;
   run([&](asio::io_context& context) -> asio::awaitable<void> {
     async::consumer reader(context.get_executor(), config);
     reader.subscribe({"t"});
-    asio::steady_timer later(context, 1200ms);
+    asio::steady_timer later(context, 4s);
     later.async_wait([&](boost::system::error_code) { write(0, 1); });
     const records polled = co_await reader.async_poll();  // not inside of the macro, which evaluates it twice
     REQUIRE(polled.size() == 1);

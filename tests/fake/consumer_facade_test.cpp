@@ -205,7 +205,7 @@ TEST_CASE("an admin call to nobody fails in its time and names the address") {
     fake_cluster gone;
     nowhere = gone.bootstrap_servers();
   }
-  admin client({.bootstrap_servers = nowhere, .api_timeout = 300ms});
+  admin client({.bootstrap_servers = nowhere, .api_timeout = 2s});
   error failure;
   REQUIRE(client.list_topics(false, failure).empty());
   REQUIRE(failure == client_errc::timed_out);

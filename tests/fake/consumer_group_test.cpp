@@ -187,11 +187,11 @@ TEST_CASE_METHOD(group_fixture,
                  "a member that waits in a poll for longer than it may take between polls stays in the group") {
   int lost = 0;
   consumer_config config = settings();
-  config.max_poll_interval = 300ms;
+  config.max_poll_interval = 2s;
   config.on_rebalance.on_lost = [&](const auto&) { ++lost; };
   consumer reader = member(config);
   REQUIRE(until({&reader}, [&] { return reader.assigned().size() == 2; }));
-  REQUIRE(reader.poll(1500ms).empty());
+  REQUIRE(reader.poll(4s).empty());
   (void)reader.poll(0ms);  // obeys what came meanwhile
   REQUIRE(lost == 0);
   REQUIRE(reader.assigned().size() == 2);
@@ -204,7 +204,7 @@ TEST_CASE_METHOD(group_fixture, "a loss is told with its reason, to the listener
   std::vector<topic_partition> lost;
   error reason;
   consumer_config config = settings();
-  config.max_poll_interval = 400ms;
+  config.max_poll_interval = 2s;
   config.on_rebalance.on_lost_with_reason = [&](const auto& which, const error& why) {
     lost = which;
     reason = why;

@@ -316,7 +316,7 @@ TEST_CASE_METHOD(loop_fixture, "slow records are no reason to leave the group, h
     consumer_config config = settings();
     config.group_id = auto_commit ? "automatic" : "by hand";
     config.auto_commit = auto_commit;
-    config.max_poll_interval = 300ms;
+    config.max_poll_interval = 1500ms;
     if (auto_commit) write(0, 200);
     consumer reader = member(config);
     const auto stored_now = [&] {
@@ -333,7 +333,7 @@ TEST_CASE_METHOD(loop_fixture, "slow records are no reason to leave the group, h
     cluster.clear_requests();
     reader.run(
         [&](const record_view& record) {
-          (void)until([] { return false; }, 10ms);
+          (void)until([] { return false; }, 15ms);
           seen.add(record);
           if (seen.count() == 150) stored_half_way = stored_now();
           if (seen.count() == 200) stop.request_stop();

@@ -309,7 +309,7 @@ TEST_CASE_METHOD(watched_commits, "a consumer leaves its group in time although 
   cluster.control(api_key::offset_commit,
                   [](fake_request& request) { return request.fail(broker_errc::rebalance_in_progress); });
   reader.commit_async();
-  REQUIRE_FALSE(reader.close(600ms));
+  REQUIRE_FALSE(reader.close(2s));
 }
 
 TEST_CASE_METHOD(fixture, "an error that comes again and again while nobody polls is told once") {

@@ -124,7 +124,7 @@ TEST_CASE("each codec's batches are read by a broker") {
 
 TEST_CASE("a topic that does not exist and may not be created fails after max_block with its name") {
   fake_cluster cluster({.auto_create_topics = false});
-  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 300ms});
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 2s});
   error failure;
   sender.send({.topic = "missing", .value = "v"}, failure);
   REQUIRE(failure == client_errc::timed_out);

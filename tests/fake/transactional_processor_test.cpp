@@ -357,12 +357,12 @@ TEST_CASE_METHOD(processing_fixture, "partitions go from one processor to anothe
 TEST_CASE_METHOD(processing_fixture, "many slow records in one transaction cost no partition") {
   write(0, 30);
   transactional_processor_config config = settings();
-  config.consumer.max_poll_interval = 400ms;
-  config.batch_records_max = 1000;
-  config.batch_time_max = 3s;
+  config.consumer.max_poll_interval = 1400ms;
+  config.batch_records_max = 30;
+  config.batch_time_max = 30s;
   running one(config, [&](const record_view& record, transactional_output& output) {
     copy(record, output);
-    take(50ms);
+    take(150ms);
   });
   REQUIRE(until([&] { return one.processor().counts().committed > 0 || one.processor().counts().aborted > 0; }));
   INFO(one.complaints());
