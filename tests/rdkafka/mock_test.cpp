@@ -157,17 +157,19 @@ TEST_CASE("members of the mock cluster send heartbeats at the set interval, and 
   rd_kafka_mock_set_group_consumer_session_timeout_ms(in.brokers.get(), 1000);
   // A static member keeps its partitions when it leaves, until its session ends.
   const auto read_as = [&](const char* instance) {
-    const auto client =
+    auto client =
         in.consumer({{"group.protocol", "consumer"}, {"group.instance.id", instance}, {"enable.auto.commit", "false"}});
     REQUIRE(rd_kafka_subscribe(client.get(), list_of({{0, 0}}).get()) == no_error);
     next_message(client.get());
+    return client;
   };
   read_as("first");
   rd_kafka_mock_start_request_tracking(in.brokers.get());
   const auto begin = std::chrono::steady_clock::now();
-  read_as("second");
+  const auto second = read_as("second");
   CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(30));  // the default is 45 s
-  CHECK(receivers(in, api_key::consumer_group_heartbeat).size() > 4);
+  // With the default interval, these would take longer than the wait.
+  CHECK(eventually([&] { return receivers(in, api_key::consumer_group_heartbeat).size() > 20; }));
 }
 
 }  // namespace

@@ -53,8 +53,10 @@ TEST_CASE("topics with settings of their own need no further thread or producer 
   const cluster brokers;
   create_topic(brokers, "u");
   rd_kafka_mock_start_request_tracking(brokers.brokers.get());
-  reporting_producer producer(brokers, {{"enable.idempotence", "true"}});
+  reporting_producer producer(brokers, {{"enable.idempotence", "true"}, {"statistics.interval.ms", "10"}});
   REQUIRE(producer.deliver().code == 0);
+  // The thread that emits statistics is counted only once it runs.
+  REQUIRE(producer.polls_until([&] { return !producer.statistics.empty(); }));
   const int threads = rd_kafka_thread_cnt();
   const auto topic = producer.open("u", {{"compression.codec", "gzip"}, {"message.timeout.ms", "50000"}});
   REQUIRE(producer.deliver("x", 0, "u").code == 0);
