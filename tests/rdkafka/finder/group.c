@@ -89,11 +89,15 @@ static void await_state(member* of, const char* path, const char* values, const 
 }
 
 static void interrupt_coordinator(void) {
+  // A synchronous commit waits for the coordinator, and only a poll delivers statistics. The first wait below ends
+  // after any such commit that has begun.
+  members[0]->must_keep_polling = true;
   await_state(members[0], "cgrp state", "up", "cgrp.state is up while the coordinator is reached");
   set_broker_down(cluster.brokers);
   await_state(members[0], "cgrp state", "init query-coord wait-coord wait-broker wait-broker-transport",
               "cgrp.state is not up while the coordinator is down");
   set_broker_up(cluster.brokers);
+  members[0]->must_keep_polling = false;
 }
 
 static void cause_fault(dice* random) {

@@ -78,7 +78,7 @@ static void call_from_callback(member* self) {
     const int call = below(&self->random, 100);
     if (call < 35) {
       note("member %d commits in a callback: %s", self->number,
-           rd_kafka_err2name(rd_kafka_commit(self->client, NULL, call < 15)));
+           rd_kafka_err2name(rd_kafka_commit(self->client, NULL, call < 15 || self->must_keep_polling)));
     } else if (call < 55) {
       seek_back(self, list);
     } else if (call < 65) {

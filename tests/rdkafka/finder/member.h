@@ -30,6 +30,7 @@ typedef struct {
   atomic_int rebalances;
   atomic_bool owes_answer;
   atomic_bool calls_from_callbacks;  ///< they commit, seek back, pause or take long
+  atomic_bool must_keep_polling;     ///< callbacks do not wait for their commits
   int batch_size;                    ///< the most messages of one poll
 
   // The rest is for member.c alone.
