@@ -489,6 +489,21 @@ TEST_CASE("an assignment whose callback is still queued keeps the offset at whic
   CHECK(member.changes() == lines{"assign 1"});
 }
 
+TEST_CASE("the group's first assignment keeps a seek to the beginning, although the group has committed an offset") {
+  const group_cluster brokers;
+  brokers.fill(10);
+  REQUIRE(rd_kafka_commit(quiet_consumer(brokers).get(), list_of({{0, 5}}).get(), 0) == 0);
+  const group_member member(brokers, "range");
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
+  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
+  REQUIRE(rd_kafka_assign(member.handle, list_of({{0, RD_KAFKA_OFFSET_INVALID}}).get()) == 0);
+  const auto start = list_of({{0, RD_KAFKA_OFFSET_BEGINNING}});
+  REQUIRE(code_in(rd_kafka_seek_partitions(member.handle, start.get(), 60'000)) == 0);
+  REQUIRE(start->elems->err == 0);
+  CHECK(next_message(member.handle)->offset == 0);
+  CHECK(member.changes() == lines{"assign 1"});
+}
+
 TEST_CASE("the group's assignment replaces an offset at which the application assigned before subscribing") {
   const group_cluster brokers;
   brokers.fill(10);

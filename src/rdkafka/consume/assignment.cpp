@@ -138,6 +138,7 @@ void assignment::seek(entries which) {
   for (const rd_kafka_topic_partition_t& entry : which) {
     consumed_partition& of = named(partition_of(entry));
     of.sought = std::max<std::int64_t>(entry.offset, -1);
+    of.is_placed = entry.offset != RD_KAFKA_OFFSET_STORED && entry.offset != RD_KAFKA_OFFSET_INVALID;
     if (of.flow != flow::open) of.flow.reset();
     if (entry.offset <= RD_KAFKA_OFFSET_TAIL_BASE) {
       of.tail.count = RD_KAFKA_OFFSET_TAIL_BASE - entry.offset;

@@ -43,6 +43,8 @@ struct consumed_partition {
   std::int64_t begin = RD_KAFKA_OFFSET_STORED;
   /// The offset that the last assignment or seek named; -1: none.
   std::int64_t sought = -1;
+  /// Whether the last assignment or seek named a position, which may be logical, and not the committed offset.
+  bool is_placed = false;
   /// Counts assignments, seeks and removals.
   std::uint64_t moves = 0;
   steady_time assigned_at{};

@@ -209,8 +209,7 @@ void rebalancer::ask(rd_kafka_resp_err_t what, std::vector<topic_partition> whic
 /// it joins so late that they have read and stored offsets by then. Here the group's assignment may come first.
 bool rebalancer::keeps_position(const topic_partition& where) const {
   const consumed_partition* const of = self_assigned_.contains(where) ? partitions_.find_read(where) : nullptr;
-  return of && of->used == consumed_partition::use::assigned &&
-         (of->begin != RD_KAFKA_OFFSET_STORED || of->sought >= 0);
+  return of && of->used == consumed_partition::use::assigned && of->is_placed;
 }
 
 void rebalancer::follow(assignment::partitions going, assignment::entries which) {
