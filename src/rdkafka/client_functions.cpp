@@ -9,6 +9,7 @@
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/client.hpp"
 #include "rdkafka/consume/consumer_role.hpp"
+#include "rdkafka/system/cancellation.hpp"
 #include "rdkafka/system/system_log.hpp"
 #include "system/thread.hpp"
 
@@ -54,6 +55,7 @@ void rd_kafka_destroy_flags(rd_kafka_t* client, int flags) {
   if (calling_back::of == client)
     return client->log(severity::error, "DESTROY", "rd_kafka_destroy() inside a callback of this client has no effect");
   if (consumer_of(*client) && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0) (void)consumer_of(*client)->close();
+  const deferred_cancellation whole;  // destructors wait for the threads
   client->interceptors.on_destroy.call(client);
   const auto of_conf = client->conf->interceptors.on_destroy;
   delete &client_instance::of(*client);

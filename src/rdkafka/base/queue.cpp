@@ -9,6 +9,7 @@
 
 #include "base/deadline.hpp"
 #include "rdkafka/base/deferred_calls.hpp"
+#include "rdkafka/system/cancellation.hpp"
 #include "rdkafka/system/descriptors.hpp"
 
 namespace kafka::rdkafka {
@@ -190,6 +191,7 @@ void queue::interrupt() {
 }
 
 void queue::forward(const std::shared_ptr<queue>& to) {
+  const deferred_cancellation whole;  // a destructor calls the application
   deferred_calls signals;
 
   struct links : std::mutex {};  // of all queues: only its owner changes one, or holds two locks

@@ -12,6 +12,7 @@
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/cluster/settings.hpp"
+#include "rdkafka/system/cancellation.hpp"
 
 namespace kafka::rdkafka {
 
@@ -98,7 +99,9 @@ void consumer_role::on_messages(std::span<rd_kafka_message_t* const> taken) noex
   for (rd_kafka_message_t* const one : taken) {
     if (one->err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
     rd_kafka_t* const from = one->rkt->client;  // another consumer's queue may be forwarded here
-    if (!from->interceptors.on_consume.empty()) from->interceptors.on_consume.call(from, one);
+    if (from->interceptors.on_consume.empty()) continue;
+    const deferred_cancellation whole;
+    from->interceptors.on_consume.call(from, one);
   }
 }
 

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <cstdlib>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
 
@@ -13,6 +14,7 @@
 
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/sent_messages.hpp"
+#include "rdkafka/system/cancellation.hpp"
 
 namespace kafka::rdkafka {
 
@@ -65,8 +67,11 @@ client::declared_topic::partitioner partitioner_of(const rd_kafka_conf_t& conf, 
     const sent_message sent = sent_message::in(note);
     const bytes_view key = record.key;
     const bool has_key = !key.is_null() && (!key.empty() || call != rd_kafka_msg_partitioner_consistent_random);
-    if (has_key || sticky_us == 0)
+    if (has_key || sticky_us == 0) {
+      std::optional<deferred_cancellation> whole;
+      if (topic.conf.partitioner) whole.emplace();
       return call(&topic, key.is_null() ? nullptr : key.data(), key.size(), count, topic.conf.opaque, sent.opaque);
+    }
     std::int32_t out = sticky->partition.load(std::memory_order_relaxed);
     // The wall clock may go back.
     const bool is_recent =
