@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // Descriptions of the cluster and its topics, and queries for offsets.
+#include <chrono>
 #include <cstdio>
 #include <cstdlib>
 
 #include "administering.hpp"
+#include "rdkafka/cluster/known_leaders.hpp"
 
 namespace kafka::rdkafka_tests {
 namespace {
@@ -118,6 +120,16 @@ TEST_CASE("dump writes the name, the brokers and the topics of a client") {
   for (const std::string& part :
        {std::string(rd_kafka_name(in.client.get())), in.brokers.bootstrap_servers(), std::string("orders")})
     CHECK_THAT(text, Catch::Matchers::Contains(part));
+}
+
+TEST_CASE("a leader is remembered for 30 seconds, or for metadata.max.age.ms if that is shorter") {
+  using std::chrono::milliseconds;
+  const auto [configured, kept] = GENERATE(table<int, int>({{900'000, 30'000}, {5'000, 5'000}}));
+  const steady_time start{std::chrono::hours(1)};
+  rdkafka::known_leaders known;
+  known.set("t", {{0, {.node = 2}}}, start);
+  CHECK(known.find({"t", 0}, start + milliseconds(kept), milliseconds(configured)).has_value());
+  CHECK(!known.find({"t", 0}, start + milliseconds(kept + 1), milliseconds(configured)).has_value());
 }
 
 TEST_CASE("watermarks of a topic that was deleted since the last query fail as an unknown partition") {

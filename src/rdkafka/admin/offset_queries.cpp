@@ -30,12 +30,10 @@ found_offsets find_offsets(rd_kafka_t& client, const std::vector<kafka::assignme
   partitions.reserve(queries.size());
   for (const kafka::assignment& one : queries) partitions.push_back({one.topic, one.partition});
   known_leaders& known = cluster_client::of(client).leaders();
-  // Long enough for a loop over partitions. A former leader that is silent would take a call's whole timeout.
-  const std::chrono::milliseconds age_max(
-      std::min<std::int64_t>(client.conf->texts.number("metadata.max.age.ms"), 30'000));
-  const kafka::steady_time since = std::chrono::steady_clock::now() - age_max;
+  const std::chrono::milliseconds age_max(client.conf->texts.number("metadata.max.age.ms"));
+  const kafka::steady_time now = std::chrono::steady_clock::now();
   for (const kafka::topic_partition& where : partitions) {
-    if (const auto leader = known.find(where, since))
+    if (const auto leader = known.find(where, now, age_max))
       static_cast<kafka::client::leader_operation&>(*call.operation).assume_leader(where, leader->node, leader->epoch);
   }
   found_offsets out;

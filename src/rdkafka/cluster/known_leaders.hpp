@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <mutex>
@@ -31,8 +33,11 @@ class known_leaders {
     const std::lock_guard lock(mutex_);
     topics_.erase(topic);
   }
-  /// Nothing if it was last set before `since`.
-  [[nodiscard]] std::optional<leader> find(const topic_partition& where, steady_time since) {
+  /// Nothing if it was set more than `metadata_age_max` or 30 s ago. That is long enough for a loop over partitions,
+  /// and a former leader that is silent would take a call's whole timeout.
+  [[nodiscard]] std::optional<leader> find(const topic_partition& where, steady_time now,
+                                           std::chrono::milliseconds metadata_age_max) {
+    const steady_time since = now - std::min<std::chrono::milliseconds>(metadata_age_max, std::chrono::seconds(30));
     const std::lock_guard lock(mutex_);
     const auto topic = topics_.find(where.topic);
     if (topic == topics_.end() || topic->second.set_at < since) return std::nullopt;
