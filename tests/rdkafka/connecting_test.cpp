@@ -336,6 +336,14 @@ TEST_CASE("SASL extensions reach the broker with librdkafka's escape sequences r
   CHECK(reach(client.get()) == no_error);
 }
 
+TEST_CASE("a space before the port of a bootstrap server does not end its address") {
+  const fake_cluster brokers;
+  const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
+  const std::string address = "127.0.0.1: " + std::to_string(brokers.port(1));
+  REQUIRE(rd_kafka_brokers_add(client.get(), address.c_str()) == 1);
+  CHECK(reach(client.get()) == no_error);
+}
+
 TEST_CASE("what follows the port of a bootstrap server is ignored") {
   const fake_cluster brokers;
   const std::string address = "127.0.0.1:" + std::to_string(brokers.port(1)) + GENERATE("\n", "\r\n", "\t", ";");

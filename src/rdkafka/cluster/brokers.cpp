@@ -15,6 +15,22 @@
 
 namespace kafka::rdkafka {
 
+namespace {
+
+/// librdkafka reads "host: 9092" as one address. As a word of its own, the port would be taken for an IPv4 address.
+std::string with_ports_attached(std::string_view addresses) {
+  std::string out;
+  for (const char one : addresses) {
+    const std::size_t end = out.find_last_not_of(" \t") + 1;
+    const std::string_view before(out.data(), end);
+    if (one >= '0' && one <= '9' && before.ends_with(':') && !before.ends_with("::")) out.resize(end);
+    out += one;
+  }
+  return out;
+}
+
+}  // namespace
+
 std::string broker_state::endpoint() const {
   const bool is_ipv6 = address.host.find(':') != std::string::npos && address.host.front() != '[';
   return (is_ipv6 ? "[" + address.host + "]" : address.host) + ":" + std::to_string(address.port);
@@ -262,7 +278,7 @@ broker_table::broker_table(rd_kafka_t& client) : client_(client), connector_(std
 
 int broker_table::add(std::string_view addresses) {
   std::vector<node> added;
-  for (std::string word : words_of(addresses, ", \t\r\n")) {
+  for (std::string word : words_of(with_ports_attached(addresses), ", \t\r\n")) {
     if (const std::size_t end = word.find("://"); end != std::string::npos) {
       const std::string protocol = client_.conf->texts.get("security.protocol");
       if (!equal_ignoring_case(word.substr(0, end), protocol)) {
