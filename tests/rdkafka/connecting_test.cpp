@@ -11,11 +11,14 @@
 #include <filesystem>
 #include <functional>
 #include <map>
+#include <optional>
 
 #include "administering.hpp"
 #include "base/base64.hpp"
 #include "support/scratch_file.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/skip.hpp"
+#include "support/system.hpp"
 
 namespace kafka::rdkafka_tests {
 namespace {
@@ -249,6 +252,44 @@ TEST_CASE("the first admin call does not log the warnings about settings again")
   const auto client = make_client(RD_KAFKA_PRODUCER, conf);
   CHECK(reach(client.get(), 1) == RD_KAFKA_RESP_ERR__TRANSPORT);
   CHECK(warnings == 1);
+}
+
+TEST_CASE("without a keytab, the ticket cache must have the principal only if librdkafka's kinit would get it") {
+  struct example {
+    std::string principal;
+    std::optional<std::string> command;
+    bool is_required;
+  };
+  const example one = GENERATE(values<example>({{"alice", {}, true},
+                                                {"alice", "true", false},
+                                                {"kafkaclient", {}, false},
+                                                {"kafkaclient", "kinit alice", false},
+                                                {"kafkaclient", "kinit -k kafkaclient", true},
+                                                {"kafkaclient", "kinit -k %{sasl.kerberos.principal}", true}}));
+  CAPTURE(one.principal, one.command.value_or("the default"));
+  // Without tickets or keys, no KDC is contacted, and the error names the principal that was required.
+  const scratch_file realm("[libdefaults]\ndefault_realm = TEST.INVALID\ndns_lookup_kdc = false\n");
+  const test::scoped_variable config("KRB5_CONFIG", std::string(realm.path()).c_str());
+  const test::scoped_variable cache("KRB5CCNAME", "MEMORY:empty");
+  const test::scoped_variable keys("KRB5_CLIENT_KTNAME", "MEMORY:empty");
+  const fake_cluster brokers({.security = {.protocol = security_protocol::sasl_plaintext}});
+  properties settings{{"security.protocol", "sasl_plaintext"}, {"sasl.kerberos.principal", one.principal}};
+  if (one.command) settings.emplace_back("sasl.kerberos.kinit.cmd", *one.command);
+  rd_kafka_conf_t* const conf = conf_for(brokers, settings);
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_ERROR);
+  char why[512] = "";
+  const owned<rd_kafka_t> client(rd_kafka_new(RD_KAFKA_PRODUCER, conf, why, sizeof why));
+  if (!client) {
+    rd_kafka_conf_destroy(conf);
+    REQUIRE_THAT(why, Catch::Matchers::Contains("sasl.mechanism is GSSAPI, but"));
+    return test::skip("the system has no GSS-API library");
+  }
+  const owned<rd_kafka_queue_t> errors(rd_kafka_queue_get_main(client.get()));
+  const owned<rd_kafka_event_t> event(rd_kafka_queue_poll(errors.get(), patient_ms));
+  REQUIRE(event);
+  const std::string text = text_or_null(rd_kafka_event_error_string(event.get()));
+  REQUIRE_THAT(text, Catch::Matchers::Contains("default ticket cache"));
+  CHECK((text.find("principal " + one.principal) != std::string::npos) == one.is_required);
 }
 
 fake_cluster_options with_tokens() {

@@ -47,9 +47,13 @@ bool uses_keytab(const property_texts& texts) {
 /// Whether librdkafka would run a command to get the ticket of `sasl.kerberos.principal`. Applications that leave the
 /// ticket cache to others turn that off, and may then name any principal.
 bool expects_kinit(const property_texts& texts) {
-  // Configurations copy this default without meaning it.
-  if (texts.get("sasl.kerberos.principal") == "kafkaclient") return false;
   const std::string command = texts.get("sasl.kerberos.kinit.cmd");
+  const auto names = [&command](std::string_view what) { return command.find(what) != std::string::npos; };
+  // Configurations copy this default without meaning it. It counts only if the command can get its ticket, which one
+  // that needs the missing keytab cannot.
+  if (texts.get("sasl.kerberos.principal") == "kafkaclient" &&
+      (names("%{sasl.kerberos.keytab}") || !(names("%{sasl.kerberos.principal}") || names("kafkaclient"))))
+    return false;
   constexpr std::array<std::string_view, 5> idle = {"", ":", "true", "/bin/true", "/usr/bin/true"};
   return texts.number("sasl.kerberos.min.time.before.relogin") != 0 &&
          std::ranges::find(idle, trimmed(command, " \t\r\n")) == idle.end();
