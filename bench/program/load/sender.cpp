@@ -125,7 +125,7 @@ std::uint32_t sender::partition_without_key(std::int64_t due) {
     const producer_config& config = shared_.clients.producer;
     if (++sticky_partition_ == topic_.partitions) sticky_partition_ = 0;
     sticky_room_ = std::max(config.batch_bytes_max, bytes);
-    sticky_until_ = due + std::max(std::chrono::nanoseconds(config.linger).count(), pacing::tick);
+    sticky_until_ = due + std::max<std::int64_t>(std::chrono::nanoseconds(config.linger).count(), pacing::tick);
   }
   sticky_room_ -= bytes;
   return sticky_partition_;
