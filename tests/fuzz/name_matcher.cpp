@@ -26,8 +26,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   }
   const bool found = matches && matches(name);
 #ifdef __GLIBCXX__
-  // libstdc++ takes a zero byte for an operator.
-  if (given.has_any_of({"\0", 1})) return 0;
+  // libstdc++ takes a zero byte for an operator, and overflows on a long number.
+  if (given.has_any_of({"\0", 1}) || given.count_pairs("0123456789", "0123456789") >= 9) return 0;
   try {
     const std::regex expected(given.expression);
     fuzz::require(matches && found == std::regex_match(name, expected));
