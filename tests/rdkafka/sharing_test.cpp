@@ -116,6 +116,31 @@ TEST_CASE("a share consumer shows its subscription until it unsubscribes, and re
   CHECK(code_taken(rd_kafka_share_set_log_queue(member.get(), queue.get())) == RD_KAFKA_RESP_ERR__NOT_CONFIGURED);
 }
 
+TEST_CASE("closing a share consumer that never polled calls the callbacks of its queued events") {
+  struct observed {
+    rd_kafka_t* client = nullptr;
+    int calls = 0;
+  };
+  // Leaving can complete before close begins to wait for it, so one attempt proves little.
+  for (int attempt = 0; attempt < 200; ++attempt) {
+    observed seen;
+    rd_kafka_conf_t* const conf = conf_of({{"group.id", "g"}, {"statistics.interval.ms", "1"}, {"log_level", "0"}});
+    rd_kafka_conf_set_opaque(conf, &seen);
+    rd_kafka_conf_set_stats_cb(
+        conf, [](rd_kafka_t*, char*, std::size_t, void* to) { return ++static_cast<observed*>(to)->calls, 0; });
+    const auto on_new = [](rd_kafka_t* client, const rd_kafka_conf_t*, void* to, char*, std::size_t) {
+      static_cast<observed*>(to)->client = client;
+      return RD_KAFKA_RESP_ERR_NO_ERROR;
+    };
+    REQUIRE(rd_kafka_conf_interceptor_add_on_new(conf, "observer", on_new, &seen) == no_error);
+    const auto member = keep(rd_kafka_share_consumer_new(conf, nullptr, 0), rd_kafka_share_destroy);
+    const owned<rd_kafka_queue_t> events(rd_kafka_queue_get_main(seen.client));
+    REQUIRE(eventually([&] { return rd_kafka_queue_length(events.get()) > 0; }));
+    REQUIRE(!rd_kafka_share_consumer_close(member.get()));
+    REQUIRE(seen.calls > 0);
+  }
+}
+
 TEST_CASE("the records of a share consumer that stops polling go to another member when their locks expire") {
   const shared_cluster in(1);
   rd_kafka_mock_sharegroup_set_record_lock_duration(in.brokers.get(), 200);

@@ -224,9 +224,10 @@ void rd_kafka_share_s::close(const queue_ptr& to) {
   // Only a poll or a commit accepts implicitly.
   if (is_explicit_) send_decisions();
   if (to) client->main->forward(to);
-  engine_->leave(kafka::client::after(engine_->config().connection.request_timeout), [this](const kafka::error&) {
-    // Without a callback to call, the application need not serve its queue.
-    if (!on_commit) *is_closed_ = true;
+  const auto deadline = kafka::client::after(engine_->config().connection.request_timeout);
+  engine_->leave(deadline, [this, is_blocking = !to](const kafka::error&) {
+    // Without a callback to call, the application need not serve its queue. A blocking close serves all queued events.
+    if (!is_blocking && !on_commit) *is_closed_ = true;
     client->main->push(task_of([this, alive = std::weak_ptr(is_closed_)] {
       if (alive.expired()) return;
       call_back();
