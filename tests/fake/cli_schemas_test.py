@@ -408,6 +408,10 @@ class Protobuf(SchemaTest):
                 text = f"message M{level} {{ {text} }} M{level} m = 1; map<int32, M{level}> all = 2;"
             return f'syntax = "proto3"; package p; message M1 {{ {text} }}'
 
+        # This fails either way, as there is no such message.
+        told = self.produce("--schema-file", self.file("deep.proto", nested(64)), "--message", "Absent", code=1)
+        if "Reached maximum recursion limit" in told:
+            self.skipTest("the parser of this Protobuf library has a lower limit")
         self.registry.add(f"{self.name}-value", nested(64), "PROTOBUF")
         innermost = "p." + ".".join(f"M{level}" for level in range(1, 65))
         lines = ['{"m":' * 62 + '{"all":{"1":{"e":"Y"}}}' + "}" * 62, '{"e":"Y","outer":{"a":{"m":{}}},"full":{}}']
