@@ -2,8 +2,12 @@
 // Calls protobuf_serde for each line of standard input, and prints the result or the error. All bytes are hexadecimal.
 // Usage: protobuf_serde_program URL TYPE read [SUBJECT]    a line is a value, and optionally a space and its id header
 //        protobuf_serde_program URL TYPE find|register SUBJECT                                     a line is a payload
+//        protobuf_serde_program URL TYPE threads SUBJECT    a line is a payload, which its own thread writes and reads
+#include <future>
 #include <iostream>
+#include <latch>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -38,10 +42,35 @@ std::string read_line(kafka::registry::protobuf_serde<T>& serde, const std::stri
   return serde.deserialize(data, kafka::bytes_view(header)).SerializeAsString();
 }
 
+/// Prints each different result of a thread: the value that it wrote, a space, and the payload that it read from that.
+template <class T>
+void convert_in_threads(kafka::registry::protobuf_serde<T>& serde) {
+  std::vector<std::string> lines;
+  for (std::string line; std::getline(std::cin, line);) lines.push_back(line);
+  std::latch start(std::ssize(lines));
+  const auto convert = [&](const std::string& line) {
+    start.arrive_and_wait();
+    T message;
+    std::set<std::string> results;
+    for (int round = 0; round < 200 && message.ParseFromString(bytes_of(line)); ++round) {
+      const std::string value = hex_of(serde.serialize(message));
+      results.insert(value + ' ' + hex_of(read_line(serde, value)));
+    }
+    return results;
+  };
+  std::vector<std::future<std::set<std::string>>> threads;
+  threads.reserve(lines.size());
+  for (const std::string& line : lines) threads.push_back(std::async(std::launch::async, convert, line));
+  for (auto& thread : threads) {
+    for (const std::string& result : thread.get()) std::cout << result << '\n';
+  }
+}
+
 template <class T>
 void convert_lines(const std::vector<std::string>& words) {
   kafka::registry::client schemas({.url = words[0]});
   kafka::registry::protobuf_serde<T> serde(schemas, {words.size() > 3 ? words[3] : "", words[2] == "register"});
+  if (words[2] == "threads") return convert_in_threads(serde);
   for (std::string line; std::getline(std::cin, line);) {
     try {
       T message;

@@ -55,6 +55,11 @@ class ProtobufSerde(SchemaTest):
         self.send(*map(bytes.fromhex, written))
         self.assertEqual(self.consume(*self.url), (['{"item":"tea"}', '{"item":"tea"}', '{"customer":"tea"}'], []))
 
+    def test_threads_that_share_a_new_serde_read_what_they_wrote(self):
+        self.serde("Order.Line", "register", "s")
+        payloads = [f"0a016{digit}" for digit in range(8)]
+        self.assertEqual(self.serde("Order.Line", "threads", "s", lines=payloads), [f"{value(3, '040002', each)} {each}" for each in payloads])
+
     def test_the_type_is_found_in_the_schema_of_the_writer(self):
         swapped = self.add(HEAD + "message Refund { string customer = 1; } message Order { string item = 1; int32 newer = 15; }")
         foreign = self.add('syntax = "proto3"; package other; message Order { string item = 1; }')
