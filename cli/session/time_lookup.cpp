@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -18,6 +19,9 @@ namespace {
 
 /// How many offsets at the end of a log are read to test a result. The very last may be transaction markers.
 constexpr std::int64_t tail_offsets = 100;
+/// Asks for the record with the largest timestamp in any segment, even a deleted record (KIP-734). Brokers before 3.0
+/// take it for a time, and return the first record.
+constexpr position largest_timestamp = position::since(-3);
 
 /// The times for which a broker has found no record in a partition.
 struct open_times {
@@ -25,6 +29,8 @@ struct open_times {
   /// The offsets that are searched.
   std::int64_t begin = 0;
   std::int64_t end = 0;
+  /// The offset of the first record.
+  std::int64_t first = -1;
 };
 using open_partitions = std::map<topic_partition, open_times>;
 
@@ -76,26 +82,51 @@ void read_for_times(open_partitions open, const cluster_options& cluster, interr
   }
 }
 
-/// The partitions whose last records are as late as a time that was not found. Does not change the results.
-std::set<topic_partition> with_later_tail(open_partitions open, const cluster_options& cluster,
-                                          interrupts& interrupted) {
+std::string names_of(const open_partitions& open) {
+  return to_string(open.begin()->first) + (open.size() > 1 ? " and " + std::to_string(open.size() - 1) + " more" : "");
+}
+
+/// The partitions that have a record as late as a time that was not found. Does not change the results.
+std::set<topic_partition> with_later_record(open_partitions open, time_check check, const cluster_options& cluster,
+                                            interrupts& interrupted) {
   if (open.empty()) return {};
   std::map<topic_partition, offset_result> found;
+  bool is_long = false;
   for (auto& [where, times] : open) {
-    times.begin = std::max(times.begin, times.end - tail_offsets);
+    if (check == time_check::last_records) times.begin = std::max(times.begin, times.end - tail_offsets);
+    is_long = is_long || times.end - times.begin > tail_offsets;
     for (auto& [time, result] : times.results) result = &found[where];
   }
+  const std::string action = "reading " + names_of(open) + " to check that all records are earlier";
+  if (is_long) notice(action);
   try {
     read_for_times(std::move(open), cluster, interrupted);
-  } catch (const error&) {
+  } catch (const error& why) {
     // Nothing suggests that these results are wrong, and a lookup does not need the permission to read.
     if (interrupted) throw;
+    if (check == time_check::all_records) {
+      if (why != broker_errc::topic_authorization_failed) throw why.with_context(action);
+      notice(std::string("not checking that all records are earlier: ") + why.what());
+    }
   }
   std::set<topic_partition> later;
   for (const auto& [where, result] : found) {
     if (result.offset >= 0) later.insert(where);
   }
   return later;
+}
+
+/// Of the partitions whose broker is known to report it.
+std::map<topic_partition, timestamp_ms> largest_timestamps(admin_session& admin, const open_partitions& open) {
+  std::vector<assignment> queries;
+  for (const auto& [where, times] : open) queries.push_back({where.topic, where.partition, largest_timestamp});
+  if (queries.empty()) return {};
+  std::map<topic_partition, timestamp_ms> out;
+  for (const offset_result& each : admin->list_offsets(queries)) {
+    const topic_partition where{each.topic, each.partition};
+    if (!each.failure && each.timestamp >= 0 && each.offset != open.at(where).first) out.emplace(where, each.timestamp);
+  }
+  return out;
 }
 
 /// Since the first lookup, records may have arrived, and deleted segments may have been removed.
@@ -116,7 +147,8 @@ void look_up_again(admin_session& admin, const open_partitions& open) {
 }  // namespace
 
 std::vector<offset_result> list_checked_offsets(admin_session& admin, const cluster_options& cluster,
-                                                interrupts& interrupted, const std::vector<assignment>& queries) {
+                                                interrupts& interrupted, const std::vector<assignment>& queries,
+                                                time_check check) {
   std::vector<offset_result> results = admin->list_offsets(queries);
   open_partitions open;
   std::vector<topic_partition> partitions;
@@ -135,23 +167,29 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
     open_times& times = open.at(where);
     times.begin = log.bounds.oldest;
     times.end = log.bounds.newest;
+    times.first = log.since_begin;
     if (log.bounds.failure) {
       for (const auto& [time, result] : times.results) result->failure = log.bounds.failure;
     } else if (log.bounds.oldest > 0 && log.bounds.oldest < log.bounds.newest) {
       (log.since_begin < 0 ? hidden : shortened).emplace(where, std::move(times));
     }
   }
+  // In this order, a record that has just arrived does not look like one that the broker misses.
+  const std::map<topic_partition, timestamp_ms> largest = largest_timestamps(admin, shortened);
   look_up_again(admin, shortened);
   for (auto& [where, times] : shortened)
     std::erase_if(times.results, [](const auto& each) { return each.second->failure || each.second->offset >= 0; });
   std::erase_if(shortened, [](const auto& each) { return each.second.results.empty(); });
   // If timestamps do not ascend, the deleted part of the first segment may be in the way.
-  for (const topic_partition& where : with_later_tail(shortened, cluster, interrupted))
+  for (const auto& [where, time] : largest) {
+    auto entry = shortened.extract(where);
+    if (entry && std::ranges::min(entry.mapped().results | std::views::keys) <= time) hidden.insert(std::move(entry));
+  }
+  for (const topic_partition& where : with_later_record(shortened, check, cluster, interrupted))
     hidden.insert(shortened.extract(where));
   if (hidden.empty()) return results;
 
-  const std::string names = to_string(hidden.begin()->first) +
-                            (hidden.size() > 1 ? " and " + std::to_string(hidden.size() - 1) + " more" : "");
+  const std::string names = names_of(hidden);
   notice("reading " + names + " to find the time, because deleted records keep brokers from looking it up");
   try {
     read_for_times(std::move(hidden), cluster, interrupted);

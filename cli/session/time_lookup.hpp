@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "cli/session/admin_session.hpp"
 
 namespace kafka::cli {
+
+/// What is read to check a result if the broker does not report the largest timestamp, as before Kafka 3.0.
+enum class time_check : std::uint8_t { last_records, all_records };
 
 /// Like admin::list_offsets, but checks each result that says that no record is as late as the requested time.
 ///
@@ -14,6 +18,7 @@ namespace kafka::cli {
 /// read instead, with a notice. Throws kafka::error if that fails, and after a signal.
 [[nodiscard]] std::vector<offset_result> list_checked_offsets(admin_session& admin, const cluster_options& cluster,
                                                               interrupts& interrupted,
-                                                              const std::vector<assignment>& queries);
+                                                              const std::vector<assignment>& queries,
+                                                              time_check check = time_check::last_records);
 
 }  // namespace kafka::cli

@@ -86,6 +86,20 @@ class Moving(MovingTest):
         self.run_cli("records", "delete", topic, "--before", "@1700000040", "--yes")
         self.assertEqual(self.out("consume", topic, "-e"), b"60\n70\n")
 
+    def test_a_time_is_found_if_only_a_record_far_from_the_end_reaches_it(self):
+        topic = "far-outlier"
+        self.create(topic, "segment.ms=1000", "retention.ms=-1")
+        # The first two records share a segment, and so do all others.
+        for seconds in ([50], [10], [60], [20] * 150):
+            lines = b"".join(b'{"value":"%d","timestamp":%d000}\n' % (second, 1700000000 + second) for second in seconds)
+            self.run_cli("produce", topic, "--json", stdin=lines)
+        self.run_cli("records", "delete", topic, "--before", "1", "--yes")
+        if self.version >= (3, 0):
+            self.assertEqual(self.out("offsets", topic, "--since", "@1700000040").split()[-1], b"2")
+        for time, kept in (("@1700000040", [b"60"] + [b"20"] * 150), ("@1700000070", [])):
+            self.run_cli("records", "delete", topic, "--before", time, "--yes")
+            self.assertEqual(self.out("consume", topic, "-e").split(), kept)
+
     def test_records_deleted_past_a_stored_position_reset_it_once(self):
         self.create("shortened")
         self.send("shortened", 0, 10)

@@ -119,6 +119,19 @@ class Security(ClusterTest):
         self.assertEqual(self.run_with(admin, "acls", "delete", "granted", "--yes")[0], 0)
         self.wait_until(lambda: not self.run_with(admin, "acls", "list", "granted")[1], "no rule")
 
+    def test_records_are_deleted_by_time_without_the_permission_to_read(self):
+        admin = self.clients / "sasl_ssl-scram-sha-512.properties"
+        for arguments in (("users", "set", "frank", "--password-file", "-"), ("topics", "create", "purged", "-p", "1"),
+                          ("produce", "purged", "-v", "x"), ("produce", "purged", "-v", "y"),
+                          ("records", "delete", "purged", "--before", "1", "--yes"), ("acls", "add", "frank", "delete", "purged")):
+            self.assertEqual(self.run_with(admin, *arguments, stdin=b"of frank\n")[0], 0, arguments)
+        frank = self.changed(admin.name, sasl_jaas_config="org.apache.kafka.common.security.scram.ScramLoginModule required "
+                             'username="frank" password="of frank";')
+        self.wait_until(lambda: b"AUTHORIZATION_FAILED" in self.run_with(frank, "consume", "purged", "-e")[2], "the login and the rule")
+        code, out, complaints = self.run_with(frank, "records", "delete", "purged", "--before", "@4000000000", "--yes")
+        self.assertEqual((code, out.split()), (0, [b"purged", b"0", b"2"]), complaints)
+        self.assertRegex(complaints, b"not checking that all records are earlier.*AUTHORIZATION_FAILED")
+
     # --- what does not --------------------------------------------------------------------------------------------------
 
     def assert_refused(self, file, pattern):

@@ -60,7 +60,8 @@ std::vector<records_before> ends_of(const records_delete_options& options, admin
     std::vector<assignment> queries;
     queries.reserve(partitions.size());
     for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, sought});
-    std::vector<offset_result> offsets = list_checked_offsets(admin, options.cluster, interrupted, queries);
+    std::vector<offset_result> offsets =
+        list_checked_offsets(admin, options.cluster, interrupted, queries, time_check::all_records);
     for (const offset_result& each : offsets) {
       if (each.failure) failed.emplace(topic_partition{each.topic, each.partition}, each.failure);
     }
