@@ -21,6 +21,10 @@ bool only_waits(const stall& one) {
          one.last_error == broker_errc::throttling_quota_exceeded;
 }
 
+bool lacks_topic(const stall& one) {
+  return one.last_error == broker_errc::unknown_topic_or_partition || one.last_error == broker_errc::unknown_topic_id;
+}
+
 /// The signs that producers and consumers have in common.
 template <class Metrics>
 outage::signs connection_signs(const Metrics& now, bool awaited) {
@@ -150,6 +154,8 @@ void broker_watch::report_outage(const outage::signs& seen, outage::news news, c
   const bool is_due =
       outage_.lasts() && outage_.why() == outage::cause::unreachable && outage_.length() >= reported_from_;
   if (!is_due || reported_ || (timeout_ && *timeout_ <= 2 * of_.patience)) return;
+  // Brokers respond, and the command reports this error itself.
+  if (of_.stalled && lacks_topic(of_.stalled())) return;
   const std::string cause = last_cause();
   const error why = of_.obstacle ? of_.obstacle() : error();
   // Meanwhile the command may have ended, and said its last words.
@@ -172,6 +178,7 @@ void broker_watch::enforce(std::chrono::milliseconds timeout) {
     return;
   }
   if (outage_.length() < timeout) return;
+  if (lacks_topic(found)) return end_with(found.last_error.with_context("no progress for " + length));
   if (outage_.why() == outage::cause::slow) {
     // A consumer knows better: a response that is arriving is no stall at first.
     if (of_.stalled && found.lasts < timeout && outage_.is_only_late()) return;

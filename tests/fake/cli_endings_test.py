@@ -104,6 +104,21 @@ class TimeLimits(EndingTest):
                 self.assertEqual(process.stdout.read().split()[1:], [b"small"])
                 self.assertEqual(process.wait(cli_test.PATIENCE), 0)
 
+    def test_a_deleted_topic_ends_consume_after_the_timeout_and_is_not_called_an_outage(self):
+        readers = {}
+        for topic, way in (("deleted", ()), ("deleted-member", ("-g", "of-deleted"))):
+            self.out("topics", "create", topic, "-p", "1")
+            self.out("produce", topic, stdin=b"x\n")
+            readers[topic] = self.start("consume", topic, "--idle-timeout", "60s", "--timeout", "5", *way)
+            self.assertEqual(readers[topic].stdout.readline(), b"x\n")
+            self.out("topics", "delete", topic, "--yes")
+        for topic, process in readers.items():
+            with self.subTest(topic):
+                self.assertEqual(process.wait(cli_test.PATIENCE), 1)
+                told = process.stderr.read().decode()
+                self.assertRegex(told.splitlines()[-1], "UNKNOWN_TOPIC.*no progress for 5.0 s|no progress for 5.0 s.*UNKNOWN_TOPIC")
+                self.assertNotIn("unreachable", told)
+
     @unittest.skipUnless(hasattr(signal, "SIGSTOP"), "needs SIGSTOP")
     def test_a_broker_that_has_just_stopped_responding_is_not_idle(self):
         fake = self.start("fake", "--port", "0")
