@@ -19,9 +19,11 @@ namespace {
 
 /// How many offsets at the end of a log are read to test a result. The very last may be transaction markers.
 constexpr std::int64_t tail_offsets = 100;
-/// Asks for the record with the largest timestamp in any segment, even a deleted record (KIP-734). Brokers before 3.0
-/// take it for a time, and return the first record.
+/// Asks for the record with the largest timestamp in any local segment, even a deleted record (KIP-734). A broker that
+/// does not know this query or the next takes it for a time, and returns the first record.
 constexpr position largest_timestamp = position::since(-3);
+/// Asks for the first offset that is not only in tiered storage (KIP-405).
+constexpr position earliest_local = position::since(-4);
 
 /// The times for which a broker has found no record in a partition.
 struct open_times {
@@ -116,15 +118,25 @@ std::set<topic_partition> with_later_record(open_partitions open, time_check che
   return later;
 }
 
-/// Of the partitions whose broker is known to report it.
+/// Of the partitions whose broker is known to report it for the whole log.
 std::map<topic_partition, timestamp_ms> largest_timestamps(admin_session& admin, const open_partitions& open) {
-  std::vector<assignment> queries;
-  for (const auto& [where, times] : open) queries.push_back({where.topic, where.partition, largest_timestamp});
-  if (queries.empty()) return {};
+  if (open.empty()) return {};
+  const auto look_up = [&](position sought) {
+    std::vector<assignment> queries;
+    for (const auto& [where, times] : open) queries.push_back({where.topic, where.partition, sought});
+    return admin->list_offsets(queries);
+  };
+  const std::vector<offset_result> largest = look_up(largest_timestamp);
+  // Asked second, this also shows a deletion that has changed what an old broker returns.
+  const std::vector<offset_result> local = look_up(earliest_local);
   std::map<topic_partition, timestamp_ms> out;
-  for (const offset_result& each : admin->list_offsets(queries)) {
-    const topic_partition where{each.topic, each.partition};
-    if (!each.failure && each.timestamp >= 0 && each.offset != open.at(where).first) out.emplace(where, each.timestamp);
+  for (std::size_t index = 0; index < largest.size(); ++index) {
+    const offset_result& found = largest[index];
+    const topic_partition where{found.topic, found.partition};
+    const std::int64_t first = open.at(where).first;
+    const bool is_local = !local.at(index).failure && local[index].offset >= 0 && local[index].offset <= first;
+    if (is_local && !found.failure && found.timestamp >= 0 && found.offset != first)
+      out.emplace(where, found.timestamp);
   }
   return out;
 }
@@ -181,10 +193,15 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
     std::erase_if(times.results, [](const auto& each) { return each.second->failure || each.second->offset >= 0; });
   std::erase_if(shortened, [](const auto& each) { return each.second.results.empty(); });
   // If timestamps do not ascend, the deleted part of the first segment may be in the way.
+  open_partitions suspected;
   for (const auto& [where, time] : largest) {
     auto entry = shortened.extract(where);
-    if (entry && std::ranges::min(entry.mapped().results | std::views::keys) <= time) hidden.insert(std::move(entry));
+    if (!entry || std::ranges::min(entry.mapped().results | std::views::keys) > time) continue;
+    // Only deleted records may be that late, so a user who cannot read keeps the broker's result, except to delete.
+    (check == time_check::all_records ? hidden : suspected).insert(std::move(entry));
   }
+  for (const topic_partition& where : with_later_record(suspected, time_check::all_records, cluster, interrupted))
+    hidden.insert(suspected.extract(where));
   for (const topic_partition& where : with_later_record(shortened, check, cluster, interrupted))
     hidden.insert(shortened.extract(where));
   if (hidden.empty()) return results;

@@ -8,7 +8,8 @@
 
 namespace kafka::cli {
 
-/// What is read to check a result if the broker does not report the largest timestamp, as before Kafka 3.0.
+/// What is read to check a result if the broker does not report the largest timestamp: before Kafka 3.0, and with
+/// tiered storage.
 enum class time_check : std::uint8_t { last_records, all_records };
 
 /// Like admin::list_offsets, but checks each result that says that no record is as late as the requested time.

@@ -119,11 +119,11 @@ class Security(ClusterTest):
         self.assertEqual(self.run_with(admin, "acls", "delete", "granted", "--yes")[0], 0)
         self.wait_until(lambda: not self.run_with(admin, "acls", "list", "granted")[1], "no rule")
 
-    def test_records_are_deleted_by_time_without_the_permission_to_read(self):
+    def test_without_the_permission_to_read_times_are_used_unless_a_deletion_is_in_doubt(self):
         admin = self.clients / "sasl_ssl-scram-sha-512.properties"
         for arguments in (("users", "set", "frank", "--password-file", "-"), ("topics", "create", "purged", "-p", "1"),
                           ("produce", "purged", "-v", "x"), ("produce", "purged", "-v", "y"),
-                          ("records", "delete", "purged", "--before", "1", "--yes"), ("acls", "add", "frank", "delete", "purged")):
+                          ("records", "delete", "purged", "--before", "1", "--yes"), ("acls", "add", "User:*", "write,delete", "purged")):
             self.assertEqual(self.run_with(admin, *arguments, stdin=b"of frank\n")[0], 0, arguments)
         frank = self.changed(admin.name, sasl_jaas_config="org.apache.kafka.common.security.scram.ScramLoginModule required "
                              'username="frank" password="of frank";')
@@ -131,6 +131,18 @@ class Security(ClusterTest):
         code, out, complaints = self.run_with(frank, "records", "delete", "purged", "--before", "@4000000000", "--yes")
         self.assertEqual((code, out.split()), (0, [b"purged", b"0", b"2"]), complaints)
         self.assertRegex(complaints, b"not checking that all records are earlier.*AUTHORIZATION_FAILED")
+
+        # A deleted record with a later timestamp could hide another.
+        lines = b"".join(b'{"value":"x","timestamp":%d}\n' % (time.time() * 1000 + ahead) for ahead in (1_800_000, 0, 0))
+        self.assertEqual(self.run_with(admin, "produce", "purged", "--json", stdin=lines)[0], 0)
+        self.assertEqual(self.run_with(admin, "records", "delete", "purged", "--before", "3", "--yes")[0], 0)
+        between = f"@{int(time.time()) + 600}"
+        code, out, complaints = self.run_with(frank, "offsets", "purged", "--since", between)
+        self.assertEqual((code, out.split()[-1:]), (0, [b"-"]), complaints)
+        self.assertIn(b"not checking that all records are earlier", complaints)
+        code, _, complaints = self.run_with(frank, "records", "delete", "purged", "--before", between, "--yes")
+        self.assertEqual((code, b"AUTHORIZATION_FAILED" in complaints), (1, True), complaints)
+        self.assertEqual(self.run_with(frank, "offsets", "purged")[1].split()[2:4], [b"3", b"5"])
 
     # --- what does not --------------------------------------------------------------------------------------------------
 
