@@ -57,19 +57,23 @@ TEST_CASE("a record that has waited for buffer space in vain keeps none from lat
   while (!sender.try_send({.topic = "t", .value = "first"}, [](const delivery_result&) {})) std::this_thread::yield();
   REQUIRE_FALSE(sender.flush());
   std::promise<error> outcome;
+  const std::shared_future<error> expired = outcome.get_future().share();
   cluster.control(
       api_key::produce,
-      [expired = outcome.get_future().share()](fake_request& request) {
+      [expired](fake_request& request) {
         expired.wait();
         return request.pass();
       },
       1);
   std::promise<void> delivered;
-  sender.send({.topic = "t", .value = "held"}, [&](const delivery_result&) { delivered.set_value(); });
+  // Does not fit into the buffer together with the large record.
+  const std::string other(70'000, 'o');
+  sender.send({.topic = "t", .value = other}, [&](const delivery_result&) { delivered.set_value(); });
   sender.enqueue({.topic = "t", .value = std::string(200'000, 'l')},
                  [&](const delivery_result& result) { outcome.set_value(result.error()); });
   delivered.get_future().wait();
-  CHECK(sender.try_send({.topic = "t", .value = "later"}, [](const delivery_result&) {}));
+  CHECK(expired.get() == client_errc::buffer_full);
+  CHECK(sender.try_send({.topic = "t", .value = other}, [](const delivery_result&) {}));
 }
 
 TEST_CASE("a broker that stops responding gets few records without a key, long before a batch for it is full") {
