@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "cli/commands/end_check.hpp"
+#include "cli/session/rejoining.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/output_reader.hpp"
 
@@ -30,8 +31,8 @@ bool is_passing(const error& why) {
 
 /// The same for a poll. In addition, topics may be created later, or recreated.
 bool is_passing_poll(const error& why) {
-  return is_passing(why) || why == client_errc::topic_recreated || why == broker_errc::unknown_topic_or_partition ||
-         why == broker_errc::unknown_server_error;
+  return is_passing(why) || leads_to_rejoin(why) || why == client_errc::topic_recreated ||
+         why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_server_error;
 }
 
 bool names_reset_policy(const cluster_options& options) {

@@ -460,5 +460,27 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
   CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("t-1"));
 }
 
+TEST_CASE_METHOD(two_brokers, "verifiable-consumer and consume continue if it takes long to rejoin the group") {
+  const bool is_classic = GENERATE(true, false);
+  CAPTURE(is_classic);
+  const captured_errors reported;
+  const auto give_up_at = std::chrono::steady_clock::now() + std::chrono::seconds(30);
+  cluster.control(is_classic ? api_key::sync_group : api_key::consumer_group_heartbeat, [&](fake_request& one) {
+    const bool has_reported = reported.file.text().find("continuing after an error") != std::string::npos;
+    if (has_reported || std::chrono::steady_clock::now() > give_up_at) return one.pass();
+    return one.fail(is_classic ? broker_errc::unknown_member_id : broker_errc::fenced_member_epoch);
+  });
+  if (is_classic) {
+    // The group waits for the session of the rejected member.
+    CHECK_THAT(run({"verifiable-consumer", "--topic", "t", "--group-id", "g", "--max-messages", "3",
+                    "--session-timeout", "10000"}),
+               Catch::Matchers::Contains("records_consumed"));
+  } else {
+    CHECK(run({"consume", "t", "-g", "g", "--from", "oldest", "-n", "3", "-X", "group.protocol=consumer"}) ==
+          "a\nb\nc\n");
+  }
+  CHECK_FALSE(failure);
+}
+
 }  // namespace
 }  // namespace kafka::cli

@@ -14,6 +14,7 @@
 #include "cli/commands/verifiable/verifiable_events.hpp"
 #include "cli/commands/verifiable/verifiable_options.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/session/rejoining.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/event_log.hpp"
 #include "cli/text/moment.hpp"
@@ -112,12 +113,12 @@ class verifiable_reading {
     if (!options_.auto_commit) commit(ranges);
   }
 
-  /// Like Java's consumer, this one continues when its topic is deleted or recreated.
+  /// Like Java's consumer, this one continues when its topic is deleted or recreated, and while it rejoins its group.
   void get_over(const error& failure) {
-    const bool topic_went =
-        failure == client_errc::topic_recreated || failure == broker_errc::unknown_topic_or_partition;
-    if (from_.is_refused() || !(failure.retriable() || topic_went)) throw error(failure);
-    if (topic_went) complain(std::string("continuing after an error: ") + failure.what());
+    const bool may_pass = failure == client_errc::topic_recreated ||
+                          failure == broker_errc::unknown_topic_or_partition || leads_to_rejoin(failure);
+    if (from_.is_refused() || !(failure.retriable() || may_pass)) throw error(failure);
+    if (may_pass) complain(std::string("continuing after an error: ") + failure.what());
   }
 
   /// The ranges of offsets that were read, up to the number of records that is still needed.
