@@ -4,6 +4,7 @@ rules that everything they printed must fulfil."""
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -21,6 +22,9 @@ JAVA = "org.apache.kafka.clients.consumer."
 ASSIGNORS = {name: f"{JAVA}{name}Assignor" for name in ("Range", "RoundRobin", "Sticky", "CooperativeSticky")}
 # The least that brokers take unless they are told otherwise.
 SESSION_SECONDS = 6
+# A member that the group has removed says so if it then waits long for members that were killed.
+LONG_REJOIN = re.compile(r"kafka-cli: verifiable-consumer: continuing after an error: "
+                         r"(UNKNOWN_MEMBER_ID|ILLEGAL_GENERATION|REBALANCE_IN_PROGRESS|MEMBER_ID_REQUIRED|FENCED_MEMBER_EPOCH): .*\n")
 
 
 class GroupTest(ChaosTest):
@@ -95,7 +99,8 @@ class GroupTest(ChaosTest):
         member.note("killed")
 
     def terminate(self, member):
-        self.assertEqual(member.end(signal.SIGTERM, PATIENCE), (143, ""), member.name)
+        code, told = member.end(signal.SIGTERM, PATIENCE)
+        self.assertEqual((code, LONG_REJOIN.sub("", told)), (143, ""), member.name)
         self.assertEqual(member.names()[-1], "shutdown_complete")
 
     @staticmethod
