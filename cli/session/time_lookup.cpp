@@ -197,7 +197,7 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
   for (const auto& [where, time] : largest) {
     auto entry = shortened.extract(where);
     if (!entry || std::ranges::min(entry.mapped().results | std::views::keys) > time) continue;
-    // Only deleted records may be that late, so a user who cannot read keeps the broker's result, except to delete.
+    // The late record may be a deleted one. Without the permission to read, only a deletion has to fail.
     (check == time_check::all_records ? hidden : suspected).insert(std::move(entry));
   }
   for (const topic_partition& where : with_later_record(suspected, time_check::all_records, cluster, interrupted))
