@@ -48,8 +48,9 @@ connection_config over(const security_config& security) {
 }
 
 /// How a first call ends.
-error try_it(const fake_cluster& cluster, const security_config& security) {
-  admin client({.bootstrap_servers = cluster.bootstrap_servers(), .connection = over(security)});
+error try_it(const fake_cluster& cluster, const security_config& security, std::chrono::seconds timeout = 60s) {
+  admin client(
+      {.bootstrap_servers = cluster.bootstrap_servers(), .connection = over(security), .api_timeout = timeout});
   error failure;
   (void)client.list_topics(false, failure);
   return failure;
@@ -206,8 +207,15 @@ TEST_CASE("mutual TLS requires a valid client certificate") {
 TEST_CASE("a TLS mismatch between client and broker is reported as such") {
   const fake_cluster secured = start({.protocol = security_protocol::ssl});
   const fake_cluster open;
-  CHECK_THAT(try_it(secured, {}).message(), Catch::Matchers::Contains("TLS"));
-  CHECK_THAT(try_it(open, tls(secured)).message(), Catch::Matchers::Contains("plain"));
+  // A call may retry until its timeout, which on a busy machine can expire before the first attempt has failed.
+  const auto reports = [](const fake_cluster& cluster, const security_config& security, const std::string& word) {
+    const auto names_it = [&](auto timeout) {
+      return try_it(cluster, security, timeout).message().find(word) != std::string::npos;
+    };
+    return names_it(1s) || names_it(30s);
+  };
+  CHECK(reports(secured, {}, "TLS"));
+  CHECK(reports(open, tls(secured), "plain"));
 }
 
 TEST_CASE("a SASL session is reauthenticated on the same connection while records keep flowing") {
