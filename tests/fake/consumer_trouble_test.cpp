@@ -93,6 +93,22 @@ TEST_CASE_METHOD(
   REQUIRE_FALSE(reader.is_refused());
 }
 
+TEST_CASE_METHOD(outage_fixture, "poll does not throw while a member has to join its group again and again") {
+  with_both_protocols();
+  write(0, 1);
+  const auto rejecting =
+      cluster.control(joining(), [](auto& request) { return request.fail(broker_errc::unknown_member_id); });
+  const auto is_logged = std::make_shared<std::atomic<bool>>(false);
+  consumer_config config = settings();
+  config.log = [is_logged](log_level, std::string_view line) {
+    if (line.find("cannot join the group") != std::string_view::npos) *is_logged = true;
+  };
+  consumer reader = member(config);
+  REQUIRE(until([&] { return reader.poll(50ms).empty() && *is_logged; }));
+  cluster.remove_control(rejecting);
+  CHECK(until([&] { return reader.poll(50ms).size() == 1; }));
+}
+
 TEST_CASE_METHOD(outage_fixture,
                  "a fenced member reports the error at the end of each poll until it subscribes again") {
   with_both_protocols();
