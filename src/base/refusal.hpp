@@ -11,6 +11,7 @@ enum class refusal : std::uint8_t {
   protection,  ///< A certificate problem, or only one side uses TLS. Another broker may work.
   login,       ///< The broker refused the login. Another broker would count a failed login, too.
   passing,     ///< Nobody refused: what is in the way passes by itself, such as a name server that is busy.
+  renewal,     ///< The reauthentication of a connection was rejected. The next login will show whether that lasts.
 };
 
 }  // namespace kafka

@@ -6,7 +6,9 @@
 #include <kafka/async.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/kafka.hpp>
+#include <memory>
 #include <mutex>
+#include <set>
 #include <thread>
 
 #include "support/catch.hpp"
@@ -184,6 +186,31 @@ TEST_CASE("a wrong password counts as a failed login") {
   CHECK(counted.logins_failed >= 1);
   CHECK(counted.failed == counted.logins_failed);
   CHECK(counted.created == 0);
+}
+
+TEST_CASE("a rejected reauthentication counts as a failed login, but not as a failed attempt to connect") {
+  fake_cluster cluster(
+      {.security = {
+           .protocol = security_protocol::sasl_plaintext, .users = {{"ann", "right"}}, .session_lifetime = 1100ms}});
+  cluster.create_topic("t");
+  const auto logged_in = std::make_shared<std::set<std::uint64_t>>();
+  cluster.control(api_key::sasl_authenticate, [logged_in](fake_request& one) {
+    return logged_in->insert(one.connection()).second ? one.pass() : one.fail(broker_errc::sasl_authentication_failed);
+  });
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers()};
+  config.connection.security.protocol = security_protocol::sasl_plaintext;
+  config.connection.security.mechanism = "PLAIN";
+  config.connection.security.username = "ann";
+  config.connection.security.password = "right";
+  consumer reader(config);
+  reader.assign({{"t", 0, position::oldest()}});
+  const auto end = std::chrono::steady_clock::now() + 30s;
+  while (reader.metrics().connections.logins_failed == 0 && std::chrono::steady_clock::now() < end) {
+    (void)reader.poll(10ms);
+  }
+  const connection_counts counted = reader.metrics().connections;
+  CHECK(counted.logins_failed >= 1);
+  CHECK(counted.failed == 0);
 }
 
 TEST_CASE_METHOD(request_fixture, "the throttle time has a sample for each request") {

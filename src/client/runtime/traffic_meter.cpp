@@ -62,7 +62,7 @@ void traffic_meter::on_event(connection_id connection, const net::connection_eve
 
 void traffic_meter::end_link(const link& ended, const net::event::closed& how) {
   const std::lock_guard lock(mutex_);
-  if (how.refused == refusal::login) ++counts_.logins_failed;
+  if (how.refused == refusal::login || how.refused == refusal::renewal) ++counts_.logins_failed;
   if (ended.is_ready) {
     ++counts_.closed;
   } else if (how.why && !ended.is_closing) {
