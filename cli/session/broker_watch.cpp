@@ -38,6 +38,7 @@ outage::signs connection_signs(const Metrics& now, bool awaited) {
     out.is_throttled = out.is_throttled || broker.throttled;
     out.requests_failed += broker.requests_failed;
   }
+  out.logins_failed = now.connections.logins_failed;
   out.is_connecting = out.brokers.empty();
   return out;
 }
@@ -150,7 +151,8 @@ void broker_watch::report_outage(const outage::signs& seen, outage::news news, c
   if (news == outage::news::ended && std::exchange(reported_, false))
     say("brokers are available again after " + seconds_text(outage_.length()));
   // The command's own error usually reports a refused login soon, and an outage if the timeout is short.
-  if (news == outage::news::began) reported_from_ = seen.is_refused ? refusal_patience : 0ms;
+  if (news == outage::news::began)
+    reported_from_ = seen.is_refused || outage_.has_failed_login() ? refusal_patience : 0ms;
   const bool is_due =
       outage_.lasts() && outage_.why() == outage::cause::unreachable && outage_.length() >= reported_from_;
   if (!is_due || reported_ || (timeout_ && *timeout_ <= 2 * of_.patience)) return;

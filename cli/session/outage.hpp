@@ -44,6 +44,8 @@ class outage {
     std::uint64_t probes = 0;
     /// How many requests have ended without a response.
     std::uint64_t requests_failed = 0;
+    /// How many logins and reauthentications have failed.
+    std::uint64_t logins_failed = 0;
   };
 
   /// `patience`: how long a response may take while no connection fails.
@@ -54,12 +56,14 @@ class outage {
     const auto step = std::min<clock::duration>(now - last_look_, step_max);
     last_look_ = now;
     const std::uint64_t failures_before = std::exchange(last_failures_, seen.failures);
+    const std::uint64_t logins_failed_before = std::exchange(last_logins_failed_, seen.logins_failed);
     const bool is_probed = std::exchange(probes_, seen.probes) != seen.probes;
     const bool pauses = seen.is_throttled && !seen.is_cut_off && !seen.is_connecting;
     if (seen.answers != answers_ || pauses) {
       answers_ = seen.answers;
       // A failure since the last look may have followed the response. The warning of a pause is none.
       failures_ = pauses ? seen.failures : failures_before;
+      logins_failed_ = logins_failed_before;
       has_failure_ = false;
       requests_failed_ = seen.requests_failed;
       return end();
@@ -87,6 +91,8 @@ class outage {
   [[nodiscard]] bool needs_probe() const noexcept { return needs_probe_; }
   /// Whether a connection failed since the last response.
   [[nodiscard]] bool has_failure() const noexcept { return has_failure_; }
+  /// Whether a login or a reauthentication failed since the last response.
+  [[nodiscard]] bool has_failed_login() const noexcept { return last_logins_failed_ != logins_failed_; }
   /// How long there has been no response. After an outage: how long it lasted.
   [[nodiscard]] std::chrono::milliseconds length() const noexcept {
     return std::chrono::duration_cast<std::chrono::milliseconds>(lasts_ ? silence_ : last_length_);
@@ -126,6 +132,8 @@ class outage {
   std::uint64_t answers_ = 0;
   std::uint64_t failures_ = 0;
   std::uint64_t last_failures_ = 0;
+  std::uint64_t logins_failed_ = 0;
+  std::uint64_t last_logins_failed_ = 0;
   std::uint64_t probes_ = 0;
   std::uint64_t requests_failed_ = 0;
   /// How long probes have been waiting for a response.

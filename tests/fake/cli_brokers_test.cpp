@@ -99,9 +99,12 @@ TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a grou
     return one.pass();
   });
   const std::size_t logins = cluster.login_count();
-  // The first new connection is rejected at once. The others keep the command waiting.
-  cluster.control(api_key::sasl_authenticate, [reconnects](fake_request& one) {
-    return reconnects->value_or(0) > 1 ? one.delay(std::chrono::milliseconds(900)) : one.pass();
+  // Reauthentication is rejected at once, and so is the first new connection, or none. The others keep the command
+  // waiting.
+  const int quick = GENERATE(1, 0);
+  CAPTURE(quick);
+  cluster.control(api_key::sasl_authenticate, [reconnects, quick](fake_request& one) {
+    return reconnects->value_or(0) > quick ? one.delay(std::chrono::milliseconds(900)) : one.pass();
   });
   const captured_errors reported;
   run({"consume", "t", "-g", "g", "-X", "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=PLAIN", "-X",

@@ -142,3 +142,12 @@ TEST_CASE("brokers are not unreachable while the first connection takes a few se
     CHECK(one.seen.why() == outage::cause::unreachable);
   }
 }
+
+TEST_CASE("a failed login counts for an outage only until the next response") {
+  watching one;
+  (void)one.look(100ms, {.answers = 1, .awaited = true});
+  (void)one.look(1s, {.answers = 2, .awaited = true, .logins_failed = 1});
+  CHECK(one.seen.has_failed_login());
+  (void)one.look(1s, {.answers = 3, .awaited = true, .logins_failed = 1});
+  CHECK_FALSE(one.seen.has_failed_login());
+}
