@@ -31,5 +31,5 @@ if(TARGET kafka-cli AND NOT KAFKA_TEST_SUITES)
   endforeach()
   add_test(NAME fake_bench/Compare
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/compare_test.py" $<TARGET_FILE_DIR:kafka-bench>)
-  set_tests_properties(fake_bench/Compare PROPERTIES LABELS fake TIMEOUT 300)
+  set_tests_properties(fake_bench/Compare PROPERTIES LABELS "fake;slow" TIMEOUT 300)
 endif()

@@ -27,23 +27,23 @@ foreach(kind IN LISTS kinds)
   set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900)
 endforeach()
 
-# beside_asio(NAME LABELS BOOST OPTION...). scripts/setup installs the other versions of Boost.
+# beside_asio(NAME BOOST OPTION...). scripts/setup installs the other versions of Boost.
 set(cache "$ENV{HOME}/.cache/asio-kafka")
 if(DEFINED ENV{XDG_CACHE_HOME})
   set(cache "$ENV{XDG_CACHE_HOME}/asio-kafka")
 endif()
-function(beside_asio name labels boost)
+function(beside_asio name boost)
   set(test package/the_blocking_clients_work_beside_asio_${name})
   list(JOIN kinds " " all_kinds)
   add_test(NAME ${test} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/own_asio" "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${all_kinds}"
     "${boost}" ${ARGN})
-  set_tests_properties(${test} PROPERTIES LABELS "${labels}" TIMEOUT 900 SKIP_RETURN_CODE 4)
+  set_tests_properties(${test} PROPERTIES LABELS package TIMEOUT 900 SKIP_RETURN_CODE 4)
 endfunction()
 add_library(package_own_asio OBJECT EXCLUDE_FROM_ALL program/own_asio.cpp)  # never built: it gives the linter a command
 target_link_libraries(package_own_asio PRIVATE asio_kafka_client)
-beside_asio(of_boost_1_74 package "${cache}/old-boost/usr/include" -include utility)  # its awaitable.hpp lacks that header
-beside_asio(of_the_newest_boost "package;slow" "${cache}/new-boost/include")
-beside_asio(with_other_settings "package;slow" "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL
+beside_asio(of_boost_1_74 "${cache}/old-boost/usr/include" -include utility)  # its awaitable.hpp lacks that header
+beside_asio(of_the_newest_boost "${cache}/new-boost/include")
+beside_asio(with_other_settings "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL
   -DBOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION)
 
 add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")

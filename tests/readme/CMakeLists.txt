@@ -11,6 +11,9 @@ add_custom_command(
 add_executable(readme_program "${CMAKE_CURRENT_BINARY_DIR}/readme_program.cpp")
 set_target_properties(readme_program PROPERTIES CXX_EXTENSIONS OFF)
 target_link_libraries(readme_program PRIVATE asio_kafka::client)
+if(TARGET with_fake_cluster)  # all_but_slow leaves out its folder
+  add_dependencies(readme_program with_fake_cluster)
+endif()
 
 add_executable(api-table "${PROJECT_SOURCE_DIR}/tests/tools/api_table.cpp")
 set_target_properties(api-table PROPERTIES CXX_EXTENSIONS OFF)
