@@ -213,6 +213,22 @@ void member_reading::check_stalled() {
   if (others_are_read) throw describe_failed(stalled);
 }
 
+void member_reading::check_deleted() {
+  const clock::time_point now = clock::now();
+  if (owned_ > 0) owned_at_ = now;
+  if (!owned_at_ || poll_failure_ != broker_errc::unknown_topic_or_partition) return;
+  if (now - *owned_at_ < options_.cluster.timeout || stop_.stop_requested()) return;
+  owned_at_.reset();
+  try {
+    admin_session admin(options_.cluster, work_.interrupted);
+    (void)look_up_wanted_(admin);
+  } catch (const error& why) {
+    if (why == broker_errc::unknown_topic_or_partition)
+      throw why.with_context("no progress for " + seconds_text(options_.cluster.timeout));
+    owned_at_ = now;  // the watch reports an outage
+  }
+}
+
 void member_reading::look_up_ends() {
   std::vector<topic_partition> unknown = member_ends_.unknown(from_.assigned());
   const clock::time_point began = clock::now();
@@ -310,6 +326,7 @@ void member_reading::read() {
     }
     if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (drains() && !finished()) check_stalled();
+    if (options_.cluster.timeout_given && !finished()) check_deleted();
     if (options_.count) done_.share = static_cast<double>(shown_) / static_cast<double>(*options_.count);
     meter.update(done_);
   }

@@ -82,6 +82,9 @@ class member_reading {
   [[nodiscard]] std::map<topic_partition, error> stalled_for(std::chrono::milliseconds time) const;
   /// Throws if everything is read but partitions that are stalled for longer than --timeout.
   void check_stalled();
+  /// Throws if this member has had no partitions for --timeout because a topic was deleted. With the consumer protocol,
+  /// the group revokes such partitions, so they do not stall.
+  void check_deleted();
   /// Whether the group has no partition for this member.
   bool gets_nothing();
   /// Waits for records. Before that, writes the buffered lines, because their reader may be waiting for them, and
@@ -134,6 +137,8 @@ class member_reading {
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;
   clock::time_point positions_due_{};
+  /// When check_deleted last saw partitions; nothing if there is no loss of them to explain.
+  std::optional<clock::time_point> owned_at_;
   /// The last error of a commit, and of a poll.
   error failure_;
   error poll_failure_;

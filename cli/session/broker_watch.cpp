@@ -143,8 +143,11 @@ void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
   // A late response on the same connection shows it as well as a probe does.
   const bool is_late = outage_.lasts() ? outage_.why() == outage::cause::slow
                                        : news == outage::news::ended && outage_.why() != outage::cause::unreachable;
-  if ((is_late || seen.is_slow) && !reported_ && !reported_throttled_ && !std::exchange(reported_slow_, true))
-    say(slow_notice);
+  if (!(is_late || seen.is_slow) || reported_ || reported_throttled_ || reported_slow_) return;
+  // A member without partitions awaits no fetch, and neither does a reader of a deleted topic.
+  if (seen.pause != 0ms || (of_.stalled && lacks_topic(of_.stalled()))) return;
+  reported_slow_ = true;
+  say(slow_notice);
 }
 
 void broker_watch::report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop) {

@@ -59,7 +59,9 @@ class outage {
     const std::uint64_t logins_failed_before = std::exchange(last_logins_failed_, seen.logins_failed);
     const bool is_probed = std::exchange(probes_, seen.probes) != seen.probes;
     const bool pauses = seen.is_throttled && !seen.is_cut_off && !seen.is_connecting;
-    if (seen.answers != answers_ || pauses) {
+    // Without a response that could be late, brokers that respond to a probe are not slow.
+    const bool rests = seen.pause != seen.pause.zero() && is_probed && needs_probe_ && !seen.is_cut_off;
+    if (seen.answers != answers_ || pauses || rests) {
       answers_ = seen.answers;
       // A failure since the last look may have followed the response. The warning of a pause is none.
       failures_ = pauses ? seen.failures : failures_before;

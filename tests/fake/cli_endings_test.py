@@ -106,7 +106,8 @@ class TimeLimits(EndingTest):
 
     def test_a_deleted_topic_ends_consume_after_the_timeout_and_is_not_called_an_outage(self):
         readers = {}
-        for topic, way in (("deleted", ()), ("deleted-member", ("-g", "of-deleted"))):
+        modern = ("-g", "of-revoked", "-X", "group.protocol=consumer")
+        for topic, way in (("deleted", ()), ("deleted-member", ("-g", "of-deleted")), ("deleted-revoked", modern)):
             self.out("topics", "create", topic, "-p", "1")
             self.out("produce", topic, stdin=b"x\n")
             readers[topic] = self.start("consume", topic, "--idle-timeout", "60s", "--timeout", "5", *way)

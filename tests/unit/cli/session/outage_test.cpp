@@ -151,3 +151,15 @@ TEST_CASE("a failed login counts for an outage only until the next response") {
   (void)one.look(1s, {.answers = 3, .awaited = true, .logins_failed = 1});
   CHECK_FALSE(one.seen.has_failed_login());
 }
+
+TEST_CASE("if no response is due, a warning is no outage while brokers respond to probes") {
+  watching one;
+  outage::signs idle{.answers = 1, .awaited = true, .pause = 5s, .brokers = {1}};
+  (void)one.look(200ms, idle);
+  idle.failures = 1;
+  for (int step = 0; step < 300; ++step) {
+    if (one.seen.needs_probe()) ++idle.probes;
+    REQUIRE(one.look(100ms, idle).empty());
+  }
+  CHECK(idle.probes == 1);
+}
