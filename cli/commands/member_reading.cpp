@@ -214,18 +214,23 @@ void member_reading::check_stalled() {
 }
 
 void member_reading::check_deleted() {
-  const clock::time_point now = clock::now();
-  if (owned_ > 0) owned_at_ = now;
-  if (!owned_at_ || poll_failure_ != broker_errc::unknown_topic_or_partition) return;
-  if (now - *owned_at_ < options_.cluster.timeout || stop_.stop_requested()) return;
-  owned_at_.reset();
+  if (owned_ > 0) last_topics_.clear();
+  if (last_topics_.empty() || clock::now() - emptied_at_ < options_.cluster.timeout || watch_.sees_outage()) return;
+  cluster_options brief = options_.cluster;
+  brief.timeout = std::min(commit_patience, max_poll_interval_ / 2);
+  std::vector<topic_description> found;
+  waiting_ = true;
   try {
-    admin_session admin(options_.cluster, work_.interrupted);
-    (void)look_up_wanted_(admin);
-  } catch (const error& why) {
-    if (why == broker_errc::unknown_topic_or_partition)
-      throw why.with_context("no progress for " + seconds_text(options_.cluster.timeout));
-    owned_at_ = now;  // the watch reports an outage
+    admin_session admin(brief, work_.interrupted);
+    found = admin->describe_topics({last_topics_.begin(), last_topics_.end()});
+    last_topics_.clear();
+  } catch (const error&) {
+    emptied_at_ = clock::now();  // the watch reports an outage
+  }
+  waiting_ = false;
+  for (const topic_description& topic : found) {
+    if (topic.failure == broker_errc::unknown_topic_or_partition)
+      throw topic.failure.with_context("no progress for " + seconds_text(options_.cluster.timeout));
   }
 }
 
@@ -326,7 +331,7 @@ void member_reading::read() {
     }
     if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (drains() && !finished()) check_stalled();
-    if (options_.cluster.timeout_given && !finished()) check_deleted();
+    if (options_.cluster.timeout_given && !options_.pattern && !finished() && !stop_.stop_requested()) check_deleted();
     if (options_.count) done_.share = static_cast<double>(shown_) / static_cast<double>(*options_.count);
     meter.update(done_);
   }
@@ -540,7 +545,9 @@ void member_reading::on_going(const std::vector<topic_partition>& partitions, bo
     thrown = std::current_exception();
   }
   owned_ -= static_cast<std::int64_t>(partitions.size());
+  if (owned_ == 0 && !partitions.empty()) emptied_at_ = clock::now();
   for (const topic_partition& one : partitions) {
+    if (owned_ == 0) last_topics_.insert(one.topic);
     gone_.insert(one);
     buffered_.erase(one);
     printed_.erase(one);

@@ -137,8 +137,9 @@ class member_reading {
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;
   clock::time_point positions_due_{};
-  /// When check_deleted last saw partitions; nothing if there is no loss of them to explain.
-  std::optional<clock::time_point> owned_at_;
+  /// When this member gave up its last partitions, and their topics until check_deleted has found them.
+  clock::time_point emptied_at_{};
+  std::set<std::string> last_topics_;
   /// The last error of a commit, and of a poll.
   error failure_;
   error poll_failure_;

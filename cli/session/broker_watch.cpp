@@ -39,6 +39,7 @@ outage::signs connection_signs(const Metrics& now, bool awaited) {
     out.requests_failed += broker.requests_failed;
   }
   out.logins_failed = now.connections.logins_failed;
+  out.is_stalled = !now.stalls.empty();
   out.is_connecting = out.brokers.empty();
   return out;
 }
@@ -145,7 +146,7 @@ void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
                                        : news == outage::news::ended && outage_.why() != outage::cause::unreachable;
   if (!(is_late || seen.is_slow) || reported_ || reported_throttled_ || reported_slow_) return;
   // A member without partitions awaits no fetch, and neither does a reader of a deleted topic.
-  if (seen.pause != 0ms || (of_.stalled && lacks_topic(of_.stalled()))) return;
+  if (seen.rests() || (of_.stalled && lacks_topic(of_.stalled()))) return;
   reported_slow_ = true;
   say(slow_notice);
 }

@@ -46,6 +46,11 @@ class outage {
     std::uint64_t requests_failed = 0;
     /// How many logins and reauthentications have failed.
     std::uint64_t logins_failed = 0;
+    /// Whether the client makes no progress in a partition, or in joining its group.
+    bool is_stalled = false;
+
+    /// Whether the client waits for nothing but heartbeats.
+    [[nodiscard]] bool rests() const noexcept { return pause != pause.zero() && !is_stalled && !is_cut_off; }
   };
 
   /// `patience`: how long a response may take while no connection fails.
@@ -60,7 +65,7 @@ class outage {
     const bool is_probed = std::exchange(probes_, seen.probes) != seen.probes;
     const bool pauses = seen.is_throttled && !seen.is_cut_off && !seen.is_connecting;
     // Without a response that could be late, brokers that respond to a probe are not slow.
-    const bool rests = seen.pause != seen.pause.zero() && is_probed && needs_probe_ && !seen.is_cut_off;
+    const bool rests = seen.rests() && is_probed && needs_probe_;
     if (seen.answers != answers_ || pauses || rests) {
       answers_ = seen.answers;
       // A failure since the last look may have followed the response. The warning of a pause is none.

@@ -163,3 +163,16 @@ TEST_CASE("if no response is due, a warning is no outage while brokers respond t
   }
   CHECK(idle.probes == 1);
 }
+
+TEST_CASE("brokers are slow if a member cannot join its group although they respond to probes") {
+  watching one;
+  outage::signs joining{.answers = 1, .awaited = true, .pause = 5s, .brokers = {1}, .is_stalled = true};
+  (void)one.look(200ms, joining);
+  joining.failures = 1;
+  for (int step = 0; step < 100; ++step) {
+    if (one.seen.needs_probe()) ++joining.probes;
+    (void)one.look(100ms, joining);
+  }
+  CHECK(one.seen.lasts());
+  CHECK(one.seen.why() == outage::cause::slow);
+}
