@@ -500,6 +500,96 @@ TEST_CASE("an answer that comes late is not taken for the answer to what was ask
   }
 }
 
+fake::verdict reject_lookup_late(fake::call& /*lookup*/) {
+  auto out = fake::verdict::edited<protocol::find_coordinator_response>(
+      [](auto& response) { response.error_code = static_cast<std::int16_t>(broker_errc::group_authorization_failed); });
+  static_cast<fake_verdict&>(out) = {fake_verdict::kind::apply_then_delay, {}, 3s};
+  return out;
+}
+
+TEST_CASE("a late rejection of one group's coordinator lookup does not fail the offsets of another group") {
+  for (const char* version : both) {
+    INFO(version);
+    world self(version);
+    self.create_topic("in", 1, 3);
+    self.open();
+    self.cluster.control(api_key::find_coordinator, reject_lookup_late, 1);
+    call::send_offsets denied = offsets({{0, 1}});
+    denied.group.group_id = "denied";
+    REQUIRE(self.transact(denied, 2s) == client_errc::timed_out);
+    REQUIRE_FALSE(self.transact(offsets({{0, 2}})));
+    REQUIRE_FALSE(self.transact(commit));
+    REQUIRE(self.cluster.state().offsets().find("readers", {"in", 0})->offset == 2);
+  }
+}
+
+TEST_CASE("after a failed lookup, the offsets of a second group do not go to the coordinator of the first") {
+  world self("4.4");
+  self.create_topic("in", 1, 3);
+  self.cluster.state().set_coordinator("readers", 1);
+  self.cluster.state().set_coordinator("others", 2);
+  self.open();
+  REQUIRE_FALSE(self.transact(offsets({{0, 1}})));
+  int commits = 0;
+  self.cluster.control(api_key::txn_offset_commit, [&commits](auto&) {
+    ++commits;
+    return fake_verdict{};
+  });
+  self.cluster.control(
+      api_key::find_coordinator,
+      [](auto&) { return fake_verdict{fake_verdict::kind::fail, broker_errc::coordinator_load_in_progress, {}}; }, 1);
+  call::send_offsets second = offsets({{0, 2}});
+  second.group.group_id = "others";
+  REQUIRE_FALSE(self.transact(second));
+  CHECK(commits == 1);
+}
+
+TEST_CASE("a commit that was applied is not reported as not written while the producer waits for a new epoch") {
+  world self("3.9");
+  self.open();
+  self.send("t", "a");
+  self.cluster.control(
+      api_key::end_txn, [](auto&) { return fake_verdict{fake_verdict::kind::drop_connection, {}, {}}; }, 1);
+  const auto loading = self.cluster.control(api_key::init_producer_id, [](auto&) {
+    return fake_verdict{fake_verdict::kind::fail, broker_errc::coordinator_load_in_progress, {}};
+  });
+  const error late = self.transact(commit, 10s);
+  REQUIRE(self.committed_values("t") == lines{"a"});
+  REQUIRE(late == client_errc::timed_out);
+  CHECK(late.outcome() == write_outcome::unknown);
+  self.cluster.remove_control(loading);
+  CHECK_FALSE(self.transact(commit));
+}
+
+TEST_CASE("an abort succeeds if the lookup of the group's coordinator is rejected while it waits") {
+  for (const char* version : both) {
+    INFO(version);
+    world self(version);
+    self.create_topic("in", 1, 3);
+    self.open();
+    self.cluster.control(api_key::find_coordinator, reject_lookup_late, 1);
+    REQUIRE(self.transact(offsets({{0, 1}}), 2s) == client_errc::timed_out);
+    REQUIRE_FALSE(self.transact(abandon));
+    REQUIRE_FALSE(self.transact(call::begin{}));
+    REQUIRE_FALSE(self.transact(offsets({{0, 2}})));
+    REQUIRE_FALSE(self.transact(commit));
+    REQUIRE(self.cluster.state().offsets().find("readers", {"in", 0})->offset == 2);
+  }
+}
+
+TEST_CASE("an abort succeeds if the request for its offsets cannot be sent while it waits") {
+  world self("4.4");
+  self.create_topic("in", 1, 3);
+  self.cluster.state().set_coordinator("mover", 1);
+  self.cluster.state().set_coordinator("readers", 2);
+  for (auto& node : self.cluster.state().nodes()) node.version_caps[api_key::txn_offset_commit] = -1;
+  self.open();
+  self.cluster.control(api_key::api_versions, [](auto&) { return fake_verdict{fake_verdict::kind::delay, {}, 3s}; });
+  REQUIRE(self.transact(offsets({{0, 1}}), 2s) == client_errc::timed_out);
+  CHECK_FALSE(self.transact(abandon));
+  CHECK_FALSE(self.transact(call::begin{}));
+}
+
 TEST_CASE("a member that its group does not know may not commit offsets, and the transaction is aborted") {
   for (const char* version : both) {
     INFO(version);

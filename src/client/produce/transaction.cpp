@@ -150,6 +150,7 @@ void transaction::start_offsets(transaction_call::send_offsets&& call) {
                            to_string(one.partition) +
                            " received no response, and could overwrite this offset if it reaches the broker late"});
   }
+  if (asked_ == asked::group_coordinator && group_of_coordinator_ != call.group.group_id) asked_ = asked::nothing;
   offsets_ = std::move(call);
   offsets_cancelled_ = false;
 }
@@ -200,6 +201,7 @@ void transaction::must_abort(error why) {
 }
 
 write_outcome transaction::outcome_so_far() {
+  if (state_ == state::renewing && commit_) return write_outcome::unknown;  // committed, but the call has not succeeded
   if (state_ != state::committing) return write_outcome::not_written;
   return !withdraw(asked::end) || may_be_ended_ ? write_outcome::unknown : write_outcome::not_written;
 }
@@ -307,6 +309,7 @@ void transaction::ask_for_offsets(request_id& next_id, steady_time now, std::vec
   if (group_coordinator_ < 0 || group_of_coordinator_ != group.group_id) {
     protocol::find_coordinator_request request;
     request.key = group_of_coordinator_ = group.group_id;
+    group_coordinator_ = -1;
     return ask(asked::group_coordinator, std::move(request), any_node, 3, next_id, now, out);
   }
   protocol::txn_offset_commit_request request;

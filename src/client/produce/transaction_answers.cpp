@@ -268,8 +268,12 @@ std::vector<node> transaction::on_reply(reply& answer, steady_time now) {
   if (answer.id != request_ || asked_ == asked::nothing) return {};
   const asked what = std::exchange(asked_, asked::nothing);
   retry_at_ = now;
+  const bool is_of_group = what == asked::group_coordinator || what == asked::offsets;
+  const bool adds = is_of_group || what == asked::partitions || what == asked::offsets_added;
+  // The transaction is being aborted or can only be aborted: what was to be added to it no longer matters.
+  const bool is_obsolete = adds && (!in_transaction() || abort_reason_);
   if (answer.failure) {
-    const bool hopeless = !answer.failure.retriable() && answer.outcome == write_outcome::not_written;
+    const bool hopeless = !is_obsolete && !answer.failure.retriable() && answer.outcome == write_outcome::not_written;
     last_error_ = answer.failure;
     if (answer.outcome != write_outcome::not_written) may_come_late(what);
     if (hopeless && answer.failure.code().category() == client_category() &&
@@ -281,13 +285,11 @@ std::vector<node> transaction::on_reply(reply& answer, steady_time now) {
     // The caller may mend the reason, such as a refused login, and call again.
     if (hopeless) finish(last_error_.with_outcome(outcome_so_far()));
     // The broker may be gone: find out which one is the coordinator now.
-    (what == asked::offsets ? group_coordinator_ : coordinator_) = -1;
+    (is_of_group ? group_coordinator_ : coordinator_) = -1;
     retry(config_.connection.retry_backoff, now);
     return {};
   }
-  const bool adds = what == asked::partitions || what == asked::offsets_added || what == asked::offsets;
-  // The transaction is being aborted or can only be aborted: what was to be added to it no longer matters.
-  if (adds && (!in_transaction() || abort_reason_)) return {};
+  if (is_obsolete) return {};
   if (auto* found = get_if<protocol::find_coordinator_response>(&answer.response)) {
     return on_coordinator(what, *found, answer.broker, now);
   }
