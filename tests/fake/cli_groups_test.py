@@ -138,7 +138,7 @@ class Groups(GroupsTest):
 
     def test_lag_shows_partitions_that_nobody_has_read(self):
         topic = self.filled(partitions=1)
-        self.reset("unaware", "-t", topic, "--to-latest", "--yes")
+        self.run_cli("consume", topic, "-g", "unaware", "-e")
         self.run_cli("topics", "add-partitions", topic, "3")
         self.assertEqual(self.lag("unaware"), [["10", "10", "0"], ["-", "0", "0"], ["-", "0", "0"]])
         self.assertEqual(self.rows("groups", "lag", "unaware", "-s"), [["unaware", "0"]])
@@ -186,6 +186,26 @@ class Groups(GroupsTest):
             self.assertGreater(total["lag_seconds"], 0)
         for condition, count in (("=6", 1), (">15", 1), (">16", 0), ("<6", 0)):
             self.assertEqual(self.rows(*lag, "-s", "--lag", condition), [["north", "6"]] * count)
+
+    def test_a_total_of_0_is_unknown_only_if_the_group_subscribes_to_the_unread_partition(self):
+        topic = self.topic(2)
+        self.run_cli("produce", topic, "-p", "0", stdin=b"a\n")
+        ways = {"chosen": ("-p", "0"), "left-classic": (), "left-consumer": ("-X", "group.protocol=consumer")}
+        for group, way in ways.items():
+            self.run_cli("consume", topic, "-g", group, "-e", *way)
+        for group in ("left-classic", "left-consumer"):
+            self.run_cli("groups", "delete-offsets", group, "-t", f"{topic}:1", "--yes")
+        self.run_cli("produce", topic, "-p", "1", stdin=b"b\nc\n")
+        for group in ways:
+            total = "0" if group == "chosen" else "-"
+            with self.subTest(group):
+                out, notices = self.run_cli("groups", "lag", group, "-s")
+                self.assertEqual(out.decode(), f"{group}\t{total}\n")
+                self.assertIn("2 unread", notices)
+                self.assertEqual(self.rows("groups", "lag", group, "--by-topic"), [[group, topic, total]])
+                self.assertEqual(self.rows("groups", "lag", group, "-s", "--lag", ">0"), [[group, total]])
+                (shown,) = self.objects("groups", "lag", group, "--json")
+                self.assertEqual((shown["lag"], shown["unread"]), (0 if group == "chosen" else None, 2))
 
     def test_lag_shows_a_subscribed_topic_that_no_member_has_found_yet(self):
         topic = self.topic()

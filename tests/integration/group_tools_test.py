@@ -65,6 +65,15 @@ class GroupTools(ClusterTest):
         self.assertEqual([row[:6] for row in self.rows("groups", "lag", "gt-lag")], sorted([*theirs, unread]))
         self.assertEqual(theirs, [["gt-lag", topic, "0", "4", "10", "6"], ["gt-lag", topic, "2", "10", "10", "0"]])
 
+    def test_a_total_of_0_is_unknown_only_if_the_empty_group_has_had_members(self):
+        topic = self.filled("gt-total", partitions=1)
+        self.run_cli("consume", topic, "-g", "gt-chosen", "-p", "0", "-e")
+        self.run_cli("consume", topic, "-g", "gt-subscribed", "-e")
+        self.run_cli("topics", "add-partitions", topic, "2")
+        self.run_cli("produce", topic, "-p", "1", "-v", "unread")
+        self.assertEqual(self.rows("groups", "lag", "gt-chosen", "-s"), [["gt-chosen", "0"]])
+        self.assertEqual(self.rows("groups", "lag", "gt-subscribed", "-s"), [["gt-subscribed", "-"]])
+
     def test_a_share_group_of_java_is_moved_and_shown_as_java_shows_it(self):
         if self.version < (4, 2):
             self.skipTest("share groups are a preview there")

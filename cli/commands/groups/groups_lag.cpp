@@ -70,6 +70,9 @@ struct partition_lag {
 /// The total of some partitions.
 class lag_sum {
  public:
+  /// `subscribes`: see group_lag.
+  explicit lag_sum(bool subscribes) : subscribes_(subscribes) {}
+
   void add(const partition_lag& one) {
     is_empty_ = false;
     if (const auto lag = one.lag()) {
@@ -77,16 +80,17 @@ class lag_sum {
       seconds_ = seconds_ && one.seconds ? std::max(seconds_, one.seconds) : std::nullopt;
     } else if (one.unread) {
       unread_ += *one.unread;
+      if (subscribes_ || one.committed) has_waiting_ = true;
     } else {
       (one.committed && !one.end ? has_failed_ : may_have_unread_) = true;
     }
   }
   void add_undescribed_topic() { may_have_unread_ = true; }
 
-  /// The sum of the known lags. Unknown if it would be 0 while records wait, or if a partition that the group reads
-  /// could not be queried.
+  /// The sum of the known lags. Unknown if it would be 0 while records wait for the group, or if a partition that the
+  /// group reads could not be queried.
   [[nodiscard]] std::optional<std::int64_t> lag() const {
-    if (is_empty_ || has_failed_ || (known_ == 0 && (unread_ > 0 || may_have_unread_))) return std::nullopt;
+    if (is_empty_ || has_failed_ || (known_ == 0 && (has_waiting_ || may_have_unread_))) return std::nullopt;
     return known_;
   }
   [[nodiscard]] std::int64_t unread() const { return unread_; }
@@ -100,17 +104,22 @@ class lag_sum {
   }
 
  private:
+  bool subscribes_;
   std::int64_t known_ = 0;
   std::int64_t unread_ = 0;
   std::optional<std::int64_t> seconds_ = 0;
   bool is_empty_ = true;
   bool has_failed_ = false;
   bool may_have_unread_ = false;
+  /// Whether some of the unread records are in a partition that the group reads.
+  bool has_waiting_ = false;
 };
 
 struct group_lag {
   std::string group;
   std::map<topic_partition, partition_lag> partitions;
+  /// Whether it has or had members, which read whole topics. Otherwise its consumers choose their partitions.
+  bool subscribes = true;
   /// The topics that its members subscribe to.
   std::set<std::string> subscribed = {};
   /// Those of its topics that could not be described, so that partitions may be missing.
@@ -118,7 +127,7 @@ struct group_lag {
 
   /// The sum for the partitions that pass the filter; not known if there are none.
   [[nodiscard]] lag_sum total(const lag_filter& filter) const {
-    lag_sum sum;
+    lag_sum sum(subscribes);
     for (const auto& [where, each] : partitions) {
       if (filter.passes(each.lag_max())) sum.add(each);
     }
@@ -153,7 +162,8 @@ std::vector<group_lag> gather(admin_session& admin, const std::vector<group_desc
   std::vector<group_lag> out;
   for (const group_description& group : described) {
     if (!wrong.passes(group.failure ? group.failure : refused[group.group_id])) continue;
-    group_lag& one = out.emplace_back(group_lag{group.group_id, stored[group.group_id]});
+    // A group gets its protocol type from its first member, and keeps it when it is empty.
+    group_lag& one = out.emplace_back(group_lag{group.group_id, stored[group.group_id], !group.protocol_type.empty()});
     for (const described_member& member : group.members) {
       wrong.add(member.failure);
       one.subscribed.insert(member.topics.begin(), member.topics.end());
@@ -327,11 +337,14 @@ std::vector<lag_total> totals_of(const std::vector<group_lag>& groups, const gro
   std::vector<lag_total> out;
   for (const group_lag& group : groups) {
     std::map<std::string, lag_sum> sums;
+    const auto sum_of = [&](const std::string& topic) -> lag_sum& {
+      return sums.try_emplace(topic, group.subscribes).first->second;
+    };
     if (options.by_topic) {
-      for (const auto& [where, each] : group.partitions) sums[where.topic].add(each);
-      for (const std::string& topic : group.undescribed) sums[topic].add_undescribed_topic();
+      for (const auto& [where, each] : group.partitions) sum_of(where.topic).add(each);
+      for (const std::string& topic : group.undescribed) sum_of(topic).add_undescribed_topic();
     } else {
-      sums[""] = group.total({});
+      sum_of("") = group.total({});
     }
     for (const auto& [topic, sum] : sums) {
       if (sum.passes(options.filter)) out.push_back({group.group, topic, sum});
@@ -461,8 +474,9 @@ void declare_groups_lag(command_set& program) {
       "of the log, a notice says so, and the partition's JSON field \"deleted\" holds the difference.\n"
       "A total is the sum of the known lags. Unread records are counted beside it: in a column on a terminal, in the "
       "JSON field \"unread\", and otherwise in a notice. --lag shows a total that meets the condition with or without "
-      "them. A total is unknown if it would be 0 while there are unread records, or if a partition with a committed "
-      "offset cannot be queried.\n"
+      "them. A total is unknown if it would be 0 while unread records wait for the group, or if a partition with a "
+      "committed offset cannot be queried. If a group has never had members, only the partitions with a committed "
+      "offset wait for it.\n"
       "For a share group, the offset is that of the oldest unfinished record, the lag is the number of "
       "unfinished records, and only one member is shown per partition. For a streams group, no members are "
       "shown.\n"
