@@ -241,7 +241,9 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   if (coordinator_.is_known()) {
     send_membership(next_id, now, out);
     const auto is_status = [](const auto& one) { return one.second.what == asked::status; };
-    if (stalls_.take_status_request(now) || (history_.awaits_status() && std::ranges::none_of(in_flight_, is_status))) {
+    const bool explains_stall = stalls_.take_status_request(now);
+    if (explains_stall) cluster.invalidate();  // a partition that no member has may be one of a deleted topic
+    if (explains_stall || (history_.awaits_status() && std::ranges::none_of(in_flight_, is_status))) {
       const group_protocol described = history_.awaits_status() ? history_.status_protocol() : protocol_;
       ask(asked::status, ask_status(config_.group_id, described), lane::control, protocol::no_version,
           short_deadline(now), next_id, out);
