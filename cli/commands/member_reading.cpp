@@ -93,9 +93,9 @@ broker_watch::subject member_reading::watched() {
           .patience = answer_patience + fetch_wait_max_,
           .look =
               [this] {
-                outage::signs seen = signs_of(from_.metrics(), waiting_);
+                outage::signs seen = signs_of(from_.metrics(), waiting_ || asking_);
                 seen.answers += assignments_;
-                if (owned_ == 0) seen.pause = heartbeat_pause;
+                if (owned_ == 0 && !asking_) seen.pause = heartbeat_pause;
                 return seen;
               },
           .give_up = [this] { stop_.request_stop(); },
@@ -108,7 +108,7 @@ bool member_reading::finished() const {
 }
 
 bool member_reading::is_idle() {
-  if (!timer_.is_idle(clock::now())) return false;
+  if (!timer_.is_idle(clock::now()) || misses_topic()) return false;
   const bool is_bounded = by_hand_ && by_hand_->limits.bounded();
   std::vector<topic_partition> open = is_bounded ? by_hand_->limits.unfinished() : from_.assigned();
   if (open.empty()) return gets_nothing();
@@ -186,11 +186,12 @@ std::chrono::milliseconds member_reading::lookup_patience() const {
 
 bool member_reading::is_drained() {
   const std::vector<topic_partition> mine = from_.assigned();
-  if (mine.empty()) return gets_nothing();
-  return buffered_.empty() && printed_.empty() && std::all_of(mine.begin(), mine.end(), [this](const auto& where) {
-           const auto position = from_.position_of(where);
-           return position && member_ends_.passed(where, *position);
-         });
+  if (mine.empty()) return !misses_topic() && gets_nothing();
+  const auto is_read = [this](const topic_partition& where) {
+    const auto position = from_.position_of(where);
+    return position && member_ends_.passed(where, *position);
+  };
+  return buffered_.empty() && printed_.empty() && std::ranges::all_of(mine, is_read) && !misses_topic();
 }
 
 std::map<topic_partition, error> member_reading::stalled_for(std::chrono::milliseconds time) const {
@@ -213,25 +214,40 @@ void member_reading::check_stalled() {
   if (others_are_read) throw describe_failed(stalled);
 }
 
+bool member_reading::is_overdue(clock::time_point lost_at) const {
+  return options_.cluster.timeout_given &&
+         clock::now() - std::max(lost_at, last_read_.load()) >= options_.cluster.timeout;
+}
+
+bool member_reading::misses_topic() {
+  if (lost_topics_.empty()) return false;
+  for (const topic_partition& where : from_.assigned()) lost_topics_.erase(where.topic);
+  if (clock::now() < lost_lookup_at_ || watch_.sees_outage()) return !lost_topics_.empty();
+  for (const auto& [topic, lost_at] : std::map(lost_topics_)) {
+    error failure;
+    asking_ = true;
+    try {
+      (void)from_.partitions_of(topic, timer_.left(lookup_patience(), clock::now()), stop_.get_token());
+    } catch (const error& why) {
+      failure = why;
+    }
+    asking_ = false;
+    if (stop_.stop_requested()) break;
+    if (!failure || !is_passing(failure)) {
+      lost_topics_.erase(topic);
+      continue;
+    }
+    lost_lookup_at_ = clock::now() + poll_patience;
+    if (failure != broker_errc::unknown_topic_or_partition) break;  // the watch reports an outage
+    if (drains()) throw error(failure);
+    if (is_overdue(lost_at)) throw failure.with_context("no progress for " + seconds_text(options_.cluster.timeout));
+  }
+  return !lost_topics_.empty();
+}
+
 void member_reading::check_deleted() {
-  if (owned_ > 0) last_topics_.clear();
-  if (last_topics_.empty() || clock::now() - emptied_at_ < options_.cluster.timeout || watch_.sees_outage()) return;
-  cluster_options brief = options_.cluster;
-  brief.timeout = std::min(commit_patience, max_poll_interval_ / 2);
-  std::vector<topic_description> found;
-  waiting_ = true;
-  try {
-    admin_session admin(brief, work_.interrupted);
-    found = admin->describe_topics({last_topics_.begin(), last_topics_.end()});
-    last_topics_.clear();
-  } catch (const error&) {
-    emptied_at_ = clock::now();  // the watch reports an outage
-  }
-  waiting_ = false;
-  for (const topic_description& topic : found) {
-    if (topic.failure == broker_errc::unknown_topic_or_partition)
-      throw topic.failure.with_context("no progress for " + seconds_text(options_.cluster.timeout));
-  }
+  if (std::ranges::any_of(lost_topics_, [this](const auto& each) { return is_overdue(each.second); }))
+    (void)misses_topic();
 }
 
 void member_reading::look_up_ends() {
@@ -264,15 +280,32 @@ bool member_reading::gets_nothing() {
   const clock::time_point now = clock::now();
   if (assignments_ == 0 || now < ask_at_ || stop_.stop_requested()) return false;
   ask_at_ = now + poll_patience;
+  bool is_unneeded = false;
+  asking_ = true;
   try {
     admin_session admin(options_.cluster, work_.interrupted);
-    const std::vector<topic_partition> wanted = look_up_wanted_(admin);
+    const std::vector<topic_partition> wanted = wanted_partitions(admin);
     const group_description group = admin->describe_groups({*options_.group}).at(0);
     if (group.failure && group.failure != broker_errc::group_id_not_found) throw error(group.failure);
-    return is_left_out(group, from_.group_metadata().member_id, wanted);
+    is_unneeded = wanted.empty() || is_left_out(group, from_.group_metadata().member_id, wanted);
   } catch (const error& why) {
     if (!is_passing(why) && !work_.interrupted) throw;
-    return false;
+    if (why == broker_errc::unknown_topic_or_partition && !options_.pattern) {
+      for (const std::string& topic : options_.topics) lost_topics_.try_emplace(topic, now);
+    }
+  }
+  asking_ = false;
+  return is_unneeded;
+}
+
+std::vector<topic_partition> member_reading::wanted_partitions(admin_session& admin) const {
+  try {
+    return look_up_wanted_(admin);
+  } catch (const error& why) {
+    if (!options_.pattern || why != client_errc::invalid_argument) throw;
+    // The last topic that matched was deleted, or may no longer be described.
+    notice(std::string("kafka-cli: consume: nothing is left to read: ") + why.what());
+    return {};
   }
 }
 
@@ -331,7 +364,7 @@ void member_reading::read() {
     }
     if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (drains() && !finished()) check_stalled();
-    if (options_.cluster.timeout_given && !options_.pattern && !finished() && !stop_.stop_requested()) check_deleted();
+    if (!finished()) check_deleted();
     if (options_.count) done_.share = static_cast<double>(shown_) / static_cast<double>(*options_.count);
     meter.update(done_);
   }
@@ -376,7 +409,7 @@ records member_reading::next() {
 void member_reading::get_over(const error& why) {
   if (from_.is_refused() || !is_passing_poll(why)) throw error(why);
   // A deleted topic has no end to wait for. This throws if brokers do not know it at all.
-  if (drains() && why == broker_errc::unknown_topic_or_partition) {
+  if (drains() && !options_.pattern && why == broker_errc::unknown_topic_or_partition) {
     admin_session admin(options_.cluster, work_.interrupted);
     (void)look_up_wanted_(admin);
   }
@@ -545,9 +578,8 @@ void member_reading::on_going(const std::vector<topic_partition>& partitions, bo
     thrown = std::current_exception();
   }
   owned_ -= static_cast<std::int64_t>(partitions.size());
-  if (owned_ == 0 && !partitions.empty()) emptied_at_ = clock::now();
   for (const topic_partition& one : partitions) {
-    if (owned_ == 0) last_topics_.insert(one.topic);
+    if (!options_.pattern) lost_topics_.insert_or_assign(one.topic, clock::now());
     gone_.insert(one);
     buffered_.erase(one);
     printed_.erase(one);

@@ -82,9 +82,14 @@ class member_reading {
   [[nodiscard]] std::map<topic_partition, error> stalled_for(std::chrono::milliseconds time) const;
   /// Throws if everything is read but partitions that are stalled for longer than --timeout.
   void check_stalled();
-  /// Throws if this member has had no partitions for --timeout because a topic was deleted. With the consumer protocol,
-  /// the group revokes such partitions, so they do not stall.
+  /// Whether --timeout has passed without a record since this member lost a topic.
+  [[nodiscard]] bool is_overdue(clock::time_point lost_at) const;
+  /// Whether a topic that this member has lost may have been deleted. The group revokes the partitions of such a topic,
+  /// so they do not stall. Throws if it was deleted and --end waits for it, or it is overdue.
+  bool misses_topic();
+  /// Throws if a deleted topic is overdue.
   void check_deleted();
+  [[nodiscard]] std::vector<topic_partition> wanted_partitions(admin_session& admin) const;
   /// Whether the group has no partition for this member.
   bool gets_nothing();
   /// Waits for records. Before that, writes the buffered lines, because their reader may be waiting for them, and
@@ -137,9 +142,9 @@ class member_reading {
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;
   clock::time_point positions_due_{};
-  /// When this member gave up its last partitions, and their topics until check_deleted has found them.
-  clock::time_point emptied_at_{};
-  std::set<std::string> last_topics_;
+  /// When this member lost partitions of each topic, until misses_topic has seen that the topic exists.
+  std::map<std::string, clock::time_point> lost_topics_;
+  clock::time_point lost_lookup_at_{};
   /// The last error of a commit, and of a poll.
   error failure_;
   error poll_failure_;
@@ -156,6 +161,8 @@ class member_reading {
   std::atomic<std::int64_t> owned_{0};
   std::atomic<std::uint64_t> assignments_{0};
   std::atomic<bool> waiting_{false};
+  /// Whether a lookup is running, whose response is due even if this member has no partitions.
+  std::atomic<bool> asking_{false};
   std::atomic<clock::time_point> last_read_{clock::now()};
   warning_log warnings_;
   broker_probe probe_;

@@ -88,6 +88,9 @@ stall longest_stall(std::vector<stall> stalls, std::chrono::steady_clock::time_p
 outage::signs signs_of(const consumer_metrics& now, bool awaited) {
   outage::signs out = connection_signs(now, awaited);
   for (const auto& [node, counts] : now.brokers) out.answers += counts.requests - counts.requests_failed;
+  const auto has_failed = [](const auto& each) { return !each.second.connected && each.second.last_error; };
+  out.lacks_topics = out.is_stalled && !out.is_connecting && std::ranges::all_of(now.stalls, lacks_topic) &&
+                     std::ranges::none_of(now.brokers, has_failed);
   return out;
 }
 
@@ -126,6 +129,7 @@ void broker_watch::look(const std::stop_token& stop) {
   outage::signs seen = of_.look();
   seen.failures = warnings_.count();
   seen.probes = probe_.rounds_answered();
+  if (!of_.stalled) seen.lacks_topics = false;  // only an outage can then end the command at its timeout
   const auto now = outage::clock::now();
   const outage::news news = outage_.look(seen, now);
   if (seen.is_throttled && !seen.is_cut_off && !seen.is_connecting) held_up_at_ = throttled_at_ = now;

@@ -48,6 +48,8 @@ class outage {
     std::uint64_t logins_failed = 0;
     /// Whether the client makes no progress in a partition, or in joining its group.
     bool is_stalled = false;
+    /// Whether that is only because connected brokers do not know a topic. No fetch is then due.
+    bool lacks_topics = false;
 
     /// Whether the client waits for nothing but heartbeats.
     [[nodiscard]] bool rests() const noexcept { return pause != pause.zero() && !is_stalled && !is_cut_off; }
@@ -66,7 +68,7 @@ class outage {
     const bool pauses = seen.is_throttled && !seen.is_cut_off && !seen.is_connecting;
     // Without a response that could be late, brokers that respond to a probe are not slow.
     const bool rests = seen.rests() && is_probed && needs_probe_;
-    if (seen.answers != answers_ || pauses || rests) {
+    if (seen.answers != answers_ || pauses || rests || seen.lacks_topics) {
       answers_ = seen.answers;
       // A failure since the last look may have followed the response. The warning of a pause is none.
       failures_ = pauses ? seen.failures : failures_before;

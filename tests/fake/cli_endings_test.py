@@ -120,6 +120,65 @@ class TimeLimits(EndingTest):
                 self.assertRegex(told.splitlines()[-1], "UNKNOWN_TOPIC.*no progress for 5.0 s|no progress for 5.0 s.*UNKNOWN_TOPIC")
                 self.assertNotIn("unreachable", told)
 
+    def test_a_deleted_topic_is_no_idle_time_for_a_member_that_keeps_another(self):
+        kept = self.topic(partitions=1)
+        self.out("topics", "create", "not-kept", "-p", "1")
+        self.out("produce", "not-kept", stdin=b"x" * 500000 + b"\n")
+        process = self.start("consume", kept, "-t", "not-kept", "-g", "half", "-X", "group.protocol=consumer",
+                             "--idle-timeout", "1ms", "--timeout", "15")
+        # The record fills the pipe, so the command cannot end before the deletion.
+        self.assertTrue(process.stdout.read(1))
+        self.out("topics", "delete", "not-kept", "--yes")
+        told = process.communicate(timeout=cli_test.PATIENCE)[1].decode()
+        self.assertEqual(process.returncode, 1, told)
+        self.assertIn("UNKNOWN_TOPIC", told.splitlines()[-1])
+
+    def standby(self, topic, *options, brokers=None):
+        """Starts a member that reads the only partition of a new topic, and returns a second member."""
+        self.out("topics", "create", topic, "-p", "1", brokers=brokers)
+        self.out("produce", topic, stdin=b"x\n", brokers=brokers)
+        member = ("consume", topic, "-g", topic, "-X", "group.protocol=consumer", *(("-b", brokers) if brokers else ()))
+        self.assertEqual(self.start(*member).stdout.readline(), b"x\n")
+        process = self.start(*member, *options)
+        while len(self.out("groups", "members", topic, brokers=brokers).splitlines()) < 2:
+            self.assertIsNone(process.poll())
+        return process
+
+    def test_a_deleted_topic_ends_a_member_that_never_had_a_partition(self):
+        process = self.standby("never-had", "--idle-timeout", "20s", "--timeout", "5")
+        self.out("topics", "delete", "never-had", "--yes")
+        self.assertEqual(process.wait(cli_test.PATIENCE), 1)
+        self.assertIn(b"UNKNOWN_TOPIC", process.stderr.read())
+
+    @unittest.skipUnless(hasattr(signal, "SIGSTOP"), "needs SIGSTOP")
+    def test_an_outage_ends_an_idle_member_without_partitions_at_the_timeout(self):
+        fake = self.start("fake", "--port", "0")
+        process = self.standby("silent", "--idle-timeout", "20s", "--timeout", "5", brokers=fake.stdout.readline().decode().strip())
+        fake.send_signal(signal.SIGSTOP)
+        self.addCleanup(fake.send_signal, signal.SIGCONT)
+        self.assertEqual(process.wait(cli_test.PATIENCE), 1)
+        self.assertIn(b"unreachable", process.stderr.read())
+
+    def test_idle_timeout_ends_a_member_whose_pattern_has_lost_its_last_topic(self):
+        self.out("topics", "create", "last.match", "-p", "1")
+        self.out("produce", "last.match", stdin=b"x" * 500000 + b"\n")
+        process = self.start("consume", "--pattern", "last[.].*", "-g", "matching", "--idle-timeout", "1ms")
+        self.assertTrue(process.stdout.read(1))
+        self.out("topics", "delete", "last.match", "--yes")
+        told = process.communicate(timeout=cli_test.PATIENCE)[1].decode()
+        self.assertEqual(process.returncode, 0, told)
+        self.assertIn("no topic matches", told)
+
+    def test_a_member_without_partitions_outlasts_the_timeout_although_another_topic_is_missing(self):
+        topic = self.topic(partitions=1)
+        self.out("produce", topic, stdin=b"x\n")
+        member = ("consume", topic, "-t", "never-created", "-g", "standby", "-X", "group.protocol=consumer", "--timeout", "5")
+        active = self.start(*member)
+        self.assertTrue(active.stdout.readline().endswith(b"x\n"))
+        told = self.run_cli(*member, "--duration", "8s")[1]
+        self.assertNotIn("no progress", told)
+        self.assertIsNone(active.poll())
+
     @unittest.skipUnless(hasattr(signal, "SIGSTOP"), "needs SIGSTOP")
     def test_a_broker_that_has_just_stopped_responding_is_not_idle(self):
         fake = self.start("fake", "--port", "0")

@@ -176,3 +176,12 @@ TEST_CASE("brokers are slow if a member cannot join its group although they resp
   CHECK(one.seen.lasts());
   CHECK(one.seen.why() == outage::cause::slow);
 }
+
+TEST_CASE("the time in which brokers only lack a topic is no outage, even after the stall has ended") {
+  watching one;
+  (void)one.look(100ms, {.answers = 1, .awaited = true});
+  const outage::signs deleted{
+      .answers = 1, .awaited = true, .failures = 1, .is_cut_off = true, .is_stalled = true, .lacks_topics = true};
+  CHECK(one.look(10s, deleted).empty());
+  CHECK(one.look(1s, {.answers = 1, .awaited = true, .failures = 1}).empty());
+}
