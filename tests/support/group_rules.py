@@ -101,6 +101,7 @@ class _Member:
     def __init__(self, name):
         self.name, self.joined, self.stopped, self.begun, self.ended = name, False, False, False, False
         self.under_way = False  # maybe a commit, when it was stopped
+        self.stopped_at = -1
         self.owned, self.position = set(), {}
         self.commits = {}  # the last one of each partition
 
@@ -154,9 +155,10 @@ class GroupRules:
         self._take_away(member, set(member.owned))
         member.ended = True
 
-    def _stopped(self, member, _):
+    def _stopped(self, member, event):
         # The group will count it out, and it learns of that later.
         member.stopped = member.under_way = True
+        member.stopped_at = event["timestamp"]
         for place in member.owned:
             self.owner.pop(place, None)
 
@@ -212,7 +214,9 @@ class GroupRules:
 
     def _offsets_committed(self, member, event):
         # It waits for one commit at a time. The first that it tells of may have been stored before it was stopped.
-        told_late, member.under_way = member.under_way, False
+        told_late = member.under_way
+        # Lines from before the stop may still have been in the pipe when the stop was noted.
+        member.under_way = told_late and event["timestamp"] <= member.stopped_at
         for each in event["offsets"]:
             place, offset = (each["topic"], each["partition"]), each["offset"]
             self._demand(place in member.owned, member, event, f"{place} is not assigned")

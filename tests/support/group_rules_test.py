@@ -99,6 +99,12 @@ class Rules(unittest.TestCase):
         self.broken("goes back from 13", takes_over.events,
                     [*stopped, committed(8, 9, success=False, error="fenced"), committed(9, 10)])
 
+    def test_a_commit_that_was_printed_before_the_stop_but_read_after_it_is_not_the_one_under_way(self):
+        takes_over = Log("b", START, assigned(5), consumed(6, 9, 12), committed(7, 13))
+        stopped = (START, assigned(1), consumed(2, 0, 9), event(4, "stopped"), committed(3, 8), committed(8, 9))
+        GroupRules().check([Log("a", *stopped), takes_over])
+        self.broken("goes back from 13", takes_over.events, [*stopped, committed(9, 10)])
+
 
 if __name__ == "__main__":
     unittest.main(verbosity=2)
