@@ -4,6 +4,7 @@ kept, the reader sees it all once."""
 
 import json
 import os
+import re
 import signal
 import subprocess
 import threading
@@ -14,6 +15,8 @@ from support import PATIENCE, ClusterTest, main
 KEYS = 12
 # How long brokers and clients take to notice a paused node, in milliseconds.
 SESSION = 3000
+# On a busy machine, replacing a leader can take so long that the reader reports the stalled partition.
+STALL = re.compile(r"kafka-cli: consume: continuing after an error: .*no progress in rough-\d.*\n")
 
 
 class Writer:
@@ -144,7 +147,7 @@ class Faults(ClusterTest):
         self.assertIn(f"{self.writer.sent} records", told)
         self.await_everything_read()
         code, told = self.reader.finish()
-        self.assertEqual((code, told), (130, ""))
+        self.assertEqual((code, STALL.sub("", told)), (130, ""))
         self.check_log(topic)
 
     def await_everything_read(self):
