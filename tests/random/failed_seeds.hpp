@@ -23,6 +23,7 @@ constexpr failed_seed failed_seeds[] = {
     {"operations", 570110064},    // async_close overtakes a share consumer's poll
     {"producer", 570115091},      // a second close waits for the terminating push of the first
     {"transaction", 570100595},   // a commit that is retried after close claims that nothing was written
+    {"producer", 1229203052},     // a purged batch without callbacks leaves a sequence gap
 };
 
 }  // namespace kafka::test

@@ -131,10 +131,13 @@ void sent_records::judge_failure(const sent_record& record, const error& failure
   const auto has_failed_before = [&](const sent_record& other) {
     if (&other == &record) return false;
     if (other.outcome) return !*other.outcome;
-    // Of a record without a callback, it is only known whether its time is over, and whether it can have been rejected.
-    const bool may_be_rejected = has_rejection_ && other.is_detached() && !other.is_refused &&
-                                 !expects_outcome(other) && other.topic == record.topic;
-    return may_be_rejected || now() - other.called >= config_.delivery_timeout;
+    // Of a record without a callback, it is only known whether its time is over, and whether it can have been rejected
+    // or purged.
+    const bool is_unobserved =
+        other.is_detached() && !other.is_refused && !expects_outcome(other) && other.topic == record.topic;
+    const bool may_be_purged =
+        std::ranges::any_of(discards_, [&](const call_span& call) { return !call.precedes(other.call); });
+    return (is_unobserved && (has_rejection_ || may_be_purged)) || now() - other.called >= config_.delivery_timeout;
   };
   if (failure.outcome() == write_outcome::unknown && std::ranges::any_of(records_, has_failed_before)) return;
   if (failure == client_errc::connect_failed) {
