@@ -133,6 +133,22 @@ class TimeLimits(EndingTest):
         self.assertEqual(process.returncode, 1, told)
         self.assertIn("UNKNOWN_TOPIC", told.splitlines()[-1])
 
+    def test_end_fails_if_a_member_loses_an_unread_topic_to_its_deletion(self):
+        for topic, kept in (("unread-alone", ()), ("unread-beside", (self.topic(partitions=1),))):
+            with self.subTest(topic):
+                self.out("topics", "create", topic, "-p", "1")
+                self.out("produce", topic, stdin=(b"x" * 500000 + b"\n") * 20)
+                process = self.start("consume", topic, *kept, "-g", topic, "-e", "-X", "group.protocol=consumer",
+                                     "-X", "max.partition.fetch.bytes=1000", "-X", "prefetch.max.bytes=1000")
+                # The full pipe and these limits keep most records at the broker until the group has revoked the topic.
+                self.assertTrue(process.stdout.read(1))
+                self.out("topics", "delete", topic, "--yes")
+                while topic + ":0" in self.out("groups", "members", topic).decode():
+                    self.assertIsNone(process.poll())
+                told = process.communicate(timeout=cli_test.PATIENCE)[1].decode()
+                self.assertEqual(process.returncode, 1, told)
+                self.assertIn("UNKNOWN_TOPIC", told.splitlines()[-1])
+
     def standby(self, topic, *options, brokers=None):
         """Starts a member that reads the only partition of a new topic, and returns a second member."""
         self.out("topics", "create", topic, "-p", "1", brokers=brokers)
