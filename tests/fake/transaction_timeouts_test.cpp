@@ -88,6 +88,41 @@ TEST_CASE("a commit that was applied has an unknown outcome if it times out whil
   CHECK(self.cluster.records("t", 0).size() == 1);
 }
 
+TEST_CASE("a commit that times out before its records are written has an unknown outcome, because it continues") {
+  std::promise<void> ended;
+  const std::future<void> ending = ended.get_future();
+  blocking_transaction self("4.4");
+  self.cluster.control(
+      api_key::end_txn,
+      [&ended](fake_request& request) {
+        ended.set_value();
+        return request.delay(0ms);
+      },
+      1);
+  const auto rejecting = self.cluster.control(
+      api_key::produce, [](fake_request& request) { return request.fail(broker_errc::not_enough_replicas); });
+  self.sender.send({.topic = "t", .value = "a"}, nullptr);
+  const error late = self.commit(brief);
+  self.cluster.remove_control(rejecting);
+  ending.wait();
+  REQUIRE(late == client_errc::timed_out);
+  CHECK(late.outcome() == write_outcome::unknown);
+  CHECK_FALSE(self.commit(patient));
+}
+
+TEST_CASE("a send_offsets that times out has an unknown outcome, and names no error of an earlier call") {
+  blocking_transaction self("4.4");
+  self.cluster.control(
+      api_key::txn_offset_commit,
+      [](fake_request& request) { return request.fail(broker_errc::coordinator_load_in_progress); }, 1);
+  REQUIRE_FALSE(self.send_offset("readers", 1, patient));
+  self.cluster.control(api_key::txn_offset_commit, [](fake_request& request) { return request.apply_then_swallow(); });
+  const error late = self.send_offset("readers", 2, brief);
+  REQUIRE(late == client_errc::timed_out);
+  CHECK(late.outcome() == write_outcome::unknown);
+  CHECK_THAT(late.message(), !Catch::Matchers::Contains("COORDINATOR_LOAD_IN_PROGRESS"));
+}
+
 TEST_CASE("a producer aborts and continues if the lookup for a send_offsets that timed out is rejected late") {
   const std::string version = GENERATE("3.9", "4.4");
   CAPTURE(version);

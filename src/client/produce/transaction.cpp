@@ -31,9 +31,15 @@ void transaction::report(operation_id operation, error failure) {
 }
 
 void transaction::finish(error failure) {
+  if (!failure) last_error_ = {};
   if (!call_) return;
   report(call_->operation, std::move(failure));
   call_.reset();
+}
+
+void transaction::finish_early(const error& why) {
+  const bool may_be_applied = offsets_ || state_ == state::committing || (state_ == state::renewing && commit_);
+  finish(why.with_outcome(may_be_applied ? write_outcome::unknown : write_outcome::not_written));
 }
 
 void transaction::succeed(unclaimed what) {
@@ -352,7 +358,7 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
                      "the transaction call did not complete in time" +
                          (last_error_ ? "; last error: " + last_error_.message() : std::string()));
     const bool names_cause = librdkafka_retries_ && state_ == state::initializing && id_error_;
-    finish(names_cause ? id_error_.with_severity(error_class::retriable) : late.with_outcome(outcome_so_far()));
+    finish_early(names_cause ? id_error_.with_severity(error_class::retriable) : late);
   }
   if (asked_ != asked::nothing || now < retry_at_) return;
   switch (state_) {

@@ -108,6 +108,8 @@ class transaction {
   void start_end(const transaction_call::end& call);
   void finish(error failure = {});
   void report(operation_id operation, error failure);
+  /// Fails the running call, whose work continues and may therefore still take effect.
+  void finish_early(const error& why);
   /// The operation that `what` names has succeeded.
   void succeed(unclaimed what);
   [[nodiscard]] bool claim(unclaimed what);

@@ -283,7 +283,7 @@ std::vector<node> transaction::on_reply(reply& answer, steady_time now) {
       return {};
     }
     // The caller may mend the reason, such as a refused login, and call again.
-    if (hopeless) finish(last_error_.with_outcome(outcome_so_far()));
+    if (hopeless) finish_early(last_error_);
     // The broker may be gone: find out which one is the coordinator now.
     (is_of_group ? group_coordinator_ : coordinator_) = -1;
     retry(config_.connection.retry_backoff, now);
