@@ -24,6 +24,7 @@ constexpr failed_seed failed_seeds[] = {
     {"producer", 570115091},      // a second close waits for the terminating push of the first
     {"transaction", 570100595},   // a commit that is retried after close claims that nothing was written
     {"producer", 1229203052},     // a purged batch without callbacks leaves a sequence gap
+    {"group", 1230308096},        // a new partition goes to a static member that has closed
 };
 
 }  // namespace kafka::test
