@@ -32,8 +32,9 @@ void producer_engine::finish_call(operation_id id, error result) {
 }
 
 void producer_engine::post_call(operation_id id, any_event call) {
+  // Once a commit is posted, only the core knows its outcome. shut_down completes the calls that the core never sees.
+  if (over_) return finish_call(id, producer_closed());
   runtime_->post(std::move(call));
-  if (over_) finish_call(id, producer_closed());
 }
 
 void producer_engine::defer(lock_type lock, operation_id id, deferred_call call) {
