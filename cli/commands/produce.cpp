@@ -458,7 +458,7 @@ class production {
       note_duration();
       // If a record timed out, the error has the same code, but the transaction must be aborted.
       const bool open_end = failure_ == client_errc::timed_out && failure_.retriable();
-      if (open_end || failure_ == client_errc::closed) {
+      if (open_end || failure_ == client_errc::closed || failure_.outcome() == write_outcome::unknown) {
         ending_ = "it is not known whether the transaction was committed";
         return;
       }

@@ -85,6 +85,16 @@ struct with_logins : two_brokers {
                      .session_lifetime = std::chrono::milliseconds(500)}) {}
 };
 
+TEST_CASE_METHOD(two_brokers, "produce does not announce an abort if the outcome of its commit is unknown") {
+  cluster.control(api_key::end_txn,
+                  [](fake_request& request) { return request.apply_then_fail(broker_errc::invalid_config); });
+  const scratch_folder folder;
+  run({"produce", "t", folder.write("input", "d\n"), "--transactional-id", "load", "-q"});
+  REQUIRE(failure == broker_errc::invalid_config);
+  CHECK_THAT(failure.message(), Catch::Matchers::Contains("it is not known whether the transaction was committed"));
+  CHECK_THAT(failure.message(), !Catch::Matchers::Contains("abort"));
+}
+
 TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a group is not reported as an outage") {
   cluster.set_coordinator("g", 1);
   // The connections that were opened since the password has changed; empty before that.
