@@ -110,6 +110,34 @@ TEST_CASE("a commit that times out before its records are written has an unknown
   CHECK_FALSE(self.commit(patient));
 }
 
+TEST_CASE("a commit that ends with a rejected login has an unknown outcome, and can be retried") {
+  constexpr auto protocol = security_protocol::sasl_plaintext;
+  fake_cluster cluster(
+      {.security = {.protocol = protocol, .mechanisms = {"PLAIN"}, .users = {{"alice", secret("one")}}}});
+  cluster.create_topic("t");
+  producer_config settings = mover_of(cluster);
+  settings.connection.security = {
+      .protocol = protocol, .mechanism = "PLAIN", .username = "alice", .password = secret("one")};
+  producer sender(settings);
+  sender.init_transactions();
+  sender.begin();
+  sender.send({.topic = "t", .value = "a"}, nullptr);
+  REQUIRE_FALSE(sender.flush());
+  cluster.set_password("alice", secret("two"));
+  cluster.drop_connections(1);
+  // A request on a dropped connection makes the outcome unknown in any case, so wait for a new connection to fail.
+  error failure;
+  while (failure != client_errc::authentication_failed) failure = sender.wait_ready({"t"});
+  sender.commit(failure);
+  REQUIRE(failure == client_errc::authentication_failed);
+  CHECK(failure.outcome() == write_outcome::unknown);
+  cluster.set_password("alice", secret("one"));
+  do {
+    sender.commit(failure);
+  } while (failure == client_errc::authentication_failed);
+  CHECK_FALSE(failure);
+}
+
 TEST_CASE("a send_offsets that times out has an unknown outcome, and names no error of an earlier call") {
   blocking_transaction self("4.4");
   self.cluster.control(
