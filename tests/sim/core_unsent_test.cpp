@@ -102,7 +102,7 @@ TEST_CASE("records after one that expired unsent are sent in order as soon as th
   }
 }
 
-TEST_CASE("a transaction whose last request was never sent is marked as not committed") {
+TEST_CASE("a commit that times out unsent has an unknown outcome, and is sent when the connection is back") {
   producer_config config = brief();
   config.transactional_id = "mover";
   producer_fixture self(config);
@@ -114,10 +114,11 @@ TEST_CASE("a transaction whose last request was never sent is marked as not comm
   self.client.set_cut_off(true);
   const error late = self.transact(test::commit, 5s);
   REQUIRE(late == client_errc::timed_out);
-  REQUIRE(late.outcome() == write_outcome::not_written);
+  REQUIRE(late.outcome() == write_outcome::unknown);
   self.client.set_cut_off(false);
-  REQUIRE_FALSE(self.transact(test::commit));
+  self.client.run_for(10s);
   REQUIRE(self.committed_values("t") == strings{"a"});
+  REQUIRE_FALSE(self.transact(test::commit));
 }
 
 TEST_CASE("aborting a transaction discards the records that wait for a connection") {
