@@ -77,6 +77,13 @@ void handled_records::forget_handled(int member) {
   }
 }
 
+void handled_records::retries_in_parallel(std::int32_t partition) {
+  const std::lock_guard lock(mutex_);
+  partition_state& state = partitions_[partition];
+  state.keeps_key_order = false;
+  state.lowest_seek = std::min(state.lowest_seek, state.committed);
+}
+
 void handled_records::excuse_key_order(std::int32_t partition) {
   const std::lock_guard lock(mutex_);
   partitions_[partition].keeps_key_order = false;

@@ -37,6 +37,9 @@ class handled_records {
   void forget_handled(int member);
   /// For seeks after which the application itself may overwrite a key with an older value.
   void excuse_key_order(std::int32_t partition);
+  /// A handler of run_parallel is about to seek to its record. That goes back to the first record that is unfinished
+  /// now, although another thread may finish and commit it before the seek returns.
+  void retries_in_parallel(std::int32_t partition);
   [[nodiscard]] std::optional<std::int64_t> first_unprocessed(std::int32_t partition);
 
   /// Runs `work` as the handler of the record, which counts as processed unless `work` throws.
