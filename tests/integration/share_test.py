@@ -4,6 +4,7 @@
 import collections
 import contextlib
 import ctypes
+import functools
 import json
 import os
 import signal
@@ -182,7 +183,8 @@ class Sharing(ShareTest):
         workers = [self.worker("--acknowledgement-mode", mode) for mode in ("auto", "sync", "async")]
         for worker in workers * 3:
             self.progress(worker)
-            self.assertGreater(cut_connections(worker.process), 0)
+            # A worker may still process records while it has no connection.
+            self.wait_until(functools.partial(cut_connections, worker.process), "a connection to cut")
         self.judge(load, workers)
 
 
