@@ -25,6 +25,8 @@ constexpr failed_seed failed_seeds[] = {
     {"transaction", 570100595},   // a commit that is retried after close claims that nothing was written
     {"producer", 1229203052},     // a purged batch without callbacks leaves a sequence gap
     {"group", 1230308096},        // a new partition goes to a static member that has closed
+    {"group", 1230701104},        // a commit waits after a slow Metadata request, and is applied late
+    {"group", 1230705378},        // run_parallel polls after a marker while it stops
 };
 
 }  // namespace kafka::test

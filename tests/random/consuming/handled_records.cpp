@@ -27,7 +27,7 @@ handled_records::handled_records(fake_cluster& cluster, const history& written)
     : cluster_(cluster),
       history_(written),
       control_(cluster.control(api_key::offset_commit, [this](fake_request& request) {
-        judge_commit(request.body_json());
+        judge_commit(request.body_json(), is_late(request));
         return request.pass();
       })) {}
 
@@ -134,27 +134,34 @@ std::optional<std::int64_t> handled_records::first_open(const std::vector<fake_r
   return std::nullopt;
 }
 
-void handled_records::judge_commit(const std::string& request) {
+bool handled_records::is_late(const fake_request& commit) {
+  // A client has one commit in flight, so it has given up an older connection before it commits on a newer one.
+  return commit.connection() < std::exchange(commit_connections_[commit.client_id()], commit.connection());
+}
+
+void handled_records::judge_commit(const std::string& request, bool is_late) {
   std::string_view rest = request;
   while (const auto partition = take_field(rest, R"("partitionIndex":)")) {
     const std::int64_t offset = take_field(rest, R"("committedOffset":)").value();
     const int epoch = take_field(rest, R"("committedLeaderEpoch":)").value();
     const bool has_text = !rest.substr(rest.find(',')).starts_with(R"(,"committedMetadata":"")");
-    note({"OffsetCommit of ", *partition, "/", offset, ", epoch ", epoch, has_text ? ", with metadata" : ""});
+    note({"OffsetCommit of ", *partition, "/", offset, ", epoch ", epoch, has_text ? ", with metadata" : "",
+          is_late ? ", late" : ""});
     // After a truncation, the offset may be one of the old log.
     if (history_.truncates()) continue;
-    judge_fall(*partition);
+    judge_fall(*partition, is_late);
     if (const auto open = first_unprocessed(*partition); open && *open < offset)
       broken("commit-beyond", {"offset ", offset, " of partition ", *partition, ", but ", *open, " is not processed"});
   }
 }
 
-void handled_records::judge_fall(std::int32_t partition) {
+void handled_records::judge_fall(std::int32_t partition, bool is_late) {
   const std::int64_t offset = cluster_.committed_offset(group, history::topic, partition).value_or(-1);
   const std::lock_guard lock(mutex_);
   partition_state& state = partitions_[partition];
   const std::int64_t before = std::exchange(state.committed, offset);
-  if (offset < before && offset < state.lowest_seek)
+  const bool was_late = std::exchange(state.was_late, is_late);
+  if (offset < before && offset < state.lowest_seek && !was_late)
     broken("commit-falls", {"partition ", partition, " went from ", before, " to ", offset, " without a seek"});
 }
 

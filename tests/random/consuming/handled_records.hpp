@@ -69,6 +69,8 @@ class handled_records {
     int ownerships = 0;
     /// The group's offset when it was last checked.
     std::int64_t committed = -1;
+    /// The commit that came then was late.
+    bool was_late = false;
     /// The lowest offset that a member went back to.
     std::int64_t lowest_seek = INT64_MAX;
     bool keeps_key_order = true;
@@ -84,9 +86,12 @@ class handled_records {
     std::vector<std::pair<millis, std::int64_t>> progress;
   };
 
-  void judge_commit(const std::string& request);
+  /// Whether the request has waited on a connection that its client has given up. docs/errors.md allows it to rewind
+  /// the offset. Call it once for each commit.
+  [[nodiscard]] bool is_late(const fake_request& commit);
+  void judge_commit(const std::string& request, bool is_late);
   /// Judges the effect of the previous commit, because the coordinator may have rejected it.
-  void judge_fall(std::int32_t partition);
+  void judge_fall(std::int32_t partition, bool is_late);
   /// The offset of the first of these records that is not processed.
   [[nodiscard]] std::optional<std::int64_t> first_open(const std::vector<fake_record>& log) const;
 
@@ -95,6 +100,8 @@ class handled_records {
   std::mutex mutex_;
   std::map<std::int32_t, partition_state> partitions_;
   std::set<int> processed_;
+  /// By client id: the connection of its last commit. Only for the cluster's thread.
+  std::map<std::string, std::uint64_t> commit_connections_;
   fake_cluster::control_id control_;
 };
 
