@@ -23,7 +23,8 @@ kafka_add_test(fake_positions SOURCES
     consumer_trouble_test.cpp
     consumer_whole_topics_test.cpp)
 # Alone, so that the address sanitizer or valgrind has little to do.
-kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_progress_test.cpp consumer_workers_test.cpp)
+kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_markers_test.cpp consumer_progress_test.cpp
+    consumer_workers_test.cpp)
 kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp
     transaction_timeouts_test.cpp)
 kafka_add_test(fake_service SOURCES

@@ -175,7 +175,8 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   made.same_key = {last_of_key, none};
   made.same_line = {of.last, none};
   made.of = to;
-  made.epoch_before = of.leader_epoch;
+  // The previous record's epoch may end in a gap. With this offset, it would look like a truncation (KIP-320).
+  made.epoch_before = offset > of.end ? leader_epoch : of.leader_epoch;
   made.bytes = bytes;
   made.now = state::waiting;
   if (of.last != none) slots_[of.last].same_line.after = out;

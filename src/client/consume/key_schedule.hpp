@@ -75,7 +75,7 @@ class key_schedule {
 
   struct position {
     std::int64_t offset = 0;
-    /// The leader epoch of the record before it.
+    /// The leader epoch of the record before it; after a gap, that of the record at it.
     std::int32_t leader_epoch = -1;
   };
   [[nodiscard]] position position_of(line which) const noexcept;

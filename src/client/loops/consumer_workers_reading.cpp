@@ -101,12 +101,15 @@ bool consumer_workers::hold_back(const error& failure) {
 consumer_workers::reading& consumer_workers::reading_of(const topic_partition& where, const record_view& first) {
   const std::uint64_t seek_version = engine_.seek_version_of(where);
   auto found = readings_.find(where);
-  const bool is_moved =
-      found != readings_.end() && found->second.seek_version != seek_version;  // since choices were last heeded
-  if (found != readings_.end() && !is_moved) return found->second;
+  if (found != readings_.end()) {
+    const bool is_moved = found->second.seek_version != seek_version;  // since choices were last heeded
+    // A closing loop adds no records, so the line would keep its end. Commits may have passed markers since then.
+    const bool is_passed = is_closing_ && !found->second.is_open;
+    if (!is_moved && !is_passed) return found->second;
+  }
   batches spent;
   const std::lock_guard lock(mutex_);
-  if (is_moved) forget(found, spent);
+  if (found != readings_.end()) forget(found, spent);
   reading& made = readings_[where];
   made.number = schedule_.open(first.offset(), first.leader_epoch());
   made.topic = engine_.topic_of(where);
