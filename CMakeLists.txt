@@ -18,6 +18,7 @@ option(KAFKA_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_UNITY "Compile the sources of a subject as one: quicker in all, with 1 GB or more for each compiler" ON)
 option(KAFKA_PCH "Precompile the headers that most sources include" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_FUZZ "Link the fuzz targets with libFuzzer (clang)" OFF)
+option(KAFKA_WARN "Enable warnings without the tests too, so that a later build with tests can use the same objects" OFF)
 option(KAFKA_WERROR "Treat warnings as errors" ${KAFKA_KNOWN_COMPILER})
 option(KAFKA_CCACHE "Compile through ccache when it is found" ${PROJECT_IS_TOP_LEVEL})
 include(CMakeDependentOption)
@@ -31,6 +32,11 @@ include(kafka_build)
 include(kafka_dependencies)
 include(kafka_boost_exports)
 include(kafka_programs)
+
+# Warnings are for those who change the code, and they build the tests. Others would only wait for them: a fifteenth of the time.
+if(KAFKA_BUILD_TESTS OR KAFKA_WARN)
+  target_compile_options(asio_kafka_internal INTERFACE ${KAFKA_WARNINGS})
+endif()
 
 add_subdirectory(src)
 # An archive that no shared library is linked from may do without position-independent code.

@@ -76,7 +76,7 @@ if(KAFKA_ASSERTIONS)
 endif()
 
 # What every target of ours compiles with and nobody else gets; link it as $<BUILD_INTERFACE:asio_kafka_internal>.
-# kafka_testing.cmake adds the warnings.
+# CMakeLists.txt adds the warnings.
 add_library(asio_kafka_internal INTERFACE)
 target_include_directories(asio_kafka_internal INTERFACE "${CMAKE_CURRENT_SOURCE_DIR}/src")
 target_compile_options(asio_kafka_internal INTERFACE

@@ -6,9 +6,6 @@
 find_package(Catch2 REQUIRED)
 include(Catch)
 
-# Warnings are for those who change the code, and they build the tests. Others would only wait for them: a fifteenth of the time.
-target_compile_options(asio_kafka_internal INTERFACE ${KAFKA_WARNINGS})
-
 # Programs for another C library on the same processor need no emulator; their toolchain file names `env` as one.
 set(KAFKA_EMULATED OFF)
 if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR STREQUAL "env")
