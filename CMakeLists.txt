@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.25)
-project(asio_kafka VERSION 0.5.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
+project(asio_kafka VERSION 0.6.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
 
 # Newer compilers have warnings that nobody has seen yet. They must not keep users from building.
 set(KAFKA_KNOWN_COMPILER OFF)
