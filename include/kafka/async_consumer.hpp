@@ -232,7 +232,8 @@ class consumer {
   }
   template <std::same_as<kafka::record> Record, class... Rest>
   auto async_commit(const Record& kept, Rest&&... rest) {
-    return commit({group_offset{{kept.topic, kept.partition}, kept.offset + 1}}, std::forward<Rest>(rest)...);
+    return commit({group_offset{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}},
+                  std::forward<Rest>(rest)...);
   }
 
   /// The committed offsets of the group. Partitions without one are left out. Ends with timed_out after a minute, or

@@ -152,7 +152,7 @@ class consumer {
   template <std::same_as<kafka::record> Record>
   void commit(const Record& kept, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {}) {
-    const group_offset next[] = {{{kept.topic, kept.partition}, kept.offset + 1}};
+    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}};
     commit(next, timeout, std::move(stop));
   }
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the

@@ -118,8 +118,17 @@ struct record {
   std::optional<std::string> key;
   std::optional<std::string> value;
   std::vector<std::pair<std::string, std::optional<std::string>>> headers;
+  /// The topic and offset that retain() copied the record from. Not compared.
+  std::pair<std::string, std::int64_t> source = {{}, -1};
 
-  friend bool operator==(const record&, const record&) = default;
+  /// The topic that a commit of this record goes to: that of its source, even if `topic` was changed to forward it.
+  [[nodiscard]] const std::string& topic_to_commit() const noexcept {
+    return source.second == offset && !source.first.empty() ? source.first : topic;
+  }
+  friend bool operator==(const record& a, const record& b) {
+    return a.topic == b.topic && a.partition == b.partition && a.offset == b.offset && a.timestamp == b.timestamp &&
+           a.timestamp_type == b.timestamp_type && a.key == b.key && a.value == b.value && a.headers == b.headers;
+  }
 };
 
 namespace client {

@@ -52,6 +52,7 @@ record record_view::retain() const {
   out.topic = topic_;
   out.partition = partition_;
   out.offset = offset_;
+  out.source = {out.topic, offset_};
   out.timestamp = timestamp_;
   out.timestamp_type = timestamp_type_;
   if (!key_.is_null()) out.key = key_.str();
