@@ -14,6 +14,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
+#include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 
 namespace kafka::client {
@@ -65,7 +66,7 @@ struct transactional_processor_counts {
 /// whatever fails, in the order of each input partition (KIP-98, KIP-447). This does not cover other side effects of
 /// the handler: they are repeated when a transaction is repeated.
 ///
-/// Only one thread may use a processor at a time, except for counts(), which any thread may call. Give each processor
+/// Only one thread may use a processor at a time, except for stop(), counts() and metrics(). Give each processor
 /// of the group its own transactional id, and keep that id across restarts: the restarted processor then immediately
 /// ends the transaction that its predecessor left open. The destructor ends the processor at once, without leaving the
 /// group; the group reassigns its partitions after the session timeout. Its own callbacks may destroy it: run() then
@@ -104,7 +105,13 @@ class transactional_processor {
   /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
   void run(const record_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
 
+  /// Stops run() as its stop token does. Later calls of run() stop as well. Thread-safe and async-signal-safe, like
+  /// consumer::stop.
+  void stop() noexcept;
+
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
+  /// The metrics of the processor's consumer. `lag` counts from the first record that the handler has not finished.
+  [[nodiscard]] consumer_metrics metrics() const;
   /// Leaves the group, so that other members get the partitions at once, and ends the processor. Returns timed_out if
   /// it could not leave in time; the processor is closed anyway. run() then throws closed. Inside a callback of run(),
   /// it stops that call as `stop` does, and the close follows at its end.

@@ -103,6 +103,10 @@ consumer_engine& transactional_loop::engine() const noexcept {
   return consumer_->engine();
 }
 
+bool transactional_loop::must_stop() const noexcept {
+  return stop_.stop_requested() || engine().loops_stopped() || close_then_;
+}
+
 std::shared_ptr<transactional_loop> transactional_loop::make(transactional_processor_config config) {
   auto whole = std::make_shared<transactional_loop>(std::move(config));
   transactional_loop* const seen = whole.get();

@@ -46,6 +46,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void send(const message& record);
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
   error close(std::chrono::milliseconds timeout);
+  [[nodiscard]] consumer_engine& engine() const noexcept;
 
  private:
   using clock = std::chrono::steady_clock;
@@ -57,8 +58,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   }
   /// Also throws what on_error has thrown. Only for places where run() may end.
   void check_callbacks() const;
-  [[nodiscard]] bool must_stop() const noexcept { return stop_.stop_requested() || close_then_; }
-  [[nodiscard]] consumer_engine& engine() const noexcept;
+  [[nodiscard]] bool must_stop() const noexcept;
   /// The body of run(). If it throws, no transaction is open any more.
   void run_rounds(const transactional_processor::record_handler& handler);
 

@@ -3,6 +3,7 @@
 
 #include "base/construct.hpp"
 #include "base/process.hpp"
+#include "client/engine/consumer_engine.hpp"
 #include "client/facade/transactional_loop.hpp"
 
 namespace kafka {
@@ -27,6 +28,12 @@ void transactional_processor::run(const record_handler& handler, std::stop_token
 }
 transactional_processor_counts transactional_processor::counts() const noexcept {
   return loop_->counts();
+}
+consumer_metrics transactional_processor::metrics() const {
+  return loop_->engine().metrics();
+}
+void transactional_processor::stop() noexcept {
+  loop_->engine().stop_loops();
 }
 error transactional_processor::close(std::chrono::milliseconds timeout) {
   const auto alive = loop_->shared_from_this();
