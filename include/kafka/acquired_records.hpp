@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <iterator>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -167,6 +168,8 @@ struct share_metrics {
   std::string client_id = {};
   /// Empty until a broker has reported it.
   std::string cluster_id = {};
+  /// By node id.
+  std::map<std::int32_t, broker_state> broker_states = {};
 };
 
 }  // namespace kafka

@@ -224,6 +224,18 @@ struct rebalance_listener {
 /// Called when the consumer reaches the end of a partition, with the offset of that end.
 using partition_end_handler = std::function<void(const topic_partition& partition, std::int64_t end_offset)>;
 
+/// The consumer has moved the position of a partition by itself, so that records are skipped or read again.
+struct position_move {
+  topic_partition partition = {};
+  /// The offset that was to be read next, and the one at which reading continues.
+  std::int64_t from = -1;
+  std::int64_t to = -1;
+  /// offset_out_of_range if `from` is not in the log, for example because of retention; log_truncated; or
+  /// topic_recreated.
+  error cause = {};
+};
+using position_move_handler = std::function<void(const position_move& move)>;
+
 /// Runs a function, at once or later, for example on a thread pool. Several threads call it, including the client's IO
 /// thread, so it must not block. The function may run after the client was destroyed. To use a Boost.Asio executor,
 /// write `[executor](std::function<void()> work) { boost::asio::post(executor, std::move(work)); }`.
@@ -321,6 +333,9 @@ struct consumer_config {
   /// Share groups: the group's share.delivery.count.limit, which brokers do not report to members. On this delivery the
   /// member never releases a record that the application has not seen, because the group would skip it permanently.
   std::int32_t share_delivery_count_limit = 5;
+  /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
+  /// for a seek, nor for the first position of a partition. Runs where on_partition_end does.
+  position_move_handler on_position_moved = {};
 };
 
 /// Configuration of kafka::admin.

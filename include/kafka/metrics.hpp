@@ -45,6 +45,18 @@ struct stall {
   error last_error;
 };
 
+/// How a broker serves this client now.
+enum class broker_state : std::uint8_t {
+  /// No response is overdue.
+  fine,
+  /// It can be reached, but it responds late, or the link to it is slow.
+  slow,
+  /// It makes the client wait, because a quota was exceeded.
+  throttled,
+  /// Connections to it fail, or it has stopped responding.
+  unreachable
+};
+
 /// Counters of a client's connections to brokers and bootstrap servers since it was created.
 struct connection_counts {
   /// Connections that became usable, after the TLS handshake and the login.
@@ -95,6 +107,7 @@ struct producer_metrics {
     error last_error = {};
     /// The throttle time of each request in milliseconds, including those that were not throttled.
     summary throttle_time_ms = {};
+    broker_state state = broker_state::fine;
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -148,6 +161,7 @@ struct consumer_metrics {
     error last_error = {};
     /// The throttle time of each request in milliseconds, including those that were not throttled.
     summary throttle_time_ms = {};
+    broker_state state = broker_state::fine;
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -177,7 +191,7 @@ struct consumer_metrics {
   /// Records that were fetched and wait for polls.
   std::uint64_t records_waiting = 0;
   /// The current stalls. Partitions that are paused or read up to their end are not stalled. While a loop runs, a
-  /// handler that has not returned for a second is a stall too, with the error timed_out. It is reported only here.
+  /// handler that has not returned for max_poll_interval is a stall too, with the error timed_out. It is not logged.
   std::vector<stall> stalls = {};
 
   connection_counts connections = {};
@@ -189,6 +203,10 @@ struct consumer_metrics {
   summary rebalance_time_us = {};
   /// The number of partitions that are assigned now.
   std::uint64_t partitions_assigned = 0;
+  /// How many times the consumer has moved a position by itself; see consumer_config::on_position_moved.
+  std::uint64_t positions_moved = 0;
+  /// While a loop runs: the partitions whose records wait for a handler that has not returned for a second.
+  std::vector<stall> slow_handlers = {};
 };
 
 /// A snapshot of an admin client. Any thread may take it.
