@@ -266,14 +266,14 @@ class parallel_member {
       const reading& one = found->second;
       const auto at = schedule_.position_of(one.number);
       const client::assigned_partition& state = *table_.find(where);
-      out[where] = {at.offset, at.leader_epoch, {}, state.topic_id};
-      if (state.filter)
+      out[where] = {at.offset, at.leader_epoch, {}, state.log.topic_id};
+      if (state.log.filter)
         out[where].metadata =
-            state.filter->metadata_for({config_.group_id, state.topic_id, where.partition, at.offset});
+            state.log.filter->metadata_for({config_.group_id, state.log.topic_id, where.partition, at.offset});
       if (loop_ != loop::run_parallel) continue;
       client::processed_ranges beyond = schedule_.beyond(one.number);
-      if (state.filter) beyond.extend(state.filter->handled(), schedule_.end(one.number));
-      out[where].metadata = client::text_of(beyond, {config_.group_id, state.topic_id, where.partition, at.offset});
+      if (state.log.filter) beyond.extend(state.log.filter->handled(), schedule_.end(one.number));
+      out[where].metadata = client::text_of(beyond, {config_.group_id, state.log.topic_id, where.partition, at.offset});
     }
     return out;
   }

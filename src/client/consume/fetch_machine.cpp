@@ -3,6 +3,7 @@
 #include "client/consume/fetch_machine.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 #include "base/assertion.hpp"
 #include "client/cluster/lookup_timestamp.hpp"
@@ -30,14 +31,12 @@ fetch_machine::fetch_machine(const consumer_config& config, std::shared_ptr<fetc
       pause_{config.connection.retry_backoff, config.connection.retry_backoff_max},
       random_(seed) {}
 
-void fetch_machine::start(fetch_state& state, const assigned& from) {
-  const bool paused = state.paused;
-  state = {};
-  state.paused = paused;
-  state.version = from.version;
+void fetch_machine::start(read_partition& partition, const assigned& from) {
+  partition.version = from.version;
+  partition.seen = {.id = from.topic_id};
+  fetch_state& state = partition.state = {};
   state.is_new = from.is_new;
   state.wanted = from.from;
-  state.topic_id = from.topic_id;
   if (from.is_stopped) {
     state.now = phase::stopped;
     return;
@@ -92,8 +91,8 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
   rearranged();
   for (const auto& [where, known] : stored) {
     const auto found = states_.find(where);
-    if (found == states_.end() || found->second.now != phase::placing) continue;
-    if (known.offset < 0 && (found->second.is_new || (was_added && was_added(where)))) {
+    if (found == states_.end() || found->second.state.now != phase::placing) continue;
+    if (known.offset < 0 && (found->second.state.is_new || (was_added && was_added(where)))) {
       start(found->second, {where, position::oldest(), found->second.version});
       continue;
     }
@@ -114,7 +113,7 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
 void fetch_machine::stop(const topic_partition& partition, std::uint64_t version) {
   rearranged();
   const auto found = states_.find(partition);
-  if (found != states_.end() && found->second.version == version) found->second.now = phase::stopped;
+  if (found != states_.end() && found->second.version == version) found->second.state.now = phase::stopped;
 }
 
 void fetch_machine::set_paused(const std::vector<topic_partition>& partitions, bool paused) {
@@ -126,37 +125,36 @@ void fetch_machine::set_paused(const std::vector<topic_partition>& partitions, b
 }
 
 void fetch_machine::look(entry& partition, metadata& cluster) {
-  fetch_state& state = partition.second;
+  topic_state& seen = partition.second.seen;
   const std::uint64_t version = cluster.view().version;
-  if (state.seen_version == version) return;
-  state.seen_version = version;
-  state.topic = cluster.view().find(partition.first.topic);
-  state.leader = cluster.view().find(partition.first.topic, partition.first.partition);
-  const uuid id = state.topic ? state.topic->id : uuid{};
-  if (!id.is_zero() && !state.topic_id.is_zero() && id != state.topic_id) {
-    recreated(partition, id, state.topic->partitions.size());
-  }
-  if (!id.is_zero()) state.topic_id = id;
+  if (seen.version == version) return;
+  seen.version = version;
+  seen.topic = cluster.view().find(partition.first.topic);
+  seen.leader = cluster.view().find(partition.first.topic, partition.first.partition);
+  const uuid id = seen.topic ? seen.topic->id : uuid{};
+  if (!id.is_zero() && !seen.id.is_zero() && id != seen.id) recreated(partition, id, seen.topic->partitions.size());
+  if (!id.is_zero()) seen.id = id;
 }
 
 const partition_view* fetch_machine::leader_for(entry& partition, metadata& cluster, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
+  const topic_state& seen = partition.second.seen;
   const std::uint64_t version = cluster.view().version;
   look(partition, cluster);
-  if (state.topic && state.topic->failure && !state.topic->failure.retriable()) {
-    on_error(partition, state.topic->failure, cluster, now);
+  if (seen.topic && seen.topic->failure && !seen.topic->failure.retriable()) {
+    on_error(partition, seen.topic->failure, cluster, now);
     return nullptr;
   }
   // If the broker no longer knows the topic, another of the same name may follow soon. Before the next request,
   // metadata must show whether that happened.
-  const bool in_doubt = state.topic && state.topic->failure && state.failures > 0;
+  const bool in_doubt = seen.topic && seen.topic->failure && state.failures > 0;
   KAFKA_ASSERT(state.waits_for_metadata_after <= version, "the next version of the metadata ends the wait");
-  if (!in_doubt && state.leader && state.leader->leader >= 0 && state.waits_for_metadata_after < version) {
+  if (!in_doubt && seen.leader && seen.leader->leader >= 0 && state.waits_for_metadata_after < version) {
     state.waits_for_metadata_after = 0;
-    return state.leader;
+    return seen.leader;
   }
   if (state.waits_for_metadata_after >= version) return nullptr;
-  const bool lacks_partition = state.topic && !state.topic->failure && !state.leader;
+  const bool lacks_partition = seen.topic && !seen.topic->failure && !seen.leader;
   if (lacks_partition && std::exchange(state.missing_in, version) != version) {
     // It may be added at any time. After complete metadata there is no growing pause, so this one is needed.
     state.retry_at = now + pause_.wait(state.failures++, random_);
@@ -202,10 +200,10 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
 
 bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks,
                          by_node& fetches) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   if (state.deferred && !resume_deferred(partition, cluster, now)) return false;
   if (state.asked_by != 0 || is_at_rest(state) || now < state.retry_at) return false;
-  const bool may_fetch = !state.paused && !budget_->is_full();
+  const bool may_fetch = !partition.second.paused && !budget_->is_full();
   if (state.now == phase::fetching && !may_fetch) return false;
   const partition_view* leader = leader_for(partition, cluster, now);
   if (!leader) return false;
@@ -270,12 +268,13 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   by_node checks;
   by_node fetches;
   for (entry& partition : states_) {
-    fetch_state& state = partition.second;
+    fetch_state& state = partition.second.state;
     if (state.asked_by != 0 && std::any_of(answered_fetches_.begin(), answered_fetches_.end(),
                                            [&](const auto& one) { return one.asker == state.asked_by; })) {
       state.asked_by = 0;
     }
-    if (!plan(partition, cluster, now, lookups, checks, fetches)) due_ = std::min(due_, due_of(state, cluster));
+    if (!plan(partition, cluster, now, lookups, checks, fetches))
+      due_ = std::min(due_, due_of(partition.second, cluster));
   }
   answered_fetches_.clear();
   if (letting_go_ && states_.empty()) {
@@ -340,10 +339,10 @@ void fetch_machine::send_lookup(std::int32_t node_id, const std::vector<entry*>&
   protocol::list_offsets_request request = blank_lookup();
   bool has_time = false;  // such a look-up may take long, with tiered storage
   for (entry* partition : partitions) {
-    fetch_state& state = partition->second;
+    fetch_state& state = partition->second.state;
     const bool is_time = state.wanted.what() == position::kind::timestamp;
     has_time = has_time || is_time;
-    state.asked_epoch = state.leader->leader_epoch;
+    state.asked_epoch = partition->second.seen.leader->leader_epoch;
     state.asked_by = id;
     // A look-up by time needs the end of the partition first, because there may be no record that recent.
     add_to_lookup(request, partition->first, state.asked_epoch,
@@ -364,9 +363,10 @@ void fetch_machine::send_check(std::int32_t node_id, const std::vector<entry*>& 
     }
     auto& asked = request.topics.back().partitions.emplace_back();
     asked.partition = where.partition;
-    asked.current_leader_epoch = partition->second.asked_epoch = partition->second.leader->leader_epoch;
-    asked.leader_epoch = partition->second.offset_epoch;
-    partition->second.asked_by = id;
+    fetch_state& state = partition->second.state;
+    asked.current_leader_epoch = state.asked_epoch = partition->second.seen.leader->leader_epoch;
+    asked.leader_epoch = state.offset_epoch;
+    state.asked_by = id;
   }
   outgoing& sent = ask(purpose::check, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
   sent.lane = lane_before_fetch(node_id);
@@ -388,12 +388,12 @@ protocol::fetch_request fetch_machine::blank_fetch(const source& from, std::int3
 }
 
 fetch_wish fetch_machine::wish_for(entry& partition, const source& from) const {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   fetch_wish wish;
   wish.where = &partition.first;
-  wish.topic_id = state.topic->id;
+  wish.topic_id = partition.second.seen.topic->id;
   wish.ask.partition = partition.first.partition;
-  wish.ask.current_leader_epoch = state.asked_epoch = state.leader->leader_epoch;
+  wish.ask.current_leader_epoch = state.asked_epoch = partition.second.seen.leader->leader_epoch;
   wish.ask.fetch_offset = state.offset;
   if (from.sent_last_epoch) wish.ask.last_fetched_epoch = state.fetched_epoch;
   wish.ask.partition_max_bytes = from.size.in_whole_batches(config_.partition_fetch_bytes_max);
@@ -423,15 +423,14 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
   // The partition that had records last comes last. A broker with a session does the same by itself.
   if (!from.session.is_open()) {
     std::sort(partitions.begin(), partitions.end(), [](const entry* left, const entry* right) {
-      if (left->second.served != right->second.served) return left->second.served < right->second.served;
-      return left->first < right->first;
+      return std::tie(left->second.state.served, left->first) < std::tie(right->second.state.served, right->first);
     });
   }
   from.sent_last_epoch = from.knows_last_epochs();
   std::vector<fetch_wish> wishes;
   wishes.reserve(partitions.size());
   for (entry* partition : partitions) {
-    fetch_state& state = partition->second;
+    fetch_state& state = partition->second.state;
     wishes.push_back(wish_for(*partition, from));
     if (now < state.leader_only_until) {
       request.rack_id.clear();
@@ -440,8 +439,8 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
     if (state.preferred >= 0) from.chosen_until = std::min(from.chosen_until, state.preferred_until);
     state.asked_by = id;
   }
-  from.awaits_ends =
-      std::any_of(partitions.begin(), partitions.end(), [](const entry* one) { return !one->second.reported_end; });
+  from.awaits_ends = std::any_of(partitions.begin(), partitions.end(),
+                                 [](const entry* one) { return !one->second.state.reported_end; });
   from.session.compose(wishes, request);
   ask_fetch(node_id, std::move(request), now, id, out);
 }
@@ -454,12 +453,13 @@ void fetch_machine::send_last(std::int32_t node_id, source& from, request_id id,
   ++closing_;
 }
 
-steady_time fetch_machine::due_of(const fetch_state& state, const metadata& cluster) const {
+steady_time fetch_machine::due_of(const read_partition& partition, const metadata& cluster) const {
+  const fetch_state& state = partition.state;
   if (state.asked_by != 0 || is_at_rest(state) || state.deferred) return never;
-  if (state.now == phase::fetching && (state.paused || budget_->is_full())) return never;
+  if (state.now == phase::fetching && (partition.paused || budget_->is_full())) return never;
   const std::uint64_t version = cluster.view().version;
   if (state.waits_for_metadata_after != 0 && state.waits_for_metadata_after >= version) return never;
-  if (state.now == phase::fetching && state.seen_version == version) {
+  if (state.now == phase::fetching && partition.seen.version == version) {
     const auto from = sources_.find(state.source);
     if (from != sources_.end() && from->second.busy) return never;
   }

@@ -108,7 +108,7 @@ class fetch_machine {
   /// Nothing if the partition is not read.
   [[nodiscard]] std::optional<phase> phase_of(const topic_partition& partition) const {
     const auto found = states_.find(partition);
-    return found == states_.end() ? std::nullopt : std::optional(found->second.now);
+    return found == states_.end() ? std::nullopt : std::optional(found->second.state.now);
   }
   /// Counts the steps that have looked at all partitions. One follows each change of a phase.
   [[nodiscard]] std::uint64_t plans() const noexcept { return plans_; }
@@ -136,12 +136,12 @@ class fetch_machine {
     bool at_end = false;
     std::uint64_t count = 0;
   };
+  /// Where and how a partition is fetched. Replaced by a seek, and when its topic is recreated.
   struct fetch_state {
     phase now = phase::looking_up;
     position wanted = position::newest();
     /// The end of the partition before the look-up by time began. Records that arrive during the look-up lie behind it.
     std::int64_t end_before = -1;
-    std::uint64_t version = 0;
     std::int64_t offset = -1;
     /// Leader epoch of the batch before `offset` (KIP-320); -1: unknown. It advances with every batch, including
     /// control batches: with a lower epoch, the check after a leader change would find a truncation that never
@@ -153,15 +153,12 @@ class fetch_machine {
     /// The leader epoch for which the position was found valid, and the epoch that the last request named.
     std::int32_t checked_epoch = -1;
     std::int32_t asked_epoch = -1;
-    /// The topic that the position belongs to.
-    uuid topic_id;
     /// A replica that is nearer than the leader, while the leader's recommendation is valid; -1: none.
     std::int32_t preferred = -1;
     steady_time preferred_until{};
     steady_time leader_only_until{};
     /// The broker to fetch from, as last decided.
     std::int32_t source = -1;
-    bool paused = false;
     bool is_new = false;
     /// The request in flight for this partition; 0: none. The response to any other belongs to a replaced position.
     request_id asked_by = 0;
@@ -192,16 +189,26 @@ class fetch_machine {
     turns_seen seen_turns;
     std::uint64_t turns_of_others = 0;
     stall_clock stalled;
-    /// What the metadata of this version says.
-    std::uint64_t seen_version = 0;
+  };
+  /// The topic that a position belongs to, and what the metadata of `version` says of it.
+  struct topic_state {
+    uuid id = {};
+    std::uint64_t version = 0;
     const topic_view* topic = nullptr;
     const partition_view* leader = nullptr;
+  };
+  /// `seen` and `state` are only ever reset as a whole.
+  struct read_partition {
+    std::uint64_t version = 0;
+    bool paused = false;
+    topic_state seen;
+    fetch_state state;
   };
   /// Whether the partition needs no request to its brokers.
   [[nodiscard]] static bool is_at_rest(const fetch_state& state) noexcept {
     return state.now == phase::placing || state.now == phase::stopped;
   }
-  using state_map = std::map<topic_partition, fetch_state>;
+  using state_map = std::map<topic_partition, read_partition>;
   using entry = state_map::value_type;
   enum class purpose : std::uint8_t {
     lookup,
@@ -268,7 +275,7 @@ class fetch_machine {
 
   /// Lets the budget decide whether to stop fetching.
   void check_budget(steady_time now);
-  void start(fetch_state& state, const assigned& from);
+  void start(read_partition& partition, const assigned& from);
   /// Reads what metadata says of the partition, and notices a recreated topic.
   void look(entry& partition, metadata& cluster);
   [[nodiscard]] const partition_view* leader_for(entry& partition, metadata& cluster, steady_time now);
@@ -375,7 +382,7 @@ class fetch_machine {
   std::unordered_map<request_id, sent_request> in_flight_;
   std::map<std::int32_t, source> sources_;
   /// When a partition that waits for no response needs a step.
-  [[nodiscard]] steady_time due_of(const fetch_state& state, const metadata& cluster) const;
+  [[nodiscard]] steady_time due_of(const read_partition& partition, const metadata& cluster) const;
 
   /// With many partitions, looking at each of them is the largest part of a step. So a step does nothing if nothing
   /// happened since the last one: no call that changes a partition, and none of these.

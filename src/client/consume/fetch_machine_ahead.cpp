@@ -54,13 +54,13 @@ void fetch_machine::use_lookups_ahead(metadata& cluster, steady_time now) {
     for (const topic_partition& where : one.partitions) {
       const auto found = states_.find(where);
       if (found == states_.end()) continue;
-      fetch_state& state = found->second;
+      fetch_state& state = found->second.state;
       look(*found, cluster);
       const bool wants_oldest = state.now == phase::looking_up && state.wanted.what() == position::kind::oldest;
       if (!wants_oldest || state.asked_by != 0) continue;
       // From here on it is as if the request had been sent for this partition.
       state.asked_by = one.id;
-      state.asked_epoch = state.leader->leader_epoch;
+      state.asked_epoch = found->second.seen.leader->leader_epoch;
       is_used = true;
     }
     if (!is_used) {

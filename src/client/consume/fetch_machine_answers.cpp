@@ -58,9 +58,9 @@ fetched fetch_machine::news_of(const entry& partition) const {
   fetched result;
   result.partition = partition.first;
   result.version = partition.second.version;
-  result.topic_id = partition.second.topic_id;
-  result.from_offset = result.next_offset = partition.second.offset;
-  result.next_epoch = partition.second.offset_epoch;
+  result.topic_id = partition.second.seen.id;
+  result.from_offset = result.next_offset = partition.second.state.offset;
+  result.next_epoch = partition.second.state.offset_epoch;
   return result;
 }
 
@@ -73,7 +73,7 @@ void fetch_machine::report(const entry& partition, const error& failure) {
 
 fetch_machine::entry* fetch_machine::asked(request_id id, std::string_view topic, std::int32_t partition) {
   const auto found = states_.find(topic_partition{std::string(topic), partition});
-  return found != states_.end() && found->second.asked_by == id ? &*found : nullptr;
+  return found != states_.end() && found->second.state.asked_by == id ? &*found : nullptr;
 }
 
 std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, steady_time now) {
@@ -117,7 +117,8 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
     answered_fetches_.push_back({sent.node_id, sent.asker});
     return named;
   }
-  for (auto& [where, state] : states_) {
+  for (auto& [where, partition] : states_) {
+    fetch_state& state = partition.state;
     if (state.asked_by != answer.id) continue;
     state.asked_by = 0;
     if (!answer.failure) state.retry_at = now + pause_.wait(state.failures++, random_);
@@ -137,7 +138,7 @@ void fetch_machine::observe(const sent_request& sent, const reply& answer, stead
 
 void fetch_machine::on_failure(request_id id, const error& why, metadata& cluster, steady_time now) {
   for (entry& partition : states_) {
-    if (partition.second.asked_by == id) on_error(partition, why, cluster, now);
+    if (partition.second.state.asked_by == id) on_error(partition, why, cluster, now);
   }
 }
 
@@ -146,8 +147,8 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
   for (const auto& topic : response.topics) {
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.name, reported.partition_index);
-      if (!partition || partition->second.now != phase::looking_up) continue;
-      fetch_state& state = partition->second;
+      if (!partition || partition->second.state.now != phase::looking_up) continue;
+      fetch_state& state = partition->second.state;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       if (code != broker_errc::none) {
@@ -210,9 +211,9 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
     for (auto& reported : topic.partitions) {
       entry* partition = asked(sent.asker, name, reported.partition_index);
       if (!partition) continue;
-      partition->second.asked_by = 0;
+      partition->second.state.asked_by = 0;
       from.named.push_back(partition);
-      if (partition->second.now != phase::fetching) continue;
+      if (partition->second.state.now != phase::fetching) continue;
       const bool by_name = answer.version <= last_fetch_version_with_names;
       if (by_name && doubts(*partition, reported, origin, cluster, now)) continue;
       on_partition(*partition, reported, origin, cluster, now);
@@ -220,7 +221,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   }
   if (!from.awaits_ends) return;
   for (entry& partition : states_) {
-    fetch_state& state = partition.second;
+    fetch_state& state = partition.second.state;
     if (state.asked_by != sent.asker || state.reported_end || state.now != phase::fetching) continue;
     // A session does not repeat an unchanged end of a partition. It may have been reported for a position that was
     // replaced since.
@@ -237,7 +238,8 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
 }
 
 void fetch_machine::skip_check(request_id id) {
-  for (auto& [where, state] : states_) {
+  for (auto& [where, partition] : states_) {
+    fetch_state& state = partition.state;
     if (state.asked_by != id) continue;
     state.checked_epoch = state.asked_epoch;
     state.now = phase::fetching;
@@ -249,8 +251,8 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
   for (const auto& topic : response.topics) {
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.topic, reported.partition);
-      if (!partition || partition->second.now != phase::checking) continue;
-      fetch_state& state = partition->second;
+      if (!partition || partition->second.state.now != phase::checking) continue;
+      fetch_state& state = partition->second.state;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       // Brokers before 2.3 require a permission for this request that consumers do not have.
@@ -267,7 +269,7 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
 }
 
 void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t end_offset, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   if (epoch >= 0 && end_offset >= state.offset) {
     state.offset_epoch = std::min(state.offset_epoch, epoch);  // everything that was read is still in the log
     state.fetched_epoch = std::min(state.fetched_epoch, epoch);
@@ -292,45 +294,41 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
 }
 
 void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
-  fetch_state& state = partition.second;
-  std::string what = "the topic id is now " + id.str() + " instead of " + state.topic_id.str();
+  fetch_state& state = partition.second.state;
+  std::string what = "the topic id is now " + id.str() + " instead of " + partition.second.seen.id.str();
   if (static_cast<std::size_t>(partition.first.partition) >= partitions) {
     what += ", and the topic has only " + std::to_string(partitions) + " partitions";
   }
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
   fetched_.back().topic_id = id;
-  fetch_state fresh;
-  fresh.version = state.version;
-  fresh.paused = state.paused;
-  fresh.seen_version = state.seen_version;
-  fresh.topic = state.topic;
-  fresh.leader = state.leader;
-  fresh.now = reset_of(partition.first) == offset_reset::none ? phase::stopped : phase::looking_up;
+  state = {};
+  state.now = reset_of(partition.first) == offset_reset::none ? phase::stopped : phase::looking_up;
   // All records of the new topic arrived while the old one was being read.
-  fresh.wanted = config_.new_partitions_from_start
+  state.wanted = config_.new_partitions_from_start
                      ? position::oldest()
                      : reset_position(reset_of(partition.first), config_, wall_clock_()).value_or(position::newest());
-  state = std::move(fresh);
 }
 
 bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition_data& response,
                            const answer_origin& from, metadata& cluster, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   if (response.error_code != 0 || !response.records || response.records->empty()) return false;
   const topic_view* topic = cluster.view().find(partition.first.topic);
-  const bool is_sure = topic && !topic->failure && topic->id == state.topic_id;
-  if (state.topic_id.is_zero() || (is_sure && cluster.as_of() + name_trust >= now)) return false;
+  const uuid& id = partition.second.seen.id;
+  const bool is_sure = topic && !topic->failure && topic->id == id;
+  if (id.is_zero() || (is_sure && cluster.as_of() + name_trust >= now)) return false;
   state.deferred = deferred_response{std::move(response), from, cluster.asked() + 1};
   cluster.invalidate();
   return true;
 }
 
 bool fetch_machine::resume_deferred(entry& partition, metadata& cluster, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   look(partition, cluster);
   if (!state.deferred) return true;  // the topic was recreated, and the held response dropped
-  if (cluster.answered() < state.deferred->question || !state.topic || state.topic->failure) return false;
+  const topic_view* const topic = partition.second.seen.topic;
+  if (cluster.answered() < state.deferred->question || !topic || topic->failure) return false;
   deferred_response deferred = std::move(*state.deferred);
   state.deferred.reset();
   on_partition(partition, deferred.reported, deferred.from, cluster, now);
@@ -340,7 +338,7 @@ bool fetch_machine::resume_deferred(entry& partition, metadata& cluster, steady_
 void fetch_machine::on_partition(entry& partition, protocol::fetch_response::partition_data& response,
                                  const answer_origin& from, metadata& cluster, steady_time now) {
   const auto code = static_cast<broker_errc>(response.error_code);
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   if (code == broker_errc::none) {
     if (cluster.has_disputes()) cluster.on_leader_served(partition.first);
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
@@ -372,14 +370,14 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   const bool learned = cluster.view().version != before;
   on_error(partition, why, cluster, now);
   if (learned) {
-    partition.second.retry_at = now;  // the broker named the new leader (KIP-951)
-    partition.second.waits_for_metadata_after = 0;
+    partition.second.state.retry_at = now;  // the broker named the new leader (KIP-951)
+    partition.second.state.waits_for_metadata_after = 0;
   }
 }
 
 void fetch_machine::on_records(entry& partition, protocol::fetch_response::partition_data& response,
                                const answer_origin& from, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   const std::int64_t begin = state.offset;
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
@@ -435,7 +433,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
 }
 
 void fetch_machine::on_standstill(entry& partition, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   state.retry_at = now + pause_.wait(state.standstills++, random_);
   state.last_error = {client_errc::corrupt_batch,
                       "the broker keeps returning only batches that end before offset " + std::to_string(state.offset)};
@@ -451,7 +449,7 @@ void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
 }
 
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
   if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch) {
     state.now = phase::checking;  // the log may have been truncated
@@ -465,7 +463,7 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
 }
 
 void fetch_machine::reset(entry& partition, const error& otherwise, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
   const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
@@ -481,7 +479,7 @@ void fetch_machine::reset(entry& partition, const error& otherwise, steady_time 
 }
 
 void fetch_machine::on_error(entry& partition, const error& why, metadata& cluster, steady_time now) {
-  fetch_state& state = partition.second;
+  fetch_state& state = partition.second.state;
   state.retry_at = now + pause_.wait(state.failures++, random_);
   state.waits_for_metadata_after = cluster.view().version;
   if (state.preferred >= 0) leave_follower(state, now);

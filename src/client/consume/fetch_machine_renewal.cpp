@@ -16,11 +16,12 @@ bool fetch_machine::can_renew(const answered_fetch& last, const metadata& cluste
                        from.sent_last_epoch == from.knows_last_epochs();
   if (!is_same) return false;
   return std::all_of(from.named.begin(), from.named.end(), [&](const entry* partition) {
-    const fetch_state& state = partition->second;
+    const fetch_state& state = partition->second.state;
+    const partition_view& leader = *partition->second.seen.leader;
     const bool reads_on = state.now == phase::fetching && !state.deferred && state.reported_end &&
                           state.retry_at <= now && state.waits_for_metadata_after == 0;
-    const bool has_same_leader = state.offset_epoch < 0 || state.leader->leader_epoch <= state.checked_epoch;
-    const std::int32_t source_now = state.preferred >= 0 ? state.preferred : state.leader->leader;
+    const bool has_same_leader = state.offset_epoch < 0 || leader.leader_epoch <= state.checked_epoch;
+    const std::int32_t source_now = state.preferred >= 0 ? state.preferred : leader.leader;
     return reads_on && has_same_leader && source_now == last.node_id;
   });
 }
@@ -38,7 +39,7 @@ bool fetch_machine::renew(const metadata& cluster, request_id& next_id, steady_t
     changes_.clear();
     for (entry* partition : from.named) {
       changes_.push_back(wish_for(*partition, from));
-      partition->second.asked_by = last.asker;
+      partition->second.state.asked_by = last.asker;
     }
     protocol::fetch_request request = blank_fetch(from, share_of(from, brokers), now);
     from.session.renew(changes_, request);

@@ -18,7 +18,8 @@ steady_time fetch_machine::answer_due(const fetch_state& state) const {
 
 error fetch_machine::why_stalled(const entry& partition, const metadata& cluster, const broker_directory& brokers,
                                  steady_time now) const {
-  const auto& [where, state] = partition;
+  const topic_partition& where = partition.first;
+  const fetch_state& state = partition.second.state;
   const topic_view* topic = cluster.view().find(where.topic);
   if (!topic || state.deferred) {
     const error& why = cluster.last_failure();
@@ -78,9 +79,9 @@ void fetch_machine::check_stalls(const metadata& cluster, const broker_directory
                                  steady_time::duration step, std::vector<found_stall>& out) {
   const bool was_idle = std::exchange(is_idle_, true);
   for (entry& partition : states_) {
-    fetch_state& state = partition.second;
+    fetch_state& state = partition.second.state;
     const bool fetches = state.now == phase::fetching;
-    const bool is_wanted = !state.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
+    const bool is_wanted = !partition.second.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;
     const bool is_late = answer_due(state) <= now && !brokers.throttles(state.source, now);
     count_turns(state, is_at_end);

@@ -110,9 +110,9 @@ consumer_metrics consumer_engine::metrics() const {
   const auto guard = lock();
   for (const auto& [where, one] : partitions_) {
     const auto unfinished = loop_ ? partitions_.progress_of(one, progress_stage::processed) : std::nullopt;
-    if (const auto lag = partitions_.lag_at(one, unfinished ? unfinished->offset : one.position))
+    if (const auto lag = partitions_.lag_at(one, unfinished ? unfinished->offset : one.at.offset))
       out.lag.emplace(where, *lag);
-    if (one.position) out.positions.emplace(where, *one.position);
+    if (one.at.offset) out.positions.emplace(where, *one.at.offset);
   }
   out.member_id = inbox_.member_id();
   out.records_waiting = fetched_.records_waiting();

@@ -136,7 +136,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
         } else {
           from = reset_position(config_.offset_reset, config_, wall_clock_ms()).value_or(position::newest());
         }
-        made.store_first = config_.commit_first_position;
+        made.log.store_first = config_.commit_first_position;
       }
       added.partitions.push_back({where, from, made.version});
     }

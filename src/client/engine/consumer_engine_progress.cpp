@@ -48,7 +48,7 @@ void consumer_engine::update_progress() {
 
 void consumer_engine::rewind_locked(const topic_partition& partition) {
   const assigned_partition* const moved = partitions_.rewind(partition);
-  if (moved && moved->position) fetch_from(partition, *moved, position::at(*moved->position, moved->leader_epoch));
+  if (moved && moved->at.offset) fetch_from(partition, *moved, position::at(*moved->at.offset, moved->at.leader_epoch));
 }
 
 void consumer_engine::rewind_all() {
@@ -78,7 +78,7 @@ group::offsets::positions consumer_engine::offsets_of(const std::vector<topic_pa
 }
 
 std::optional<std::int64_t> consumer_engine::next_offset(const assigned_partition& one) const {
-  if (loop_ && loop_style_ == record_loop::style::parallel && !one.is_going) return one.position;
+  if (loop_ && loop_style_ == record_loop::style::parallel && !one.is_going) return one.at.offset;
   const auto end = partitions_.progress_of(one, progress_stage::received);
   return end ? std::optional(end->offset) : std::nullopt;
 }

@@ -84,7 +84,7 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
 void consumer_reader::fetch_from(const topic_partition& partition, const assigned_partition& moved, position to) {
   fetched_.drop(partition);
   runtime_->post(event::position_sought{
-      {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.topic_id}});
+      {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.log.topic_id}});
 }
 
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
@@ -143,8 +143,8 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
     for (fetched& result : results) {
       assigned_partition* const where = partitions_.current(result);
       if (!where) continue;
-      if (where->store_first && !result.failure) {
-        where->store_first = false;
+      if (where->log.store_first && !result.failure) {
+        where->log.store_first = false;
         first[result.partition] = {
             result.from_offset, result.from_offset == result.next_offset ? result.next_epoch : -1, {}};
         heard[result.partition] = where->ownership_id;
@@ -236,9 +236,9 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     out.resize(first);
     return {};
   }
-  if (!set.topic_id.is_zero()) where->topic_id = set.topic_id;
+  if (!set.topic_id.is_zero()) where->log.topic_id = set.topic_id;
   where->polled_seek_version = where->seek_version;
-  if (set.failure == client_errc::topic_recreated) where->progress = {};
+  if (set.failure == client_errc::topic_recreated) where->at.progress = {};
   if (out.size() > first) partitions_.on_read(*where, from);
   if (offset >= 0) partition_table::move(*where, offset, leader_epoch);
   if (!failure && !opened.is_over()) {

@@ -75,10 +75,10 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   }
   /// Where the records end that were read from the queue.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
-    return read(partition, [](const assigned_partition& one) { return one.position; });
+    return read(partition, [](const assigned_partition& one) { return one.at.offset; });
   }
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const {
-    return read(partition, [](const assigned_partition& one) { return one.end_offset; });
+    return read(partition, [](const assigned_partition& one) { return one.log.end_offset; });
   }
   /// The id of the topic that was last polled under this name; zero if that is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
@@ -87,7 +87,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// What the loops skip of this partition; nothing if the user has moved it since records were last polled.
   [[nodiscard]] processed_ranges beyond(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) {
-      return one.filter && one.seek_version == one.polled_seek_version ? one.filter->handled() : processed_ranges();
+      return one.log.filter && one.seek_version == one.polled_seek_version ? one.log.filter->handled()
+                                                                           : processed_ranges();
     });
   }
   /// The counters, the connections and the number of assigned partitions. Any thread, without the lock.

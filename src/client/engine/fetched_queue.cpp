@@ -189,7 +189,7 @@ std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bo
     if (has_records && next->what().failure && next->what().batches.empty()) return std::nullopt;
     if (!partitions_.admits(next->what().partition, *state, skips, removals)) continue;
     KAFKA_ASSERT(next->what().version >= state->seek_version, "no record from before a seek is returned");
-    KAFKA_ASSERT(skips || !state->ranges_commit, "metadata that marks records as processed is removed first");
+    KAFKA_ASSERT(skips || !state->log.ranges_commit, "metadata that marks records as processed is removed first");
     std::optional<fetched_set> out(std::move(*next));
     next == sets_.begin() ? sets_.pop_front() : void(sets_.erase(next));
     opening_ = state->version;
@@ -232,13 +232,14 @@ bool fetched_queue::has_only_unwanted() {
 std::vector<fetch_start> fetched_queue::drop_unwanted() {
   std::vector<fetch_start> out;
   for (auto& [where, state] : partitions_) {
-    if (partitions_.is_wanted(state) || !state.position) continue;
+    if (partitions_.is_wanted(state) || !state.at.offset) continue;
     const auto dropped = std::erase_if(sets_, [&](const fetched_set& one) {
       return one.what().partition == where && one.what().version == state.version && one.what().charge;
     });
     if (dropped == 0) continue;
-    const position from = position::at(*state.position, state.leader_epoch);
-    out.push_back({.partition = where, .from = from, .version = partitions_.renew(state), .topic_id = state.topic_id});
+    const position from = position::at(*state.at.offset, state.at.leader_epoch);
+    out.push_back(
+        {.partition = where, .from = from, .version = partitions_.renew(state), .topic_id = state.log.topic_id});
   }
   return out;
 }

@@ -72,7 +72,7 @@ class offering_engine final : public consumer_reader {
   };
   [[nodiscard]] way_to_position way_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) {
-      return way_to_position{one.leader_epoch, one.has_passed_offsets};
+      return way_to_position{one.at.leader_epoch, one.log.has_passed_offsets};
     });
   }
   /// How many fetched records wait to be polled.

@@ -10,9 +10,9 @@
 namespace kafka::client {
 
 void partition_table::on_read(assigned_partition& one, progress_mark first) {
-  if (one.position == first.offset && one.leader_epoch >= 0) first.leader_epoch = one.leader_epoch;
-  partition_progress& progress = one.progress;
-  const bool is_truncated = first.offset < one.position;
+  if (one.at.offset == first.offset && one.at.leader_epoch >= 0) first.leader_epoch = one.at.leader_epoch;
+  partition_progress& progress = one.at.progress;
+  const bool is_truncated = first.offset < one.at.offset;
   if (!has_unprocessed(one) || is_truncated) {
     progress.committed.reset();
     progress.beyond.reset();
@@ -29,12 +29,12 @@ void partition_table::on_read(assigned_partition& one, progress_mark first) {
 void partition_table::advance(const topic_partition& where, std::uint64_t seek_version, progress_report report) {
   assigned_partition* const one = find(where);
   if (!one || one->seek_version != seek_version || !has_unprocessed(*one)) return;
-  const bool is_truncated = report.processed && report.processed->offset < one->progress.unprocessed.from.offset;
-  if (is_truncated) one->progress.committed.reset();
+  const bool is_truncated = report.processed && report.processed->offset < one->at.progress.unprocessed.from.offset;
+  if (is_truncated) one->at.progress.committed.reset();
   using backlog = partition_progress::backlog;
-  one->progress.unreceived = report.received ? backlog{*report.received, received_round_} : backlog();
-  one->progress.unprocessed = report.processed ? backlog{*report.processed, processed_round_} : backlog();
-  one->progress.beyond = std::move(report.beyond);
+  one->at.progress.unreceived = report.received ? backlog{*report.received, received_round_} : backlog();
+  one->at.progress.unprocessed = report.processed ? backlog{*report.processed, processed_round_} : backlog();
+  one->at.progress.beyond = std::move(report.beyond);
   if (report.needs_commit) uncommitted_.insert(where);
 }
 
@@ -43,18 +43,19 @@ void partition_table::withdraw(const partitions& which) {
     assigned_partition* const one = find(where);
     if (!one || !has_unprocessed(*one)) continue;
     if (const auto end = progress_of(*one, progress_stage::processed))
-      one->progress.unreceived = {*end, received_round_};
+      one->at.progress.unreceived = {*end, received_round_};
   }
 }
 
 assigned_partition* partition_table::rewind(const topic_partition& where) {
   assigned_partition* const one = find(where);
   if (!one || (!has_unprocessed(*one) && !has_unreceived(*one))) return nullptr;
-  const partition_progress& progress = one->progress;
+  const partition_progress& progress = one->at.progress;
   const progress_mark to = has_unprocessed(*one) ? progress.unprocessed.from : progress.unreceived.from;
   // A handler has committed its record, and then thrown.
   if (progress.committed && progress.committed->offset > to.offset) uncommitted_.insert(where);
-  const processed_ranges rest = progress.beyond.value_or(one->filter ? one->filter->handled() : processed_ranges());
+  const processed_ranges rest =
+      progress.beyond.value_or(one->log.filter ? one->log.filter->handled() : processed_ranges());
   return seek(where, position::at(to.offset, to.leader_epoch), &rest);
 }
 
@@ -62,32 +63,32 @@ void partition_table::keep_committed(assigned_partition& one, const group::store
   if (!has_unprocessed(one)) return;
   const auto received = progress_of(one, progress_stage::received);
   const bool is_received = received && offset.offset <= received->offset;
-  one.progress.committed = is_received ? progress_mark{offset.offset, offset.leader_epoch} : received;
+  one.at.progress.committed = is_received ? progress_mark{offset.offset, offset.leader_epoch} : received;
 }
 
 std::optional<progress_mark> partition_table::progress_of(const assigned_partition& one, progress_stage stage) const {
-  const partition_progress& progress = one.progress;
+  const partition_progress& progress = one.at.progress;
   if (stage == progress_stage::processed && has_unprocessed(one)) {
     const progress_mark& first = progress.unprocessed.from;
     return progress.committed && progress.committed->offset > first.offset ? *progress.committed : first;
   }
   if (has_unreceived(one)) return progress.unreceived.from;
-  if (!one.position) return std::nullopt;
-  return progress_mark{*one.position, one.leader_epoch};
+  if (!one.at.offset) return std::nullopt;
+  return progress_mark{*one.at.offset, one.at.leader_epoch};
 }
 
 bool partition_table::add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
                                  positions& out) const {
   const auto end = progress_of(one, stage);
   if (!end) return false;
-  const progress_place place{config_.group_id, one.topic_id, where.partition, end->offset};
+  const progress_place place{config_.group_id, one.log.topic_id, where.partition, end->offset};
   std::string metadata;
-  if (has_unprocessed(one) && one.progress.beyond) {
-    metadata = text_of(*one.progress.beyond, place);
-  } else if (one.filter) {
-    metadata = one.filter->metadata_for(place);
+  if (has_unprocessed(one) && one.at.progress.beyond) {
+    metadata = text_of(*one.at.progress.beyond, place);
+  } else if (one.log.filter) {
+    metadata = one.log.filter->metadata_for(place);
   }
-  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.topic_id};
+  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.log.topic_id};
   return true;
 }
 
@@ -103,9 +104,9 @@ partition_table::positions partition_table::processed(const partitions& which, b
   positions out;
   for (const topic_partition& where : which) {
     const assigned_partition* const one = find(where);
-    if (!one || (only_stored && one->stored < 0)) continue;
+    if (!one || (only_stored && one->log.stored < 0)) continue;
     // Until the leader has responded, the topic may be another one than the stored offset was meant for.
-    if (one->position == one->stored && !one->end_offset) continue;
+    if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
     add_offset(where, *one, progress_stage::processed, out);
   }
   return out;

@@ -10,19 +10,19 @@ namespace kafka::client {
 
 namespace {
 
-using removal = assigned_partition::removal;
+using removal = log_state::removal;
 
 /// Reading starts at this committed offset.
 void inherit_ranges(assigned_partition& one, const group::stored_offset& committed) {
   if (!group::is_own_metadata(committed.metadata)) return;
-  one.filter.emplace(committed.metadata, committed.offset);
-  one.ranges_commit = committed;
+  one.log.filter.emplace(committed.metadata, committed.offset);
+  one.log.ranges_commit = committed;
 }
 
 /// All records are returned from now on, handled or not.
 void drop_filter(assigned_partition& one) {
-  one.filter.reset();
-  if (one.ranges_removal == removal::none) one.ranges_removal = removal::needed;
+  one.log.filter.reset();
+  if (one.log.ranges_removal == removal::none) one.log.ranges_removal = removal::needed;
 }
 
 /// Appends the runs of records of `whole` that the filter does not skip. Returns how many records it skips.
@@ -73,8 +73,8 @@ bool partition_table::begin_assignment() {
 
 fetch_start partition_table::assign(const topic_partition& where, position from) {
   assigned_partition& made = start(where);
-  if (from.what() == position::kind::absolute) made.position = from.value();
-  made.leader_epoch = from.leader_epoch();
+  if (from.what() == position::kind::absolute) made.at.offset = from.value();
+  made.at.leader_epoch = from.leader_epoch();
   return {where, from, made.version};
 }
 
@@ -104,10 +104,10 @@ std::vector<fetch_start> partition_table::add_found(const std::vector<found_part
 assigned_partition& partition_table::add(const topic_partition& where, const group::stored_offset& stored,
                                          std::uint64_t ownership_id) {
   assigned_partition& made = start(where);
-  if (stored.offset >= 0) made.position = stored.offset;
-  made.stored = stored.offset;
-  made.leader_epoch = stored.leader_epoch;
-  made.known_topic_id = stored.topic;
+  if (stored.offset >= 0) made.at.offset = stored.offset;
+  made.log.stored = stored.offset;
+  made.at.leader_epoch = stored.leader_epoch;
+  made.log.known_topic_id = stored.topic;
   inherit_ranges(made, stored);
   made.ownership_id = ownership_id;
   return made;
@@ -215,60 +215,50 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
-  move(*one, is_offset ? std::optional(to.value()) : std::nullopt, to.leader_epoch());
-  one->progress = {};
-  one->reported_end = -1;
-  one->known_topic_id = one->users_topic_id();
-  one->topic_id = is_offset ? one->known_topic_id : uuid{};
+  one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt, .leader_epoch = to.leader_epoch()};
+  one->log.known_topic_id = one->users_topic_id();
+  one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
   if (!rest) {
     drop_filter(*one);
     uncommitted_.insert(where);
-  } else if (one->filter || !rest->ranges.empty()) {
-    if (!one->filter) one->filter.emplace(std::string(), to.value());
-    one->filter->resume(*rest, to.value());
+  } else if (one->log.filter || !rest->ranges.empty()) {
+    if (!one->log.filter) one->log.filter.emplace(std::string(), to.value());
+    one->log.filter->resume(*rest, to.value());
   }
   return one;
 }
 
 void partition_table::restart(assigned_partition& one) {
-  assigned_partition fresh;
-  fresh.version = one.version;
-  fresh.topic = std::move(one.topic);
-  fresh.paused = one.paused;
-  fresh.seek_version = one.seek_version;
-  fresh.polled_seek_version = one.polled_seek_version;
-  fresh.ownership_id = one.ownership_id;
-  fresh.is_going = one.is_going;
-  fresh.is_lost = one.is_lost;
-  fresh.topic_id = one.users_topic_id();  // until a poll reports the new one
-  fresh.store_first = config_.commit_first_position && !config_.group_id.empty();
-  one = std::move(fresh);
+  // The old id holds until a poll reports the new one.
+  one.log = {.topic_id = one.users_topic_id(),
+             .store_first = config_.commit_first_position && !config_.group_id.empty()};
+  one.at = {};
 }
 
 void partition_table::learn(assigned_partition& one, const fetched& from) const {
-  if (from.high_watermark >= 0) one.end_offset = from.high_watermark;
-  if (from.last_stable_offset >= 0) one.stable_end = from.last_stable_offset;
+  if (from.high_watermark >= 0) one.log.end_offset = from.high_watermark;
+  if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
-    if (!one.position) move(one, from.from_offset, one.leader_epoch);
-    if (one.topic_id.is_zero()) one.topic_id = from.topic_id;
+    if (!one.at.offset) move(one, from.from_offset, one.at.leader_epoch);
+    if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
   }
   if (!from.stored_metadata.empty()) {
-    one.stored = from.from_offset;
+    one.log.stored = from.from_offset;
     inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
   }
-  if (one.filter && !one.filter->accepts(from, config_.group_id)) drop_filter(one);
+  if (one.log.filter && !one.log.filter->accepts(from, config_.group_id)) drop_filter(one);
 }
 
 std::optional<std::int64_t> partition_table::lag_at(const assigned_partition& one,
                                                     std::optional<std::int64_t> offset) const {
-  const auto& end = config_.read_committed ? one.stable_end : one.end_offset;
+  const auto& end = config_.read_committed ? one.log.stable_end : one.log.end_offset;
   if (!end || !offset) return std::nullopt;
   return std::max<std::int64_t>(*end - *offset, 0);
 }
 
 bool partition_table::pass(assigned_partition& one, const fetched& empty) {
   move(one, empty.next_offset, empty.next_epoch);
-  one.has_passed_offsets = one.has_passed_offsets || empty.next_offset > empty.from_offset;
+  one.log.has_passed_offsets = one.log.has_passed_offsets || empty.next_offset > empty.from_offset;
   const bool is_new = config_.on_partition_end && is_at_new_end(one);
   has_new_end_ = has_new_end_ || is_new;
   return is_new;
@@ -279,36 +269,36 @@ std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_
   has_new_end_ = false;
   for (auto& [where, one] : states_) {
     if (!is_at_new_end(one)) continue;
-    one.reported_end = *one.position;
-    out.emplace_back(where, one.reported_end);
+    one.at.reported_end = *one.at.offset;
+    out.emplace_back(where, one.at.reported_end);
   }
   return out;
 }
 
 bool partition_table::admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals) {
   if (!skips) drop_filter(one);
-  if (std::exchange(one.ranges_removal, removal::none) == removal::none || !one.ranges_commit) return true;
-  one.ranges_removal = removal::requested;
-  group::stored_offset& without_ranges = removals[where] = *one.ranges_commit;
+  if (std::exchange(one.log.ranges_removal, removal::none) == removal::none || !one.log.ranges_commit) return true;
+  one.log.ranges_removal = removal::requested;
+  group::stored_offset& without_ranges = removals[where] = *one.log.ranges_commit;
   if (group::is_own_metadata(without_ranges.metadata)) without_ranges.metadata.clear();
   return false;
 }
 
 void partition_table::end_removal(const topic_partition& where) {
   assigned_partition* const one = find(where);
-  if (!one || one->ranges_removal != removal::requested) return;
-  one->ranges_removal = removal::none;
-  one->ranges_commit.reset();
+  if (!one || one->log.ranges_removal != removal::requested) return;
+  one->log.ranges_removal = removal::none;
+  one->log.ranges_commit.reset();
 }
 
 std::size_t partition_table::skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first) {
   assigned_partition* const one = current(set);
-  if (!one || !one->filter || !one->filter->reaches(one->position.value_or(0))) return 0;
+  if (!one || !one->log.filter || !one->log.filter->reaches(one->at.offset.value_or(0))) return 0;
   const auto begin = chunks.begin() + static_cast<std::ptrdiff_t>(first);
   std::vector<record_chunk> opened(std::make_move_iterator(begin), std::make_move_iterator(chunks.end()));
   chunks.erase(begin, chunks.end());
   std::size_t skipped = 0;
-  for (record_chunk& chunk : opened) skipped += append_unhandled(std::move(chunk), *one->filter, chunks);
+  for (record_chunk& chunk : opened) skipped += append_unhandled(std::move(chunk), *one->log.filter, chunks);
   return skipped;
 }
 
@@ -317,8 +307,8 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
     if (one) keep_committed(*one, offset);
-    if (one && one->ranges_commit) before[where] = *one->ranges_commit;
-    if (one && (one->ranges_commit || group::is_own_metadata(offset.metadata))) one->ranges_commit = offset;
+    if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;
+    if (one && (one->log.ranges_commit || group::is_own_metadata(offset.metadata))) one->log.ranges_commit = offset;
   }
   return before;
 }
@@ -326,7 +316,7 @@ partition_table::positions partition_table::on_commit_requested(const positions&
 void partition_table::on_commit_cancelled(const positions& what, const positions& before) {
   for (const auto& [where, offset] : before) {
     assigned_partition* const one = find(where);
-    if (one && one->ranges_commit == what.at(where)) one->ranges_commit = offset;
+    if (one && one->log.ranges_commit == what.at(where)) one->log.ranges_commit = offset;
   }
 }
 
@@ -334,8 +324,8 @@ void partition_table::on_committed(const positions& what) {
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
     if (!one) continue;
-    one->stored = offset.offset;
-    if (one->ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->ranges_commit.reset();
+    one->log.stored = offset.offset;
+    if (one->log.ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->log.ranges_commit.reset();
   }
 }
 
@@ -345,7 +335,7 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
     const assigned_partition* const one = find(where);
     if (!one) continue;
     out[where] = one->ownership_id;
-    offset.topic = one->topic_id;
+    offset.topic = one->log.topic_id;
   }
   return out;
 }

@@ -23,53 +23,66 @@
 
 namespace kafka::client {
 
-/// One assigned partition as the user sees it.
-struct assigned_partition {
-  /// Changes whenever reading goes on elsewhere. What was fetched under another version is outdated.
-  std::uint64_t version = 0;
-  std::shared_ptr<const std::string> topic;
-  /// Where the records end that were read from the queue. The application may be behind that; see `progress`.
-  std::optional<std::int64_t> position;
-  partition_progress progress;
-  std::optional<std::int64_t> end_offset;
-  std::optional<std::int64_t> stable_end;
-  /// The end that was last reported to on_partition_end.
-  std::int64_t reported_end = -1;
+/// What is known of a partition's log. Replaced when its topic is recreated.
+struct log_state {
+  /// The id of the topic whose records were last returned. The topic may have been recreated since.
+  uuid topic_id = {};
+  /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
+  uuid known_topic_id = {};
+  /// The group has no committed offset: the first position must be committed.
+  bool store_first = false;
+  /// The group's committed offset; -1: none that is known.
+  std::int64_t stored = -1;
+  std::optional<std::int64_t> end_offset = {};
+  std::optional<std::int64_t> stable_end = {};
   /// Offsets without a record were passed: markers of transactions, or aborted records.
   bool has_passed_offsets = false;
-  bool paused = false;
-  bool suspended = false;  // see partition_table::set_suspended
-  /// The version under which the position was last set from outside, and the same when records were last returned.
-  std::uint64_t seek_version = 0;
-  std::uint64_t polled_seek_version = 0;
-  /// The leader epoch of the batch before `position`.
-  std::int32_t leader_epoch = -1;
-  /// The offset that the group has stored; -1: none that is known.
-  std::int64_t stored = -1;
-  /// The ownership id that commits of this partition name; see `ownership_ids`. 0: the application assigned it, so no
-  /// decision of the group changes it.
-  std::uint64_t ownership_id = 0;
-  /// The id of the topic whose records were last returned. The topic may have been recreated since.
-  uuid topic_id;
-  /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
-  uuid known_topic_id;
   /// What the group has handled beyond the position; the loops skip that.
-  std::optional<skip_filter> filter;
+  std::optional<skip_filter> filter = {};
   /// The latest commit, for as long as the coordinator may have one whose metadata names handled records.
-  std::optional<group::stored_offset> ranges_commit;
+  std::optional<group::stored_offset> ranges_commit = {};
   /// `needed`: records that this metadata names are going to be returned again. `requested`: polls return nothing until
   /// it is removed. After a crash, the next owner would otherwise skip later records of the keys that were repeated.
   enum class removal : std::uint8_t { none, needed, requested };
   removal ranges_removal = removal::none;
-  /// The group has stored no offset: the first position must be stored.
-  bool store_first = false;
+};
+
+/// Where a partition is read. Replaced by a seek, and when its topic is recreated.
+struct position_state {
+  /// Where the records end that were read from the queue. The application may be behind that; see `progress`.
+  std::optional<std::int64_t> offset = {};
+  /// The leader epoch of the batch before `offset`.
+  std::int32_t leader_epoch = -1;
+  partition_progress progress = {};
+  /// The end that was last reported to on_partition_end.
+  std::int64_t reported_end = -1;
+};
+
+/// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
+/// last as long as the assignment.
+struct assigned_partition {
+  std::shared_ptr<const std::string> topic;
+  /// The ownership id that commits of this partition name; see `ownership_ids`. 0: the application assigned it, so no
+  /// decision of the group changes it.
+  std::uint64_t ownership_id = 0;
+  /// Changes whenever reading goes on elsewhere. What was fetched under another version is outdated.
+  std::uint64_t version = 0;
+  /// The version under which the position was last set from outside, and the same when records were last returned.
+  std::uint64_t seek_version = 0;
+  std::uint64_t polled_seek_version = 0;
+  bool paused = false;
+  bool suspended = false;  // see partition_table::set_suspended
   /// The listener has been told that the partition goes.
   bool is_going = false;
   /// The group has given it to others, which no poll has reported yet.
   bool is_lost = false;
+  log_state log;
+  position_state at;
 
   /// The topic that the user's offsets of this partition belong to; zero if that is not known.
-  [[nodiscard]] const uuid& users_topic_id() const noexcept { return topic_id.is_zero() ? known_topic_id : topic_id; }
+  [[nodiscard]] const uuid& users_topic_id() const noexcept {
+    return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
+  }
 };
 
 /// The partitions that a consumer reads: who chose them, how far polls have read them, how far the application has got,
@@ -144,7 +157,7 @@ class partition_table {
   /// Whether polls return records of this partition. When a topic is no longer subscribed to, its partitions stay
   /// assigned until the group revokes them, but the user gets no more of their records.
   [[nodiscard]] bool is_wanted(const assigned_partition& one) const {
-    return !one.suspended && one.ranges_removal != assigned_partition::removal::requested && is_chosen(one);
+    return !one.suspended && one.log.ranges_removal != log_state::removal::requested && is_chosen(one);
   }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& where) const;
   /// Changes whenever the user moves or pauses a partition, or selects others. Any thread.
@@ -160,19 +173,19 @@ class partition_table {
   assigned_partition* seek(const topic_partition& where, position to, const processed_ranges* rest);
   /// What was fetched under the present version is outdated from now on. Returns the new version.
   std::uint64_t renew(assigned_partition& one) noexcept {
-    if (one.filter) one.filter->fetch_again();
+    if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
   }
   /// The topic was recreated: forgets everything about the old one.
   void restart(assigned_partition& one);
   static void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) noexcept {
-    one.position = to;
-    one.leader_epoch = leader_epoch;
+    one.at.offset = to;
+    one.at.leader_epoch = leader_epoch;
   }
   /// Takes over what a fetch tells of its partition besides records.
   void learn(assigned_partition& one, const fetched& from) const;
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
-    return lag_at(one, one.position);
+    return lag_at(one, one.at.offset);
   }
   [[nodiscard]] std::optional<std::int64_t> lag_at(const assigned_partition& one,
                                                    std::optional<std::int64_t> offset) const;
@@ -216,7 +229,7 @@ class partition_table {
   assigned_partition* rewind(const topic_partition& where);
 
   [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
-    return one.progress.unprocessed.round == processed_round_;
+    return one.at.progress.unprocessed.round == processed_round_;
   }
   /// Empty while the position is being looked up.
   [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
@@ -236,7 +249,7 @@ class partition_table {
 
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
-    return one.progress.unreceived.round == received_round_;
+    return one.at.progress.unreceived.round == received_round_;
   }
   /// Keeps automatic commits from undoing this commit while its records count as unprocessed.
   void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
@@ -244,7 +257,7 @@ class partition_table {
   bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
                   positions& out) const;
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
-    return lag_of(one) == 0 && one.reported_end != *one.position;
+    return lag_of(one) == 0 && one.at.reported_end != *one.at.offset;
   }
   [[nodiscard]] bool is_chosen(const assigned_partition& one) const {
     return !one.paused && (!subscribed_ || subscribed_->contains(*one.topic));

@@ -25,7 +25,7 @@ TEST_CASE_METHOD(table_of_member, "records that were fetched before a seek are o
   REQUIRE(table.current(before) != nullptr);
   REQUIRE(table.seek(first, position::at(3), nullptr) != nullptr);
   CHECK(table.current(before) == nullptr);
-  CHECK(table.find(first)->position == 3);
+  CHECK(table.find(first)->at.offset == 3);
   CHECK(table.change_since_poll(first) == partition_table::partition_change::moved);
 }
 
@@ -48,7 +48,7 @@ TEST_CASE_METHOD(table_of_member, "a group takes back only the partitions that i
 TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the next poll begins") {
   REQUIRE(table.subscribe({"t"}));
   assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
-  one.end_offset = 20;
+  one.log.end_offset = 20;
   table.on_read(one, {7, 0});
   partition_table::move(one, 12, 0);
   CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 7);
