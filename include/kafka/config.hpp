@@ -227,7 +227,8 @@ using partition_end_handler = std::function<void(const topic_partition& partitio
 /// The consumer has moved the position of a partition by itself, so that records are skipped or read again.
 struct position_move {
   topic_partition partition = {};
-  /// The offset that was to be read next, and the one at which reading continues.
+  /// The offset that was to be read next, and the one at which reading continues. `from` is -1 if it is not known,
+  /// as when the group assigns a recreated topic anew.
   std::int64_t from = -1;
   std::int64_t to = -1;
   /// offset_out_of_range if `from` is not in the log, for example because of retention; log_truncated; or

@@ -470,6 +470,8 @@ constexpr std::array consumer_rows{
                  INT16_MAX,
                  {},
                  own},
+    consumer_row{"", "on_position_moved", &consumer_config::on_position_moved,
+                 "Called when the consumer has moved a position by itself."},
 };
 
 using admin_row = config_row<admin_config>;

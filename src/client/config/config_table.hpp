@@ -43,7 +43,8 @@ using config_member =
                  kafka::group_protocol Config::*, log_handler Config::*, partition_function Config::*,
                  delivery_batch_handler Config::*, produce_observer Config::*, request_observer Config::*,
                  send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*, rebalance_listener Config::*,
-                 partition_end_handler Config::*, work_executor Config::*, thread_start_handler Config::*>;
+                 partition_end_handler Config::*, position_move_handler Config::*, work_executor Config::*,
+                 thread_start_handler Config::*>;
 
 template <class Config>
 struct config_row {

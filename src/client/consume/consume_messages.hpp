@@ -68,6 +68,8 @@ struct fetched {
   std::int32_t follower = -1;
   /// from_offset is the offset that the group has stored.
   bool is_stored = false;
+  /// Why next_offset does not follow the last result; see position_move::cause. No error for most results.
+  error moved_by = {};
 };
 
 /// The committed offsets that a call asked for.

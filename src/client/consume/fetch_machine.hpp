@@ -140,6 +140,8 @@ class fetch_machine {
   struct fetch_state {
     phase now = phase::looking_up;
     position wanted = position::newest();
+    /// Why the look-up replaces an offset that was being read; no error if it does not.
+    error moved_by;
     /// The end of the partition before the look-up by time began. Records that arrive during the look-up lie behind it.
     std::int64_t end_before = -1;
     std::int64_t offset = -1;

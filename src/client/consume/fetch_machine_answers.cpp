@@ -175,6 +175,7 @@ void fetch_machine::on_lookup(const protocol::list_offsets_response& response, c
       state.now = phase::fetching;
       state.failures = 0;
       fetched result = news_of(*partition);
+      result.moved_by = std::exchange(state.moved_by, {});
       if (state.wanted.what() == position::kind::newest) {
         (config_.read_committed ? result.last_stable_offset : result.high_watermark) = reported.offset;
       }
@@ -283,14 +284,16 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
   if (reset_of(partition.first) != offset_reset::none) {
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
+  const error why(client_errc::log_truncated, std::move(what));
   if (!is_known || reset_of(partition.first) == offset_reset::none) {
-    const error why(client_errc::log_truncated, std::move(what));
+    state.moved_by = why;
     return reset(partition, is_known ? why.with_partition(partition.first, end_offset) : why, now);
   }
   state.offset = end_offset;
   state.offset_epoch = epoch;
   state.fetched_epoch = std::min(state.fetched_epoch, epoch);
   fetched_.push_back(news_of(partition));
+  fetched_.back().moved_by = why;
 }
 
 void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
@@ -459,6 +462,7 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
     log_.push_back({log_level::warning, to_string(partition.first) + " has no offset " + std::to_string(state.offset) +
                                             "; resetting the position according to auto.offset.reset"});
   }
+  state.moved_by = why;
   reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
 

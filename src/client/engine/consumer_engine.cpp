@@ -159,6 +159,7 @@ bool consumer_engine::poll_nothing() {
   {
     const auto guard = lock();
     if (is_closed() || inbox_.has_ended() || !inbox_.is_empty() || !fetched_.is_empty()) return false;
+    if (partitions_.has_moves()) return false;
     if (is_member && (must_notify_poll(now) || must_store(now))) return false;
     end_processing();
   }
@@ -178,7 +179,7 @@ std::vector<record_chunk> consumer_engine::poll_chunks(error& failure, std::size
   const steady_time now = std::chrono::steady_clock::now();
   metrics_.begin_poll(now);
   if (!serve_group(now, true) && !is_closed()) return {};
-  report_ends();
+  give_notices();
   failure = is_closed() ? end_of_use() : locked([&] { return inbox_.take_error(wanted_errors); });
   if (failure) return {};
   return read_chunks(failure, records_max, only_unhandled, false);

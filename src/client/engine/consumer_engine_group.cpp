@@ -123,9 +123,10 @@ void consumer_engine::on_assigned(assignment_change& news) {
         if (news.added_later.contains(where) && config_.new_partitions_from_start) {
           from = position::oldest();
           if (news.made_again.contains(where)) {
-            fetched_.add_failure(
-                where, made.version,
-                {client_errc::topic_recreated, to_string(where) + ": the topic was recreated while it was being read"});
+            const error why(client_errc::topic_recreated,
+                            to_string(where) + ": the topic was recreated while it was being read");
+            made.at.unfinished_move = {.partition = where, .cause = why.with_partition(where)};
+            fetched_.add_failure(where, made.version, why);
           }
         } else if (config_.offset_reset == offset_reset::none) {
           fetched_.add_failure(where, made.version,

@@ -108,7 +108,9 @@ void consumer_reader::set_paused(const std::vector<topic_partition>& partitions,
 
 consumer_metrics consumer_reader::common_metrics() const {
   consumer_metrics out = runtime_->meter().added_to(metrics_.snapshot(std::chrono::steady_clock::now()));
-  out.partitions_assigned = locked([&] { return partitions_.size(); });
+  const auto guard = lock();
+  out.partitions_assigned = partitions_.size();
+  out.positions_moved = partitions_.moves_count();
   return out;
 }
 
@@ -162,7 +164,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
 bool consumer_reader::keep(fetched& result, assigned_partition& where) {
   if (result.failure == client_errc::topic_recreated) {
     fetched_.drop(result.partition);
-    partitions_.restart(where);
+    partitions_.restart(result.partition, where, result.failure);
   }
   partitions_.learn(where, result);
   if (fetched_.is_repeated(result)) return false;
@@ -175,7 +177,7 @@ bool consumer_reader::keep(fetched& result, assigned_partition& where) {
 // --- polls
 
 bool consumer_reader::has_ready() {
-  return partitions_.has_new_end() || fetched_.has_ready(helps_);
+  return partitions_.has_notices() || fetched_.has_ready(helps_);
 }
 
 void consumer_reader::open_ahead() {
@@ -183,7 +185,12 @@ void consumer_reader::open_ahead() {
   for (const auto& one : locked([&] { return fetched_.begin_ahead(); })) unpacker_->post(one);
 }
 
-void consumer_reader::report_ends() {
+void consumer_reader::give_notices() {
+  if (!config_.on_position_moved && !config_.on_partition_end) return;
+  for (const position_move& one : locked([&] { return partitions_.take_moves(); })) {
+    if (is_abandoned()) return;
+    guarded(config_.log, "on_position_moved", [&] { config_.on_position_moved(one); });
+  }
   if (!config_.on_partition_end) return;
   for (const auto& [where, end] : locked([&] { return partitions_.take_new_ends(); })) {
     if (is_abandoned()) return;
@@ -209,6 +216,7 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
     auto next = locked([&]() -> std::optional<fetched_set> {
       // One poll must not mix records from before and after another thread's seek.
       if (std::exchange(chosen, choices()) != choices() && !out.empty()) return std::nullopt;
+      if (partitions_.has_moves()) return std::nullopt;
       return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals);
     });
     if (!next) break;
@@ -240,7 +248,7 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
   where->polled_seek_version = where->seek_version;
   if (set.failure == client_errc::topic_recreated) where->at.progress = {};
   if (out.size() > first) partitions_.on_read(*where, from);
-  if (offset >= 0) partition_table::move(*where, offset, leader_epoch);
+  if (offset >= 0) partitions_.move_through(*where, set, {offset, leader_epoch});
   if (!failure && !opened.is_over()) {
     fetched_.put_back(std::move(opened));
     return {};

@@ -162,8 +162,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// With the lock held, after the table has moved this partition. Events that mirror a change of the table are posted
   /// under its lock, so that the core sees the changes of several threads in the same order.
   void fetch_from(const topic_partition& partition, const assigned_partition& moved, position to);
-  /// Calls consumer_config::on_partition_end for the partitions that earlier polls have read to their end.
-  void report_ends();
+  /// Calls consumer_config::on_position_moved and on_partition_end for what has happened since the last call.
+  void give_notices();
   /// What `of` returns for this partition, or a default value if it is not assigned.
   template <class Read>
   [[nodiscard]] std::invoke_result_t<Read, const assigned_partition&> read(const topic_partition& partition,

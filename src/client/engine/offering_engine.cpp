@@ -90,7 +90,7 @@ void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to)
 }
 
 std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
-  report_ends();
+  give_notices();
   failure = end_of_use();
   if (failure) return {};
   return read_chunks(failure, config_.poll_records_max, false, true);

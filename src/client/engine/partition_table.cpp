@@ -228,19 +228,36 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   return one;
 }
 
-void partition_table::restart(assigned_partition& one) {
+void partition_table::restart(const topic_partition& where, assigned_partition& one, const error& why) {
   // The old id holds until a poll reports the new one.
   one.log = {.topic_id = one.users_topic_id(),
              .store_first = config_.commit_first_position && !config_.group_id.empty()};
-  one.at = {};
+  one.at = {.unfinished_move =
+                one.at.unfinished_move.value_or(position_move{where, one.at.offset.value_or(-1), -1, why})};
 }
 
-void partition_table::learn(assigned_partition& one, const fetched& from) const {
+void partition_table::add_move(position_move made) {
+  ++moves_count_;
+  if (config_.on_position_moved) moves_.push_back(std::move(made));
+}
+
+void partition_table::move_through(assigned_partition& one, const fetched& result, progress_mark to) {
+  if (result.moved_by && one.at.offset != to.offset)
+    add_move(
+        {result.partition, one.at.offset.value_or(-1), to.offset, result.moved_by.with_partition(result.partition)});
+  move(one, to.offset, to.leader_epoch);
+}
+
+void partition_table::learn(assigned_partition& one, const fetched& from) {
   if (from.high_watermark >= 0) one.log.end_offset = from.high_watermark;
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
     if (!one.at.offset) move(one, from.from_offset, one.at.leader_epoch);
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
+    if (one.at.unfinished_move) {
+      one.at.unfinished_move->to = from.from_offset;
+      add_move(*std::exchange(one.at.unfinished_move, std::nullopt));
+    }
   }
   if (!from.stored_metadata.empty()) {
     one.log.stored = from.from_offset;
@@ -257,11 +274,11 @@ std::optional<std::int64_t> partition_table::lag_at(const assigned_partition& on
 }
 
 bool partition_table::pass(assigned_partition& one, const fetched& empty) {
-  move(one, empty.next_offset, empty.next_epoch);
+  move_through(one, empty, {empty.next_offset, empty.next_epoch});
   one.log.has_passed_offsets = one.log.has_passed_offsets || empty.next_offset > empty.from_offset;
   const bool is_new = config_.on_partition_end && is_at_new_end(one);
   has_new_end_ = has_new_end_ || is_new;
-  return is_new;
+  return is_new || has_moves();
 }
 
 std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_ends() {

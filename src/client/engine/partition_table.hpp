@@ -56,6 +56,8 @@ struct position_state {
   partition_progress progress = {};
   /// The end that was last reported to on_partition_end.
   std::int64_t reported_end = -1;
+  /// The topic was recreated, and the first offset of the new one is being looked up. `to` is not set yet.
+  std::optional<position_move> unfinished_move = {};
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -176,24 +178,31 @@ class partition_table {
     if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
   }
-  /// The topic was recreated: forgets everything about the old one.
-  void restart(assigned_partition& one);
+  /// The topic was recreated, as `why` says: forgets everything about the old one.
+  void restart(const topic_partition& where, assigned_partition& one, const error& why);
   static void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) noexcept {
     one.at.offset = to;
     one.at.leader_epoch = leader_epoch;
   }
-  /// Takes over what a fetch tells of its partition besides records.
-  void learn(assigned_partition& one, const fetched& from) const;
+  /// Moves the position past all or some of a result.
+  void move_through(assigned_partition& one, const fetched& result, progress_mark to);
+  /// Takes the ends of the log from a result, and the first position if there is none yet.
+  void learn(assigned_partition& one, const fetched& from);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
     return lag_at(one, one.at.offset);
   }
   [[nodiscard]] std::optional<std::int64_t> lag_at(const assigned_partition& one,
                                                    std::optional<std::int64_t> offset) const;
-  /// Moves on where there was nothing to return. True if on_partition_end must be called for it.
+  /// Moves past a result without records. True if has_notices() then.
   bool pass(assigned_partition& one, const fetched& empty);
-  [[nodiscard]] bool has_new_end() const noexcept { return has_new_end_; }
+  /// Whether on_position_moved or on_partition_end may have to be called.
+  [[nodiscard]] bool has_notices() const noexcept { return has_new_end_ || has_moves(); }
   /// The partitions, with their ends, for which on_partition_end must be called now.
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
+  /// The moves for on_position_moved. No records may be returned while there are any.
+  [[nodiscard]] bool has_moves() const noexcept { return !moves_.empty(); }
+  [[nodiscard]] std::vector<position_move> take_moves() { return std::exchange(moves_, {}); }
+  [[nodiscard]] std::uint64_t moves_count() const noexcept { return moves_count_; }
 
   // --- records that the group has handled beyond its committed offset
 
@@ -248,6 +257,7 @@ class partition_table {
   enum class chooser : std::uint8_t { nobody, application, group };
 
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
+  void add_move(position_move made);
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.at.progress.unreceived.round == received_round_;
   }
@@ -284,6 +294,8 @@ class partition_table {
   std::set<topic_partition> paused_early_;
   /// The end of a partition was reached without a poll that returned records.
   bool has_new_end_ = false;
+  std::vector<position_move> moves_;
+  std::uint64_t moves_count_ = 0;
 };
 
 }  // namespace kafka::client
