@@ -316,7 +316,8 @@ struct consumer_config {
   /// For offset_reset::by_duration (KIP-1106): continue at the first record that is not older than this.
   std::chrono::milliseconds offset_reset_duration = std::chrono::milliseconds(0);
   /// The polling thread calls this inside poll when earlier polls have returned everything up to the end of a
-  /// partition, as last reported by its leader. Called once for each end that is reached. Must not throw.
+  /// partition, as last reported by its leader; in a loop, when the handler has finished all of it. Called once for
+  /// each end that is reached. Must not throw.
   partition_end_handler on_partition_end = {};
   /// Whether fetching an unknown topic may create it. The broker's auto.create.topics.enable must allow it too. This
   /// default differs from Java's, which is true.

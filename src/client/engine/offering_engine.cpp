@@ -90,6 +90,7 @@ void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to)
 }
 
 std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
+  locked([&] { partitions_.mark_processed(); });  // the caller puts the end after the records that it still holds
   give_notices();
   failure = end_of_use();
   if (failure) return {};

@@ -285,7 +285,7 @@ std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_
   std::vector<std::pair<topic_partition, std::int64_t>> out;
   has_new_end_ = false;
   for (auto& [where, one] : states_) {
-    if (!is_at_new_end(one)) continue;
+    if (!is_at_new_end(one) || has_unprocessed(one)) continue;
     one.at.reported_end = *one.at.offset;
     out.emplace_back(where, one.at.reported_end);
   }

@@ -197,7 +197,7 @@ class partition_table {
   bool pass(assigned_partition& one, const fetched& empty);
   /// Whether on_position_moved or on_partition_end may have to be called.
   [[nodiscard]] bool has_notices() const noexcept { return has_new_end_ || has_moves(); }
-  /// The partitions, with their ends, for which on_partition_end must be called now.
+  /// The partitions, with their ends, for which on_partition_end must be called now: all their records are processed.
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
   /// The moves for on_position_moved. No records may be returned while there are any.
   [[nodiscard]] bool has_moves() const noexcept { return !moves_.empty(); }
