@@ -157,7 +157,7 @@ class consumer {
   }
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the
   /// calls. After a minute, `done` gets timed_out, though the offsets may still be committed. Without `done`, a failure
-  /// is reported like that of an automatic commit.
+  /// is reported like that of an automatic commit. Called from such a callback, it covers only processed records.
   void commit_async(std::function<void(const error& failure)> done = {});
   /// Throws kafka::error (invalid_argument) for impossible offsets.
   void commit_async(std::span<const group_offset> offsets, std::function<void(const error& failure)> done);

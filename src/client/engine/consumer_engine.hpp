@@ -144,6 +144,11 @@ class consumer_engine final : public consumer_reader {
   // --- commits of that progress (consumer_engine_commits.cpp)
 
   using commit_callback = std::function<void(error)>;
+  /// What a commit without offsets covers on this thread. A handler or a polling thread vouches for the records that it
+  /// has received. A listener or a callback on the strand may have interrupted their processing.
+  [[nodiscard]] progress_stage stage_of_caller() const {
+    return is_rebalancing() || runtime_->inside() ? progress_stage::processed : progress_stage::received;
+  }
   /// What commit() does. `done` is called on the strand.
   void commit_received(steady_time deadline, commit_callback done);
   /// Commits explicit offsets. A running loop's later commits do not fall below them for records that it has handed

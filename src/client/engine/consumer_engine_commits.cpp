@@ -24,10 +24,7 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
   const auto self = shared_from_this();  // the callback may destroy the consumer
   update_progress();
   if (const auto guard = lock(); !is_closed()) {
-    // A handler that commits vouches for its own records. A listener or a commit callback cannot.
-    const bool interrupts_processing = is_rebalancing() || (loop_ && runtime_->inside());
-    const progress_stage stage = interrupts_processing ? progress_stage::processed : progress_stage::received;
-    return post_commit(partitions_.offsets_of(partitions_.all(), stage), deadline, std::move(done));
+    return post_commit(partitions_.offsets_of(partitions_.all(), stage_of_caller()), deadline, std::move(done));
   }
   commit({}, deadline, std::move(done));  // fails with `closed`
 }
