@@ -134,6 +134,11 @@ class consumer_engine final : public consumer_reader {
   void rewind(const topic_partition& partition) {
     locked([&] { rewind_locked(partition); });
   }
+  /// For a loop that ends without waiting for its handler; see partition_table::confirm_commits.
+  void confirm_commits() {
+    update_progress();
+    locked([&] { partitions_.confirm_commits(); });
+  }
   [[nodiscard]] group::offsets::positions offsets_of(const std::vector<topic_partition>& partitions,
                                                      progress_stage stage);
   /// The offset of the next record that the application gets, and its distance from the end. run_parallel has no next

@@ -47,6 +47,12 @@ void partition_table::withdraw(const partitions& which) {
   }
 }
 
+void partition_table::confirm_commits() {
+  for (auto& [where, one] : states_) {
+    if (has_unprocessed(one)) one.at.progress.unprocessed.from = *progress_of(one, progress_stage::processed);
+  }
+}
+
 assigned_partition* partition_table::rewind(const topic_partition& where) {
   assigned_partition* const one = find(where);
   if (!one || (!has_unprocessed(*one) && !has_unreceived(*one))) return nullptr;

@@ -234,7 +234,9 @@ class partition_table {
   void advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
   /// The unprocessed records of these partitions are left to the next owner, so they no longer count as received.
   void withdraw(const partitions& which);
-  /// Seeks to the first record that was read but not processed. Null if there is none.
+  /// The records that a running handler has committed are processed, whatever becomes of that handler.
+  void confirm_commits();
+  /// Seeks to the first record that was read but not processed, and takes back a commit of it. Null if there is none.
   assigned_partition* rewind(const topic_partition& where);
 
   [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {

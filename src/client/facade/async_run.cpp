@@ -196,9 +196,11 @@ class run_operation final : public client::async_loop, public std::enable_shared
     if (is_handling_ && !std::exchange(has_cancelled_, true)) cancel_.emit(boost::asio::cancellation_type::terminal);
   }
 
-  /// Commits the records whose handler has returned. The others are read again.
+  /// Commits the records whose handler has returned or committed them. The others are read again.
   void detach() {
-    if (std::exchange(is_attached_, false)) in_hand_->detach();
+    if (!std::exchange(is_attached_, false)) return;
+    if (is_handling_) engine_->confirm_commits();
+    in_hand_->detach();
   }
 
   void complete() {
