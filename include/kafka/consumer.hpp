@@ -105,9 +105,11 @@ class consumer {
   ~consumer();
 
   /// Replaces the assigned partitions. Positions that need a lookup are resolved in the background, before the first
-  /// fetch. With a group_id, partitions without a position continue at the group's committed offset. Later polls never
-  /// return records of the previous assignment. Throws kafka::error (invalid_state) while the consumer is subscribed to
-  /// topics: call unsubscribe() first. An empty list is the same as unsubscribe().
+  /// fetch. With a group_id, partitions without a position continue at the group's committed offset. With auto_commit
+  /// or in a loop, processed records are committed first, and if the assignment changes, the partitions that stay in it
+  /// without a position continue where they are. Later polls return no records of other partitions. Throws kafka::error
+  /// (invalid_state) while the consumer is subscribed to topics: call unsubscribe() first. An empty list is the same as
+  /// unsubscribe().
   void assign(std::vector<assignment> partitions);
   /// Assigns all partitions of these topics, without a group deciding who reads them. `from` applies to each of them.
   /// Partitions that are added later, and topics that are created later, are read from the beginning; that is noticed

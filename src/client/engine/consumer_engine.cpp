@@ -27,37 +27,60 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 
 // --- which partitions to read
 
+std::vector<topic_partition> consumer_engine::end_manual_assignment() {
+  if (config_.group_id.empty() || !(config_.auto_commit || loop_commits())) return {};
+  std::vector<topic_partition> advanced = partitions_.past_own_commits();
+  if (!loop_) post_automatic_commit(partitions_.processed(advanced));
+  return advanced;
+}
+
 template <class Event, class Fill>
-error consumer_engine::assign_by_application(Event event, const Fill& fill) {
+error consumer_engine::assign_by_application(Event event, std::set<topic_partition> listed, bool is_all,
+                                             const Fill& fill) {
   commit_loop_now();
   const auto guard = lock();
   if (const auto going = partitions_.part_from_group(); !going.empty() && config_.auto_commit) {
     end_processing();
     post_automatic_commit(partitions_.processed(going));
   }
-  if (!partitions_.begin_assignment()) {
+  // Assigning the same partitions again is how applications go back to the records that they have not processed.
+  if (is_all && listed.size() == partitions_.size()) listed.clear();
+  const std::vector<topic_partition> advanced = end_manual_assignment();
+  std::erase_if(listed, [&](const topic_partition& one) { return !std::ranges::binary_search(advanced, one); });
+  if (!partitions_.begin_assignment(listed)) {
     return {client_errc::invalid_state,
             "the consumer is subscribed to topics; call unsubscribe() before assigning partitions"};
   }
   fetched_.clear();
   inbox_.forget_refusal();
-  fill(event);
+  event::partitions_added kept;
+  for (auto& [where, one] : partitions_) kept.partitions.push_back(partitions_.fetch_again(where, one));
+  fill(event, listed);
   runtime_->post(std::move(event));
+  if (!kept.partitions.empty()) runtime_->post(std::move(kept));
   return {};
 }
 
 error consumer_engine::assign(std::vector<assignment> partitions) {
   if (partitions.empty()) return unsubscribe(), error();
   if (error ended = end_of_use()) return ended;
+  const std::vector<topic_partition> present = assignment_now();
+  std::set<topic_partition> listed;
   for (const assignment& one : partitions) {
-    if (error bad = check_position({one.topic, one.partition}, one.from)) return bad;
+    const topic_partition where{one.topic, one.partition};
+    if (error bad = check_position(where, one.from)) return bad;
+    listed.erase(where);  // the last entry of a partition counts
+    if (one.from.is_stored() && std::ranges::binary_search(present, where)) listed.insert(where);
   }
-  return assign_by_application(event::partitions_assigned(), [&](event::partitions_assigned& event) {
-    event.partitions.reserve(partitions.size());
-    for (assignment& one : partitions) {
-      event.partitions.push_back(partitions_.assign({std::move(one.topic), one.partition}, one.from));
-    }
-  });
+  const bool is_all = listed.size() == partitions.size();
+  return assign_by_application(event::partitions_assigned(), std::move(listed), is_all,
+                               [&](auto& event, const auto& kept) {
+                                 for (assignment& one : partitions) {
+                                   const topic_partition where{std::move(one.topic), one.partition};
+                                   if (!kept.contains(where))
+                                     event.partitions.push_back(partitions_.assign(where, one.from));
+                                 }
+                               });
 }
 
 error consumer_engine::assign_topics(std::vector<std::string> topics, position from) {
@@ -65,9 +88,13 @@ error consumer_engine::assign_topics(std::vector<std::string> topics, position f
   if (error ended = end_of_use()) return ended;
   if (error bad = check_topics(topics)) return bad;
   if (error bad = check_position({topics.front(), 0}, from)) return bad;
-  return assign_by_application(
-      event::whole_topics_assigned{std::move(topics)},
-      [&](event::whole_topics_assigned& event) { event.assignment = partitions_.assign_topics(from); });
+  std::set<topic_partition> listed;
+  for (topic_partition& one : assignment_now()) {
+    if (from.is_stored() && std::ranges::find(topics, one.topic) != topics.end()) listed.insert(std::move(one));
+  }
+  const bool is_all = std::ranges::all_of(topics, [&](const std::string& one) { return listed.contains({one, 0}); });
+  return assign_by_application(event::whole_topics_assigned{std::move(topics)}, std::move(listed), is_all,
+                               [&](auto& event, const auto&) { event.assignment = partitions_.assign_topics(from); });
 }
 
 void consumer_engine::add_found(const action::find_partitions& reported) {
@@ -94,6 +121,7 @@ error consumer_engine::prepare_subscription(const std::set<std::string>& topics)
 void consumer_engine::unsubscribe() {
   commit_loop_now();
   const auto guard = lock();
+  end_manual_assignment();
   if (!partitions_.unsubscribe()) return runtime_->post(event::topics_subscribed{});
   fetched_.clear();
   runtime_->post(event::partitions_assigned{});

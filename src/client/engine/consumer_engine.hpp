@@ -205,8 +205,14 @@ class consumer_engine final : public consumer_reader {
   }
   /// The application assigns what `fill` puts into the event, with the lock held. If the polls have not given up the
   /// partitions of the group yet, this does what the next poll would do, except for calling the listener.
+  /// `listed`: the present partitions that the application lists again without a position. `fill` gets those of them
+  /// that simply continue. `is_all`: it lists no others.
   template <class Event, class Fill>
-  [[nodiscard]] error assign_by_application(Event event, const Fill& fill);
+  [[nodiscard]] error assign_by_application(Event event, std::set<topic_partition> listed, bool is_all,
+                                            const Fill& fill);
+  /// With the lock held. If commits are automatic, commits the processed records of a manual assignment that ends.
+  /// Returns the partitions whose progress this consumer therefore knows better than the group.
+  std::vector<topic_partition> end_manual_assignment();
   void add_found(const action::find_partitions& reported);
 
   // Strand

@@ -99,6 +99,9 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   ownership_ids heard = locked([&] {
     ownership_ids out = ownership_ids_of(what);
     replaced = partitions_.on_commit_requested(what);
+    for (const auto& [where, offset] : what) {
+      if (assigned_partition* const one = partitions_.find(where)) one->at.is_past_own_commit = false;
+    }
     return out;
   });
   if (!replaced.empty() && stop.stop_possible()) {

@@ -236,10 +236,7 @@ std::vector<fetch_start> fetched_queue::drop_unwanted() {
     const auto dropped = std::erase_if(sets_, [&](const fetched_set& one) {
       return one.what().partition == where && one.what().version == state.version && one.what().charge;
     });
-    if (dropped == 0) continue;
-    const position from = position::at(*state.at.offset, state.at.leader_epoch);
-    out.push_back(
-        {.partition = where, .from = from, .version = partitions_.renew(state), .topic_id = state.log.topic_id});
+    if (dropped > 0) out.push_back(partitions_.fetch_again(where, state));
   }
   return out;
 }

@@ -59,16 +59,25 @@ assigned_partition& partition_table::start(const topic_partition& where) {
   return made;
 }
 
-bool partition_table::begin_assignment() {
+bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
   if (chosen_by_ == chooser::group) return false;
   chosen_by_ = chooser::application;
   ++choices_;
   whole_topics_ = 0;
   paused_early_.clear();
-  states_.clear();
+  std::erase_if(states_, [&](const auto& one) { return !kept.contains(one.first); });
+  for (auto& [where, one] : states_) one.paused = false;
   uncommitted_.clear();
   subscribed_.reset();
   return true;
+}
+
+partition_table::partitions partition_table::past_own_commits() const {
+  partitions out;
+  for (const auto& [where, one] : states_) {
+    if (is_chosen_by_application() && one.at.is_past_own_commit && one.at.offset) out.push_back(where);
+  }
+  return out;
 }
 
 fetch_start partition_table::assign(const topic_partition& where, position from) {
@@ -91,6 +100,7 @@ std::vector<fetch_start> partition_table::add_found(const std::vector<found_part
   const bool is_time = whole_from_.what() == position::kind::timestamp;
   out.reserve(found.size());
   for (const auto& [where, is_new] : found) {
+    if (states_.contains(where)) continue;  // kept from the last assignment
     // Nothing that is written to a new partition may be left out.
     out.push_back(assign(where, is_new && !is_stored && !is_time ? position::oldest() : whole_from_));
     out.back().is_new = is_new;
@@ -215,7 +225,9 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
-  one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt, .leader_epoch = to.leader_epoch()};
+  one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
+             .leader_epoch = to.leader_epoch(),
+             .is_past_own_commit = true};
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
   if (!rest) {

@@ -56,6 +56,8 @@ struct position_state {
   partition_progress progress = {};
   /// The end that was last reported to on_partition_end.
   std::int64_t reported_end = -1;
+  /// Records were read, or the position was set, since the application last committed an offset of its own choice.
+  bool is_past_own_commit = false;
   /// The topic was recreated, and the first offset of the new one is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
 };
@@ -102,9 +104,12 @@ class partition_table {
 
   // --- choosing partitions
 
-  /// The application assigns partitions from now on; there are none yet. False while topics are subscribed to.
-  [[nodiscard]] bool begin_assignment();
-  /// Adds a partition to that.
+  /// The application assigns partitions from now on. False while topics are subscribed to. There are none yet, except
+  /// for `kept`, which continue where they are.
+  [[nodiscard]] bool begin_assignment(const std::set<topic_partition>& kept = {});
+  /// The manually assigned partitions whose position is newer than any offset that the application has committed.
+  [[nodiscard]] partitions past_own_commits() const;
+  /// Adds a partition to that assignment.
   fetch_start assign(const topic_partition& where, position from);
   /// The application reads whole topics, whose partitions add_found() adds. Returns what identifies this assignment.
   [[nodiscard]] std::uint64_t assign_topics(position from);
@@ -177,6 +182,11 @@ class partition_table {
   std::uint64_t renew(assigned_partition& one) noexcept {
     if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
+  }
+  /// The same, and returns from where to fetch again. The position must be known.
+  [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one) {
+    const position from = position::at(*one.at.offset, one.at.leader_epoch);
+    return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
   void restart(const topic_partition& where, assigned_partition& one, const error& why);
