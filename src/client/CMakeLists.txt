@@ -113,6 +113,7 @@ kafka_sources(asio_kafka_cold GROUP common
   admin/readiness.cpp
   admin/topic_queries.cpp
   engine/hooked_record.cpp
+  engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
   runtime/traffic_meter.cpp)
 kafka_sources(asio_kafka_more_cold GROUP admin

@@ -47,6 +47,8 @@ struct change_group {
   std::string member_id;
   /// There is no news except the generation and the member id.
   bool renamed = false;
+
+  [[nodiscard]] bool is_loss() const noexcept { return news.what == group::membership_news::kind::lost; }
 };
 /// Partitions of whole topics that nobody reads yet. The engine starts them with partitions_added.
 struct find_partitions {

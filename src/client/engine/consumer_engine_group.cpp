@@ -20,7 +20,7 @@ void consumer_engine::queue_group_change(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
   {
     const auto guard = lock();
-    if (changed.news.what == kind::lost) partitions_.mark_lost(changed.news.partitions);
+    if (changed.is_loss()) partitions_.mark_lost(changed.news.partitions);
     if (!inbox_.add(std::move(changed))) return;
   }
   wake_waiter();
@@ -32,7 +32,10 @@ error consumer_engine::end_of_membership() const {
 }
 
 group_metadata consumer_engine::metadata_of_group() const {
-  return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
+  const auto guard = lock();
+  // Without any id, the coordinator would accept offsets of the partitions that the member has lost with its id.
+  return metadata_of(inbox_.generation(),
+                     partitions_.is_chosen_by_group() ? inbox_.last_member_id() : inbox_.member_id());
 }
 
 // --- the polling thread
@@ -101,6 +104,7 @@ void consumer_engine::apply(action::change_group& change) {
   {
     const auto guard = lock();
     inbox_.enter_generation(change);
+    if (change.is_loss()) fence_.on_loss_reported();
     if (news.what == kind::failed) return inbox_.end_membership(news.why);
   }
   if (change.renamed) return;
@@ -214,7 +218,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   // The listener hears of the losses that no poll has reported yet.
   for (action::change_group& one : changes) {
     const bool is_overtaken = one.news.what == kind::revoking && one.news.why;
-    if (one.news.what == kind::lost || is_overtaken) on_going(one.news);
+    if (one.is_loss() || is_overtaken) on_going(one.news);
   }
   const std::vector<topic_partition> all = assignment_now();
   release_from_loop(all, true);

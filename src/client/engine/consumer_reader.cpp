@@ -123,6 +123,8 @@ void consumer_reader::take(actions& step) {
   if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
   const bool has_fetched = !step.fetches.empty();
   if (has_fetched) deliver(std::move(step.fetches));
+  for (const action::change_group& one : step.group_changes)
+    one.is_loss() ? fence_.on_loss(one.member_id) : fence_.on_generation(one.generation);
   take_group_changes(step);
   if (has_fetched) after_fetch();
   for (auto& stored : step.commits) take_stored(stored);

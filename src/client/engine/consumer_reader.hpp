@@ -22,6 +22,7 @@
 #include "client/consume/consume_metrics.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/fetched_queue.hpp"
+#include "client/engine/member_fence.hpp"
 #include "client/engine/partition_table.hpp"
 #include "client/engine/poll_waiter.hpp"
 #include "client/engine/unpacking.hpp"
@@ -196,6 +197,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   const std::shared_ptr<unpacker> unpacker_;
   buffer_pool pool_;
   consume_metrics metrics_;
+  /// Derived classes report to it when they pass a loss on to the application.
+  member_fence fence_;
   pending_calls<completed_call> calls_;
   pending_calls<error> commits_;
   pending_calls<error, group::offsets::positions> look_ups_;

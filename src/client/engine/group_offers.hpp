@@ -43,7 +43,7 @@ class group_offers {
   }
   [[nodiscard]] bool has_loss() const {
     return (open_ && open_->what == kind::lost) ||
-           std::ranges::any_of(waiting_, [](const auto& one) { return one.news.what == kind::lost; });
+           std::ranges::any_of(waiting_, [](const auto& one) { return one.is_loss(); });
   }
   /// The ownership id under which the application knows the partition, so that nothing is committed across a loss.
   [[nodiscard]] std::uint64_t ownership_id_of(const topic_partition& where) const {

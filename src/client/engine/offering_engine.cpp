@@ -31,6 +31,7 @@ std::optional<assignment_change> offering_engine::next_offer() {
   while (auto next = offers_.open()) {
     generation_ = next->generation;
     member_id_ = std::move(next->member_id);
+    if (next->is_loss()) fence_.on_loss_reported();
     if (!next->renamed) return std::move(next->news);
   }
   return std::nullopt;

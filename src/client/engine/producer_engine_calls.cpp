@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/admin/readiness.hpp"
+#include "client/engine/member_fence.hpp"
 #include "client/engine/producer_engine.hpp"
 
 namespace kafka::client {
@@ -189,6 +190,8 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
     done({client_errc::invalid_state, "init_transactions was called after a non-transactional send"});
     return 0;
   }
+  if (auto* const offsets = std::get_if<transaction_call::send_offsets>(&call))
+    offsets->is_fenced = member_fence::rejects;
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
   const auto* const end = admission_.uses_transactions() ? std::get_if<transaction_call::end>(&call) : nullptr;
   const operation_id id = calls_.add(

@@ -416,15 +416,6 @@ bool transactional_loop::end(bool all_handled) {
     give_up(refused);
     return false;
   }
-  // A member that rejoins under its old id (KIP-848) may have fetched the group's offsets before the coordinator
-  // accepted these. From now on, OffsetFetch waits for the transaction.
-  const auto is_lost = [this](const group_offset& one) {
-    return engine().change_since_poll(one.partition) == consumer_engine::partition_change::lost;
-  };
-  if (std::ranges::any_of(stored, is_lost)) {
-    give_up({broker_errc::illegal_generation, "the partitions were reassigned during the transaction"});
-    return false;
-  }
   if (const error failure = insist(grace, [this](error& reported) { producer_->commit(reported, attempt); })) {
     if (is_open_outcome(failure)) {
       open_ = false;

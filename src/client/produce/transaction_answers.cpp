@@ -242,6 +242,11 @@ void transaction::on_offsets(const protocol::txn_offset_commit_response& respons
     return retry(config_.connection.retry_backoff, now);
   }
   failures_ = 0;
+  if (offsets_->is_fenced && offsets_->is_fenced(offsets_->group)) {
+    return must_abort({broker_errc::illegal_generation, "send_offsets: member " + offsets_->group.member_id +
+                                                            " of group " + offsets_->group.group_id +
+                                                            " has lost its partitions since it read the records"});
+  }
   offsets_.reset();
   finish();
 }
