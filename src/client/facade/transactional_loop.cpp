@@ -2,8 +2,6 @@
 #include "client/facade/transactional_loop.hpp"
 
 #include <algorithm>
-#include <condition_variable>
-#include <mutex>
 #include <utility>
 
 #include "client/engine/client_base.hpp"
@@ -398,20 +396,46 @@ std::vector<group_offset> transactional_loop::positions() const {
   return out;
 }
 
-error transactional_loop::send_offsets(const std::vector<group_offset>& stored) {
-  error failure;
-  if (stored.empty()) return failure;
+std::set<topic_partition> transactional_loop::deleted_among(const std::vector<group_offset>& offsets) {
+  std::map<std::string, std::set<topic_partition>> by_topic;
+  for (const group_offset& one : offsets) by_topic[one.partition.topic].insert(one.partition);
+  std::set<topic_partition> out;
+  for (auto& [topic, missing] : by_topic) {
+    try {
+      for (const topic_partition& one : consumer_->partitions_of(topic, attempt, {})) missing.erase(one);
+    } catch (const error& failure) {
+      if (failure != broker_errc::unknown_topic_or_partition) break;
+    }
+    out.merge(missing);
+  }
+  return out;
+}
+
+error transactional_loop::send_offsets(std::vector<group_offset>& stored) {
   const clock::time_point until = clock::now() + grace;
-  do {
+  while (!stored.empty()) {
+    error failure;
     producer_->send_offsets(stored, engine().metadata_of_group(), failure, attempt);
-  } while (is_open_outcome(failure) && !must_stop() && clock::now() < until);
-  return failure;
+    if (!is_open_outcome(failure) || must_stop() || clock::now() >= until) return failure;
+    // The coordinator rejects a deleted partition with an error that it also uses for one that it does not know yet.
+    const std::set<topic_partition> deleted = deleted_among(stored);
+    for (const topic_partition& one : deleted) fresh_.erase(one);
+    const auto is_deleted = [&](const topic_partition& one) { return deleted.contains(one); };
+    if (std::erase_if(stored, [&](const group_offset& one) { return is_deleted(one.partition); }) == 0) continue;
+    // No output is committed without the offset of its record, and no transaction after an incomplete send_offsets.
+    if (stored.empty() || std::ranges::any_of(done_, is_deleted)) {
+      if (stored.empty() && must_store_again()) store_again_at_ = clock::now() + store_again_;
+      return error(broker_errc::unknown_topic_or_partition, to_string(*deleted.begin()) + " was deleted")
+          .with_partition(*deleted.begin());
+    }
+  }
+  return {};
 }
 
 bool transactional_loop::end(bool all_handled) {
   if (!open_) return true;
   const bool stores_all = must_store_again();
-  const std::vector<group_offset> stored = positions();
+  std::vector<group_offset> stored = positions();
   if (const error refused = send_offsets(stored)) {
     give_up(refused);
     return false;
@@ -489,9 +513,7 @@ void transactional_loop::report(const error& failure) {
 void transactional_loop::pause() {
   check_callbacks();
   const auto length = between_failures.wait(failures_, random_);
-  std::mutex mutex;
-  std::unique_lock lock(mutex);
-  (void)std::condition_variable_any().wait_for(lock, stop_, length, [] { return false; });
+  (void)engine().wait_for([this] { return must_stop(); }, engine().wakeups(), after(length), stop_);
 }
 
 transactional_processor_counts transactional_loop::counts() const noexcept {

@@ -92,7 +92,10 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Commits. If that fails, aborts and goes back. `all_handled`: no record of the last poll waits.
   bool end(bool all_handled);
   [[nodiscard]] std::vector<group_offset> positions() const;
-  error send_offsets(const std::vector<group_offset>& stored);
+  /// Removes the offsets of deleted partitions from `stored`, and fails if the transaction has records of these.
+  error send_offsets(std::vector<group_offset>& stored);
+  /// Asks a broker. Without its response, a partition does not count as deleted.
+  [[nodiscard]] std::set<topic_partition> deleted_among(const std::vector<group_offset>& offsets);
   /// Aborts a transaction that failed with `why`; its records are read again.
   void give_up(const error& why);
   void go_back();
