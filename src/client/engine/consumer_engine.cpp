@@ -134,7 +134,10 @@ consumer_metrics consumer_engine::metrics() const {
   out.prefetch_bytes_used = budget_->used();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
   const std::lock_guard attached(loop_mutex_);
-  if (loop_) loop_->add_stalls(std::chrono::steady_clock::now(), out.stalls);
+  if (loop_) out.slow_handlers = loop_->slow_handlers(std::chrono::steady_clock::now());
+  for (const stall& one : out.slow_handlers) {
+    if (one.lasts >= config_.max_poll_interval) out.stalls.push_back(one);
+  }
   const auto guard = lock();
   for (const auto& [where, one] : partitions_) {
     const auto unfinished = loop_ ? partitions_.progress_of(one, progress_stage::processed) : std::nullopt;

@@ -28,11 +28,11 @@ class record_loop {
   /// These partitions go. The loop reports their progress for the last time, and begins no more of their records.
   /// `may_store` is false if they are already lost. On the polling thread, before the listener.
   virtual void give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
-  /// Adds the partitions whose records are held up by a handler that has not returned for handler_stall. Any thread.
-  virtual void add_stalls(steady_time now, std::vector<stall>& out) = 0;
+  /// The partitions whose records wait for a handler that has not returned for slow_handler. Any thread.
+  [[nodiscard]] virtual std::vector<stall> slow_handlers(steady_time now) = 0;
 
  protected:
-  static constexpr std::chrono::seconds handler_stall{1};
+  static constexpr std::chrono::seconds slow_handler{1};
 
   record_loop() = default;
   ~record_loop() = default;

@@ -51,7 +51,7 @@ class consumer_workers final : public record_loop {
 
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
-  void add_stalls(steady_time now, std::vector<stall>& out) override;
+  [[nodiscard]] std::vector<stall> slow_handlers(steady_time now) override;
 
  private:
   using batches = std::vector<std::unique_ptr<kept_batch>>;

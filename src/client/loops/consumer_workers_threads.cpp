@@ -218,7 +218,7 @@ void consumer_workers::report_load() {
     engine_.set_load(static_cast<double>(load) / static_cast<double>(workers_.size()));
 }
 
-void consumer_workers::add_stalls(steady_time now, std::vector<stall>& out) {
+std::vector<stall> consumer_workers::slow_handlers(steady_time now) {
   std::map<topic_partition, std::pair<steady_time, std::int64_t>> oldest;
   {
     const std::lock_guard lock(mutex_);
@@ -226,17 +226,19 @@ void consumer_workers::add_stalls(steady_time now, std::vector<stall>& out) {
       const record_view* const record = each.taken.running();
       if (!record) continue;
       const std::pair running(each.begun_at.load(std::memory_order_relaxed), record->offset());
-      if (now - running.first < handler_stall) continue;
+      if (now - running.first < slow_handler) continue;
       auto& known = oldest.try_emplace({std::string(record->topic()), record->partition()}, running).first->second;
       known = std::min(known, running);
     }
   }
+  std::vector<stall> out;
   for (const auto& [where, running] : oldest) {
     const error why(client_errc::timed_out,
                     "the handler has not returned from offset " + std::to_string(running.second));
     out.push_back(
         {where, std::chrono::floor<std::chrono::milliseconds>(now - running.first), why.with_partition(where)});
   }
+  return out;
 }
 
 void consumer_workers::call_thread() {

@@ -40,12 +40,14 @@ void poll_in_hand::finish_all() noexcept {
   for (auto& [where, one] : parts_) one.processed = one.received;
 }
 
-void poll_in_hand::add_stalls(steady_time now, std::vector<stall>& out) {
+std::vector<stall> poll_in_hand::slow_handlers(steady_time now) {
+  std::vector<stall> out;
   const steady_time from = stalls_from_.load(std::memory_order_relaxed);
-  if (from == never || now - from < handler_stall) return;
+  if (from == never || now - from < slow_handler) return out;
   const error why(client_errc::timed_out, "the loop has not finished a record");
   for (const topic_partition& where : engine_.unprocessed_partitions())
     out.push_back({where, std::chrono::floor<std::chrono::milliseconds>(now - from), why.with_partition(where)});
+  return out;
 }
 
 void poll_in_hand::end() {

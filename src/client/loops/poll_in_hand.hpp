@@ -23,7 +23,7 @@ namespace kafka::client {
 
 /// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
 /// wanted, and reports to the engine how far the handler has got. Only for the loop's thread or strand, except for
-/// add_stalls().
+/// slow_handlers().
 class poll_in_hand final : public record_loop {
  public:
   /// `is_on_strand`: whether the caller runs on the loop's strand. Null: the loop stays on this thread.
@@ -68,7 +68,7 @@ class poll_in_hand final : public record_loop {
 
   void report_progress() override;
   void give_up(const std::vector<topic_partition>& partitions, bool may_store) override;
-  void add_stalls(steady_time now, std::vector<stall>& out) override;
+  [[nodiscard]] std::vector<stall> slow_handlers(steady_time now) override;
 
  private:
   /// The first `count` records of a partition, and where they end.
