@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// async::consumer::async_run: the loop of consumer_loop::run, with a coroutine as its handler.
+// async::consumer::async_run: the loop of consumer::run, with a coroutine as its handler.
 #include <atomic>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
@@ -28,7 +28,6 @@ class run_operation final : public client::async_loop, public std::enable_shared
       : engine_(std::move(engine)),
         options_(std::move(options)),
         handler_(std::move(handler)),
-        errors_(*engine_, options_.on_error),
         strand_(boost::asio::make_strand(executor_of(*engine_))),
         owner_(strand_, never),
         pause_(strand_),
@@ -100,38 +99,27 @@ class run_operation final : public client::async_loop, public std::enable_shared
 
   /// Goes on until the handler has records, or the loop has to wait or to end.
   void work() try {
-    if (!in_hand_) {
-      errors_.begin();
-      in_hand_.emplace(*engine_, client::record_loop::style::sequential,
-                       [this] { return strand_.running_in_this_thread(); });
+    if (!steps_) {
+      steps_.emplace(*engine_, options_.on_error, [this] { return strand_.running_in_this_thread(); });
       is_attached_ = true;
     }
-    if (next_ != std::default_sentinel && !must_stop()) {
-      in_hand_->report_progress();
-      engine_->commit_progress();
-      engine_->keep_alive();
-      errors_.check({});
-      return start_handler();
-    }
-    end_poll();
-    errors_.check({});
-    if (!must_stop()) poll();
+    if (next_ == std::default_sentinel || must_stop()) return poll();
+    steps_->keep_alive();
+    start_handler();
   } catch (...) {
     end_with(client::error_of_handler(std::current_exception()));
   }
 
   void poll() {
-    (void)engine_->take_wakeup();  // it is meant for polls
-    error failure;
-    std::vector<client::record_chunk> polled = engine_->poll_unhandled(failure, engine_->config().poll_records_max);
-    if (!polled.empty()) {
-      in_hand_->begin(std::move(polled));
-      next_ = in_hand_->all().begin();
+    using polled = client::loop_steps::polled;
+    next_ = {};
+    if (!must_stop()) (void)engine_->take_wakeup();  // it is meant for polls
+    const polled result = steps_->poll(engine_->config().poll_records_max, [this] { return must_stop(); });
+    if (result == polled::again) return must_stop() ? void() : wake();
+    if (result == polled::records) {
+      next_ = steps_->in_hand().all().begin();
       return start_handler();
     }
-    errors_.check(failure);
-    engine_->commit_progress();  // callbacks may have sought
-    if (failure) return wake();
     // The group must see that somebody polls, and nothing else reports a commit that has failed.
     pause_.expires_after(std::min<std::chrono::milliseconds>(engine_->sign_interval(), std::chrono::seconds(1)));
     pause_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
@@ -140,13 +128,6 @@ class run_operation final : public client::async_loop, public std::enable_shared
     engine_->on_ready([weak = weak_from_this()] {
       if (const auto self = weak.lock()) self->wake();
     });
-  }
-
-  void end_poll() {
-    next_ = {};
-    if (in_hand_->all().empty()) return;
-    in_hand_->end();
-    engine_->commit_progress();
   }
 
   void start_handler() {
@@ -160,13 +141,14 @@ class run_operation final : public client::async_loop, public std::enable_shared
 
   /// Ends when it is time to commit. That also lets the client use the thread if the handler never waits.
   boost::asio::awaitable<void> handle_records() {
+    client::poll_in_hand& in_hand = steps_->in_hand();
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
-      if (!in_hand_->receive(*next_)) continue;
+      if (!in_hand.receive(*next_)) continue;
       co_await handler_(*next_);
       // A handler that has awaited with a token bound to another executor returns there.
       if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
-      in_hand_->finish();
-      if (in_hand_->is_sign_due()) {
+      in_hand.finish();
+      if (in_hand.is_sign_due()) {
         ++next_;
         break;
       }
@@ -200,14 +182,15 @@ class run_operation final : public client::async_loop, public std::enable_shared
   void detach() {
     if (!std::exchange(is_attached_, false)) return;
     if (is_handling_) engine_->confirm_commits();
-    in_hand_->detach();
+    steps_->in_hand().detach();
   }
 
   void complete() {
     is_over_ = true;
-    if (is_attached_) end_poll();
+    next_ = {};
+    if (is_attached_) steps_->end_poll();
     detach();
-    in_hand_.reset();
+    steps_.reset();
     {
       client::pending_poll& pending = engine_->async_poll();
       const std::lock_guard lock(pending.mutex);
@@ -224,7 +207,6 @@ class run_operation final : public client::async_loop, public std::enable_shared
   const std::shared_ptr<client::consumer_engine> engine_;
   consumer::run_options options_;
   consumer::record_handler handler_;
-  client::loop_errors errors_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
   /// Its wait owns the loop.
   boost::asio::steady_timer owner_;
@@ -233,7 +215,7 @@ class run_operation final : public client::async_loop, public std::enable_shared
   /// Set before the strand hears of a cancellation or a close, so that the handler gets no further record.
   std::atomic<bool> is_interrupted_{false};
 
-  std::optional<client::poll_in_hand> in_hand_;
+  std::optional<client::loop_steps> steps_;
   /// The record that the handler has, or gets next.
   records::iterator next_;
   boost::asio::cancellation_signal cancel_;

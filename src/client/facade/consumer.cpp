@@ -187,16 +187,15 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
   }
   return out;
 }
-// NOLINTEND(performance-unnecessary-value-param)
 void consumer::run(const std::function<void(const record_view& record)>& handler, std::stop_token stop,
                    const std::function<void(const error& failure)>& on_error) {
-  facade_->run("run", [&](auto& engine) { client::consumer_loop(engine, std::move(stop), on_error).run(handler); });
+  facade_->run("run", [&](auto& engine) { client::run_records(engine, handler, stop, on_error); });
 }
 void consumer::run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop,
                            const std::function<void(const error& failure)>& on_error) {
-  facade_->run("run_batches",
-               [&](auto& engine) { client::consumer_loop(engine, std::move(stop), on_error).run_batches(handler); });
+  facade_->run("run_batches", [&](auto& engine) { client::run_batches(engine, handler, stop, on_error); });
 }
+// NOLINTEND(performance-unnecessary-value-param)
 void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {
   if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel requires at least one thread");

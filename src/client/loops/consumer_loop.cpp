@@ -19,6 +19,20 @@ void note(group::offsets::positions& done, group::offsets::positions::value_type
   last->second.leader_epoch = record.leader_epoch();
 }
 
+/// The blocking loop. `handle` processes the records in hand, and returns how many the next poll may have.
+template <class Handle>
+void run_polls(consumer_engine& engine, const std::stop_token& stop, const loop_errors::error_handler& on_error,
+               const Handle& handle) {
+  loop_steps steps(engine, on_error);
+  const std::stop_callback wake(stop, [&] { engine.nudge(); });
+  const std::function<bool()> must_stop = [&] { return stop.stop_requested() || engine.loops_stopped(); };
+  for (std::size_t records_max = engine.config().poll_records_max; !must_stop();) {
+    const loop_steps::polled result = steps.poll(records_max, must_stop);
+    if (result == loop_steps::polled::nothing) (void)engine.wait(after(patience), must_stop);
+    if (result == loop_steps::polled::records && !must_stop()) records_max = handle(steps);
+  }
+}
+
 }  // namespace
 
 group::offsets::positions ends_of(const records& handled) {
@@ -44,74 +58,80 @@ void loop_errors::check(const error& failed_poll) {
   if (const log_handler& log = engine_.config().log) log(log_level::error, failed_poll.what());
 }
 
-consumer_loop::consumer_loop(consumer_engine& engine, std::stop_token stop, const loop_errors::error_handler& on_error)
+loop_steps::loop_steps(consumer_engine& engine, const loop_errors::error_handler& on_error,
+                       std::function<bool()> is_on_strand)
     : engine_(engine),
-      stop_(std::move(stop)),
       errors_(engine, on_error),
-      in_hand_(engine, record_loop::style::sequential) {}
+      in_hand_(engine, record_loop::style::sequential, std::move(is_on_strand)) {
+  errors_.begin();
+}
 
-bool consumer_loop::next(std::size_t records_max) {
+loop_steps::polled loop_steps::poll(std::size_t records_max, const std::function<bool()>& must_stop) {
+  end_poll();
   errors_.check({});
-  if (must_stop()) return false;
+  if (must_stop()) return polled::again;
   error failure;
-  std::vector<record_chunk> polled = engine_.poll_unhandled(failure, records_max);
-  if (!polled.empty()) {
-    in_hand_.begin(std::move(polled));
-    return true;
+  std::vector<record_chunk> chunks = engine_.poll_unhandled(failure, records_max);
+  if (!chunks.empty()) {
+    in_hand_.begin(std::move(chunks));
+    return polled::records;
   }
   errors_.check(failure);
   engine_.commit_progress();  // callbacks may have sought
-  if (!failure) (void)engine_.wait(after(patience), [this] { return must_stop(); });
-  return false;
+  return failure ? polled::again : polled::nothing;
 }
 
-void consumer_loop::run(const std::function<void(const record_view& record)>& handler) {
-  const std::stop_callback wake(stop_, [this] { engine_.nudge(); });
-  const bool has_group = !engine_.config().group_id.empty();
-  errors_.begin();
-  while (!must_stop()) {
-    if (!next(engine_.config().poll_records_max)) continue;
-    for (const record_view& record : in_hand_.all()) {
-      if (must_stop() || engine_.is_closed()) break;
-      if (!in_hand_.receive(record)) continue;
-      handler(record);
-      in_hand_.finish();
-      if (in_hand_.is_sign_due()) has_group ? keep_alive() : in_hand_.report_progress();
-    }
-    in_hand_.end();
-    engine_.commit_progress();
-  }
-}
-
-void consumer_loop::keep_alive() {
+void loop_steps::keep_alive() {
   in_hand_.report_progress();
+  if (engine_.config().group_id.empty()) return;
   engine_.commit_progress();
   engine_.keep_alive();
   errors_.check({});
 }
 
-void consumer_loop::run_batches(const std::function<void(const records& batch)>& handler) {
-  const std::stop_callback wake(stop_, [this] { engine_.nudge(); });
-  const auto longest = engine_.config().max_poll_interval / 4;
-  std::size_t size = engine_.config().poll_records_max;
-  errors_.begin();
-  while (!must_stop()) {
-    if (!next(size) || must_stop()) continue;
-    const std::size_t count = in_hand_.all().size();
+void loop_steps::end_poll() {
+  if (in_hand_.all().empty()) return;
+  in_hand_.end();
+  engine_.commit_progress();
+}
+
+void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
+                 const std::stop_token& stop, const loop_errors::error_handler& on_error) {
+  run_polls(engine, stop, on_error, [&](loop_steps& steps) {
+    poll_in_hand& in_hand = steps.in_hand();
+    for (const record_view& record : in_hand.all()) {
+      if (stop.stop_requested() || engine.loops_stopped() || engine.is_closed()) break;
+      if (!in_hand.receive(record)) continue;
+      handler(record);
+      in_hand.finish();
+      if (in_hand.is_sign_due()) steps.keep_alive();
+    }
+    steps.end_poll();
+    return engine.config().poll_records_max;
+  });
+}
+
+void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
+                 const std::stop_token& stop, const loop_errors::error_handler& on_error) {
+  const auto longest = engine.config().max_poll_interval / 4;
+  std::size_t size = engine.config().poll_records_max;
+  run_polls(engine, stop, on_error, [&](loop_steps& steps) {
+    poll_in_hand& in_hand = steps.in_hand();
+    const std::size_t count = in_hand.all().size();
     const steady_time begun = std::chrono::steady_clock::now();
-    for (const record_view& record : in_hand_.all()) (void)in_hand_.receive(record);
-    handler(in_hand_.all());
-    in_hand_.finish_all();
-    in_hand_.end();
-    engine_.commit_progress();
+    for (const record_view& record : in_hand.all()) (void)in_hand.receive(record);
+    handler(in_hand.all());
+    in_hand.finish_all();
+    steps.end_poll();
     // The handler is too slow for such batches: the group would revoke the same one again and again.
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
     if (took > longest) {
       size = std::max<std::size_t>(1, static_cast<std::size_t>(static_cast<double>(count) * (longest / took)));
     } else {
-      size = std::min(engine_.config().poll_records_max, std::max(size, 2 * count));
+      size = std::min(engine.config().poll_records_max, std::max(size, 2 * count));
     }
-  }
+    return size;
+  });
 }
 
 }  // namespace kafka::client

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <stop_token>
 
@@ -33,26 +34,38 @@ class loop_errors {
   const error_handler& on_error_;
 };
 
-/// Polls and passes the records to a handler, on one thread, until a stop is requested or the handler throws.
-class consumer_loop {
+/// The steps of a loop that passes records to its handler in order, and commits them. run, run_batches and async_run
+/// differ only in how they call the handler and how they wait. For the loop's thread or strand.
+class loop_steps {
  public:
-  consumer_loop(consumer_engine& engine, std::stop_token stop, const loop_errors::error_handler& on_error);
+  /// Throws if the membership has already ended. For `is_on_strand` see poll_in_hand.
+  loop_steps(consumer_engine& engine, const loop_errors::error_handler& on_error,
+             std::function<bool()> is_on_strand = nullptr);
 
-  void run(const std::function<void(const record_view& record)>& handler);
-  void run_batches(const std::function<void(const records& batch)>& handler);
-
- private:
-  [[nodiscard]] bool must_stop() const noexcept { return stop_.stop_requested() || engine_.loops_stopped(); }
-  /// Takes at most this many records in hand. If there are none, waits and returns false.
-  bool next(std::size_t records_max);
+  enum class polled : std::uint8_t {
+    records,  ///< They are in hand.
+    nothing,  ///< Wait until the engine has something.
+    again,    ///< An error was reported, or the loop must stop.
+  };
+  /// Commits the last poll, reports errors, and takes at most this many records in hand unless `must_stop`.
+  [[nodiscard]] polled poll(std::size_t records_max, const std::function<bool()>& must_stop);
+  [[nodiscard]] poll_in_hand& in_hand() noexcept { return in_hand_; }
   /// For use between records. Commits, and applies the group's changes.
   void keep_alive();
+  /// Commits the processed records of the last poll. The others are read again.
+  void end_poll();
 
+ private:
   consumer_engine& engine_;
-  std::stop_token stop_;
   loop_errors errors_;
   poll_in_hand in_hand_;
 };
+
+/// consumer::run and run_batches. They end when a stop is requested or the handler throws.
+void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
+                 const std::stop_token& stop, const loop_errors::error_handler& on_error);
+void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
+                 const std::stop_token& stop, const loop_errors::error_handler& on_error);
 
 /// Where the records of each partition end: the positions to store when all of them are handled.
 [[nodiscard]] group::offsets::positions ends_of(const records& handled);
