@@ -59,11 +59,12 @@ struct overloaded {
   }
   void check(const std::function<consumer_metrics()>& metrics) {
     CHECK(hang.wait_until_held());
-    CHECK(comes_true([&] { return !metrics().stalls.empty(); }));
+    CHECK(comes_true([&] { return !metrics().slow_handlers.empty(); }));
     consumer_metrics hung = metrics();
     CHECK(hung.lag[jobs] == backlog);
-    CHECK(hung.stalls.size() == 1);
-    for (const stall& one : hung.stalls) {
+    CHECK(hung.slow_handlers.size() == 1);
+    CHECK(hung.stalls.empty());
+    for (const stall& one : hung.slow_handlers) {
       CHECK(one.partition == jobs);
       CHECK(one.lasts >= 1s);
       CHECK(one.last_error == client_errc::timed_out);
@@ -72,7 +73,7 @@ struct overloaded {
     CHECK((busy >= 0 && busy < 0.5));
 
     hang.release();
-    CHECK(comes_true([&] { return metrics().lag[jobs] == 0 && metrics().stalls.empty(); }));
+    CHECK(comes_true([&] { return metrics().lag[jobs] == 0 && metrics().slow_handlers.empty(); }));
     CHECK(next_idle_ratio() > 0.5);
   }
 
@@ -80,7 +81,8 @@ struct overloaded {
   test::hold_point hang;
 };
 
-TEST_CASE_METHOD(overloaded, "a loop whose handler hangs shows lag, a stall and no idle time until it has caught up") {
+TEST_CASE_METHOD(overloaded,
+                 "a loop whose handler hangs shows lag, a slow handler and no idle time until it has caught up") {
   const std::string loop = GENERATE("run", "run without a group", "run_batches", "run_parallel");
   CAPTURE(loop);
   const bool has_group = loop != "run without a group";
@@ -98,7 +100,7 @@ TEST_CASE_METHOD(overloaded, "a loop whose handler hangs shows lag, a stall and 
   check([&] { return reader.metrics(); });
 }
 
-TEST_CASE_METHOD(overloaded, "the stall of run ends when the handler returns, also after quick records") {
+TEST_CASE_METHOD(overloaded, "a handler of run is no longer slow when it returns, also after quick records") {
   const bool has_group = GENERATE(false, true);
   consumer reader(config(has_group ? "g" : ""));
   if (has_group) {
@@ -108,24 +110,36 @@ TEST_CASE_METHOD(overloaded, "the stall of run ends when the handler returns, al
   }
   constexpr std::int64_t slow_offset = 8;
   std::chrono::steady_clock::time_point returned_at;
-  const auto loop_stalls = [&] {
-    std::vector<stall> out = reader.metrics().stalls;
-    std::erase_if(out, [](const stall& one) { return one.last_error.cause().find("the loop") == std::string::npos; });
-    return out;
-  };
   reader.run([&](const record_view& record) {
     if (record.offset() < slow_offset) return;
     if (record.offset() == slow_offset) {
-      CHECK(comes_true([&] { return !loop_stalls().empty(); }));
+      CHECK(comes_true([&] { return !reader.metrics().slow_handlers.empty(); }));
       returned_at = std::chrono::steady_clock::now();
       return;
     }
     consumer_metrics next = reader.metrics();
     CHECK(next.lag[jobs] == backlog - record.offset());
-    // On a busy machine, this call of the handler may be a stall of its own.
-    for (const stall& one : loop_stalls()) CHECK(one.lasts <= std::chrono::steady_clock::now() - returned_at);
+    // On a busy machine, this call of the handler may be slow too.
+    for (const stall& one : reader.metrics().slow_handlers)
+      CHECK(one.lasts <= std::chrono::steady_clock::now() - returned_at);
     reader.stop();
   });
+}
+
+TEST_CASE_METHOD(overloaded, "a handler that exceeds max_poll_interval is a stall") {
+  consumer_config settings = config("");
+  settings.max_poll_interval = 1500ms;
+  consumer reader(settings);
+  reader.assign({{jobs.topic, 0, position::oldest()}});
+  const bool is_parallel = GENERATE(false, true);
+  const std::jthread running([&](const std::stop_token& stop) {
+    const auto handler = [this](const auto&) { hang.pass(); };
+    is_parallel ? reader.run_parallel(2, handler, stop) : reader.run(handler, stop);
+  });
+  CHECK(hang.wait_until_held());
+  CHECK(comes_true([&] { return !reader.metrics().stalls.empty(); }));
+  for (const stall& one : reader.metrics().stalls) CHECK(one.lasts >= settings.max_poll_interval);
+  hang.release();
 }
 
 TEST_CASE_METHOD(overloaded, "run_parallel counts its free threads as idle while no record waits") {

@@ -115,6 +115,24 @@ TEST_CASE_METHOD(six_records, "each call that sends a message sends a retained r
     CHECK(one == fake_record{one.offset, 1234, "key", "longest", {{"h", "1"}, {"null", {}}}});
 }
 
+TEST_CASE_METHOD(six_records, "a retained record that was readdressed for forwarding is committed in its own topic") {
+  cluster.create_topic("copy", 2);
+  record kept = fifth();
+  kept.topic = "copy";
+  if (GENERATE(true, false)) {
+    reader.commit(kept);
+  } else {
+    async::consumer other(context, settings());
+    call& committing = new_call();
+    other.async_commit(kept, committing.handler());
+    CHECK_FALSE(await(committing).code);
+  }
+  CHECK(stored(1) == 5);
+  record by_hand = kept;
+  by_hand.source = {};
+  CHECK(by_hand == kept);
+}
+
 TEST_CASE_METHOD(six_records, "committing a retained record commits the offset after it") {
   record kept = fifth();
   polled = {};

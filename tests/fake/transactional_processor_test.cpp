@@ -274,6 +274,38 @@ TEST_CASE_METHOD(processing_fixture,
   REQUIRE(stored() == written);
 }
 
+TEST_CASE_METHOD(processing_fixture, "a processor keeps committing all positions after an input topic is deleted") {
+  cluster.create_topic("retired");
+  cluster.append("retired", 0, {{.value = "last"}});
+  transactional_processor_config config = settings();
+  config.topics.emplace_back("retired");
+  client::transactional_loop one(config, 20ms);
+  const auto handler = [](const record_view& record, transactional_output& output) {
+    if (record.topic() == "in") copy(record, output);
+  };
+  const std::jthread runs([&](const std::stop_token& stop) { one.run(handler, stop, nullptr); });
+  REQUIRE(until([this] { return cluster.committed_offset("g", "retired", 0) == 1; }));
+  cluster.delete_topic("retired");
+  for (const int end : {10, 20}) {
+    write(written, end);
+    REQUIRE(all_stored());
+  }
+  CHECK(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "stop ends a processor after its record, and its metrics show the lag") {
+  write(0, 90);
+  transactional_processor one(settings());
+  one.run([&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    one.stop();
+    CHECK(one.metrics().lag[{"in", record.partition()}] == 30);
+  });
+  CHECK(stored() == 1);
+  one.run(copy);
+  CHECK(one.counts().records == 1);
+}
+
 TEST_CASE_METHOD(processing_fixture, "stopping commits what was handled, and another run goes on behind it") {
   write(0, 90);
   transactional_processor one(settings());
