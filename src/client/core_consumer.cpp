@@ -22,7 +22,10 @@ class core::consumer_machines final : public consumer_part {
   consumer_machines(core& whole, const consumer_config& config, std::shared_ptr<fetch_budget> budget,
                     std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules)
       : core_(whole), fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules) {
-    if (!config.group_id.empty()) group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
+    if (config.group_id.empty()) return;
+    group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
+    // The broker may apply a commit after its connection was closed, and so undo a later one.
+    core_.admin_.use_own_lane();
   }
 
   [[nodiscard]] const fetch_machine& fetcher() const noexcept { return fetcher_; }

@@ -2,6 +2,8 @@
 // Where consumers start and what they commit with several topics, added partitions and errors.
 #include <atomic>
 #include <kafka/transactional_processor.hpp>
+#include <memory>
+#include <set>
 
 #include "fake/group_cluster.hpp"
 
@@ -67,6 +69,29 @@ TEST_CASE_METHOD(three_records, "assign_topics reads an added partition without 
   fill("t", 1, 2);
   cluster.remove_control(outage);
   CHECK(reader.poll(60s).size() == 2);
+}
+
+TEST_CASE_METHOD(three_records, "a query that times out closes no connection that has a commit in flight") {
+  consumer reader(settings());
+  const auto commit_of = [](std::int64_t offset) { return std::vector<group_offset>{{{"t", 0}, offset, -1, {}, {}}}; };
+  reader.commit(commit_of(1));
+  const auto held = std::make_shared<std::atomic<bool>>(false);
+  cluster.control(api_key::offset_commit, [held](fake_request& request) { return *held = true, request.delay(1s); }, 1);
+  reader.commit_async(commit_of(2));
+  REQUIRE(until([&] { return held->load(); }));
+  const bool asks_for_offsets = GENERATE(true, false);
+  const api_key key = asks_for_offsets ? api_key::list_offsets : api_key::metadata;
+  const auto silence = cluster.control(key, [](fake_request& request) { return request.swallow(); });
+  CHECK_THROWS_AS(
+      asks_for_offsets ? void(reader.end_offsets({{"t", 0}}, 200ms)) : void(reader.partitions_of("t", 200ms)), error);
+  cluster.remove_control(silence);
+  reader.commit(commit_of(3));
+  std::set<std::uint64_t> connections;
+  for (const recorded_request& request : cluster.requests()) {
+    if (request.key == api_key::offset_commit) connections.insert(request.connection);
+  }
+  CHECK(connections.size() == 1);
+  CHECK(stored() == 3);
 }
 
 TEST_CASE_METHOD(three_records, "a rejected automatic commit is reported by poll and a later one stores the offset") {

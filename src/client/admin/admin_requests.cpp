@@ -114,7 +114,7 @@ void admin_requests::send(operation_id id, running& call, request_id& next_id, c
     message.from = owner::admin;
     message.id = next_id++;
     message.node = request.node == any_node ? choose(call, brokers) : request.node;
-    message.lane = call.operation->used_lane();
+    message.lane = has_own_lane_ ? lane::calls : call.operation->used_lane();
     message.version_max = request.what.version_max;
     message.request = std::move(request.what.request);
     message.deadline = deadline_of(message.request, call.deadline, config_, now);

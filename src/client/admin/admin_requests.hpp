@@ -35,6 +35,8 @@ class admin_requests {
  public:
   admin_requests(const connection_config& config, std::uint64_t seed) : config_(config), random_(seed) {}
 
+  /// Keeps all calls off lane::control, on which this client sends requests that must not be abandoned.
+  void use_own_lane() noexcept { has_own_lane_ = true; }
   void start(operation_id id, std::shared_ptr<admin_operation> call, steady_time deadline);
   /// Forgets a call; no completion follows. Returns its requests that have no reply yet.
   [[nodiscard]] std::vector<request_id> cancel(operation_id id);
@@ -83,6 +85,7 @@ class admin_requests {
   std::map<operation_id, running> running_;
   std::unordered_map<request_id, sent_request> in_flight_;
   std::vector<completed_call> completed_;
+  bool has_own_lane_ = false;
 };
 
 }  // namespace kafka::client

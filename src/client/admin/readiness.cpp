@@ -19,7 +19,7 @@ class readiness_check : public admin_operation {
  public:
   explicit readiness_check(std::vector<std::string> topics) : admin_operation(1), topics_(std::move(topics)) {
     // A request that times out closes its connection, which must not be the one on which sends wait for metadata.
-    use_lane(lane::readiness);
+    use_lane(lane::calls);
     for (const std::string& name : topics_) {
       if (error bad = check_name("topic", name)) complete(0, std::move(bad));
     }

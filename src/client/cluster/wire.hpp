@@ -41,8 +41,9 @@ namespace kafka::client {
 using operation_id = std::uint64_t;
 
 /// The client has one connection per broker and lane. A broker answers the requests of a connection one at a time, so a
-/// fetch that waits half a second for records would delay every produce request behind it.
-enum class lane : std::uint8_t { control, produce, fetch, group, telemetry, readiness };
+/// fetch that waits half a second for records would delay every produce request behind it. `calls` is for requests
+/// with a deadline of the application, because a missed deadline closes the connection.
+enum class lane : std::uint8_t { control, produce, fetch, group, telemetry, calls };
 
 /// In outgoing::node: the broker that can be reached best.
 inline constexpr std::int32_t any_node = std::numeric_limits<std::int32_t>::min();
