@@ -35,6 +35,7 @@ kafka_add_test(fake_service SOURCES
     records_use_test.cpp
   APART ../support/heap_watch.cpp)
 kafka_trust_strings(fake_service)
+kafka_add_test(fake_flush SOURCES producer_flush_test.cpp)
 kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)
 kafka_add_test(fake_share SOURCES common_callbacks_test.cpp share_callbacks_test.cpp share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)

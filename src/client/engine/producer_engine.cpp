@@ -74,9 +74,7 @@ void producer_engine::take(actions& step) {
     finish_call(call.operation, std::move(call.failure));
   }
   for (const completed_call& call : step.calls) finish_readiness(call);
-  for (auto& [operation, failure] : step.flushes) {
-    if (const auto done = calls_.take(operation)) done(failure ? std::move(failure) : take_kept_failure());
-  }
+  for (auto& [operation, failure] : step.flushes) finish_call(operation, std::move(failure));
   if (has_waiting_) advance_waiting(has_delivered);
 }
 
@@ -161,7 +159,8 @@ engine_status producer_engine::without_route(const message& record, const topic_
 producer_engine::destination producer_engine::find_destination(std::span<const message> records, steady_time since,
                                                                engine_status& status, error& failure) const {
   const std::string_view topic = records.front().topic;
-  const topic_route* route = routes_.route_to(topic);
+  sender_id caller = no_sender;
+  const topic_route* route = routes_.route_to(topic, caller);
   const auto look_up = [&]() -> destination {
     status = without_route(records.front(), route, since, failure);
     return {};
@@ -170,7 +169,7 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
   const auto [partition, count] =
       config_.custom_partitioner ? topic_routes::choose_custom(*route, records) : route->chooser->choose(records);
   if (partition >= 0 && static_cast<std::size_t>(partition) < route->queues.size()) {
-    return {route->queues[static_cast<std::size_t>(partition)], count};
+    return {route->queues[static_cast<std::size_t>(partition)], count, caller};
   }
   if (records.front().partition) return look_up();  // the topic may have got more partitions
   status = engine_status::failed;
@@ -220,12 +219,15 @@ void producer_engine::append_counting(const send_permit& permit, std::span<const
   // For records that have no time of their own.
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
   const timestamp_ms now = needs_time ? wall_clock_ms() : records.front().timestamp;
+  const bool is_for_flush = (!done || !*done || (hook_log_ && is_detached(*done))) && !config_.on_delivery;
   while (out.count < records.size()) {
     // Records for the same partition are appended under one lock.
     const std::span<const message> rest = records.subspan(out.count);
     const destination to = find_destination(rest, since, out.status, failure);
     if (!to.queue) return;
-    const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit);
+    sender_id sender = no_sender;
+    if (is_for_flush) sender = permit.sender != no_sender ? permit.sender : to.caller;
+    const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit, sender);
     out.count += run.count;
     if (run.status == accumulator::append_status::appended) continue;
     if (run.status == accumulator::append_status::no_room) {
@@ -322,15 +324,12 @@ void producer_engine::complete(completed_batch& done) {
   metrics_.count(done);
   if (config_.observer) guarded(config_.log, "the observer", [&] { config_.observer(observation_of(done)); });
   if (config_.on_send) report_to_observers(done);
+  if (!done.batch->senders.empty()) keep_for_flush(done);
   call_waiters(done);
   if (on_result_) {
     on_result_(done);
-  } else if (done.batch->has_detached) {
-    if (config_.on_delivery) {
-      guarded(config_.log, "on_delivery", [&] { config_.on_delivery(delivery_batch(done)); });
-    } else if (done.failure) {
-      keep_failure(done.failure);
-    }
+  } else if (done.batch->has_detached && config_.on_delivery) {
+    guarded(config_.log, "on_delivery", [&] { config_.on_delivery(delivery_batch(done)); });
   }
   reported_ += done.batch->amount().records;
   for (auto& [sender, result] : senders_to_wake_) sender->set(std::move(result));
@@ -375,14 +374,39 @@ error producer_engine::transaction_failure() const {
   return admission_.failure();
 }
 
-void producer_engine::keep_failure(const error& failure) {
-  const std::lock_guard lock(mutex_);
-  if (!kept_failure_) kept_failure_ = failure;
+void producer_engine::keep_for_flush(const completed_batch& done) {
+  const producer_batch& batch = *done.batch;
+  std::uint64_t count = batch.amount().records - batch.waiters.size();
+  if (config_.on_send) {
+    for (const producer_batch::waiter& one : batch.waiters) count += is_detached(one.done) ? 1U : 0U;
+  }
+  lock_type lock(mutex_, std::defer_lock);
+  if (done.failure && count > 0) {
+    lock.lock();
+    failures_.add(batch.senders, count, done.failure);
+  }
+  completed_for_flush_ += count;
 }
 
-error producer_engine::take_kept_failure() {
+producer_engine::flusher producer_engine::begin_flush(sender_id caller) const {
   const std::lock_guard lock(mutex_);
-  return std::exchange(kept_failure_, {});
+  return failures_.begin_flush(caller);
+}
+
+error producer_engine::take_failure(flusher who) {
+  const std::lock_guard lock(mutex_);
+  return failures_.take(who);
+}
+
+void producer_engine::log_unreported() const {
+  lock_type lock(mutex_);
+  const std::uint64_t completed = completed_for_flush_;
+  const std::uint64_t count = failures_.records() + records_.appended_for_flush() - completed;
+  lock.unlock();
+  if (count == 0 || !config_.log) return;
+  config_.log(log_level::error, "the producer was destroyed with " + std::to_string(count) +
+                                    (count == 1 ? " unacknowledged record" : " unacknowledged records") +
+                                    " that no callback reports: call close first, and check its result");
 }
 
 producer_metrics producer_engine::metrics() const {

@@ -29,6 +29,7 @@
 #include "client/engine/outage_watch.hpp"
 #include "client/engine/topic_routes.hpp"
 #include "client/engine/transaction_admission.hpp"
+#include "client/engine/unreported_failures.hpp"
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_metrics.hpp"
@@ -144,9 +145,12 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   using result_callback = std::function<void(error)>;
   /// Ends when the record that try_send refused last on this thread might be accepted; after max_block with timed_out.
   operation_id await_room(result_callback done);
-  /// Ends when all records that were sent before have their results. `done` gets the first failure, since the last
-  /// flush, of a record that has no other way to report it; or timed_out at `deadline`.
-  operation_id flush(steady_time deadline, result_callback done);
+  using flusher = unreported_failures::reader;
+  /// `caller`: topic_routes::this_sender(), or no_sender if the thread says nothing about whose records these are.
+  [[nodiscard]] flusher begin_flush(sender_id caller) const;
+  /// Ends when all records that were sent before have their results. `done` gets take_failure(), or timed_out at
+  /// `deadline`.
+  operation_id flush(flusher who, steady_time deadline, result_callback done);
   enum class progress : std::uint8_t {
     sending,
     reporting,  ///< All records have their outcomes, but not all of their callbacks have returned.
@@ -154,8 +158,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   };
   /// For a flush that has no time to wait for the strand.
   [[nodiscard]] progress progress_now() const;
-  /// The failure that the next flush would report.
-  [[nodiscard]] error take_kept_failure();
+  /// The failure of a record that has no other way to report it; see unreported_failures.
+  [[nodiscard]] error take_failure(flusher who);
   /// Inside the callback of a blocking send: sets `to` once the whole batch counts as reported.
   void wake_sender(std::shared_ptr<promised<delivery_result>> to, const delivery_result& result);
   /// See producer::wait_ready. The call sends nothing if `stop` is requested before the core sees it.
@@ -169,7 +173,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// See transaction::cancel.
   void cancel_transaction_call(operation_id id);
   /// Accepts no more records, flushes until `deadline`, and ends the producer. A later close only waits for that end.
-  void close(steady_time deadline, result_callback done);
+  void close(sender_id caller, steady_time deadline, result_callback done);
   void purge(kafka::purge what);
 
   [[nodiscard]] producer_metrics metrics() const;
@@ -179,6 +183,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Ends everything; unfinished records fail with `why` and with what kept them waiting. `done` is called on the
   /// strand.
   void shut_down(error why, std::function<void()> done, steady_time push_by = without_last_push);
+
+  /// For a destructor, after shut_down: logs how many records have an outcome that nothing will report.
+  void log_unreported() const;
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   [[nodiscard]] const producer_config& config() const noexcept { return config_; }
@@ -209,14 +216,19 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     /// Called once, without the lock; with false if the deadline or the end of the producer came first.
     std::function<void(bool is_due)> then;
   };
+  /// A record that has failed outside a batch.
+  struct failed_record {
+    delivery_callback done;
+    sender_id sender = no_sender;
+  };
   using lock_type = std::unique_lock<std::mutex>;
 
   void start(const core_config& settings);
   void publish(const action::publish_view& reported);
   void complete(completed_batch& done);
   void call_waiters(completed_batch& done);
-  /// Makes the next flush report the failure of a record for which nobody else waits.
-  void keep_failure(const error& failure);
+  /// Keeps the outcome of the records for which only a flush waits.
+  void keep_for_flush(const completed_batch& done);
   void on_last_failure(const action::report_last_failure& reported);
   void keep_transaction_failure(error why);
   [[nodiscard]] error transaction_failure() const;
@@ -269,8 +281,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// A record that was admitted will not be written: neither will its transaction.
   void fail_transaction(const error& why);
   /// The same, and reports that on the strand for records whose calls have returned.
-  void fail_records(std::vector<delivery_callback> callbacks, const error& why);
-  void report_failed(std::vector<delivery_callback> callbacks, const error& why);
+  void fail_records(std::span<failed_record> records, const error& why);
+  void report_failed(std::span<failed_record> records, const error& why);
+  void fail_record(waiting_record& record, const error& why);
   void interrupt_blocked(const error& why);
   /// Fails all records that wait, and all blocked senders.
   void discard_waiting(const error& why);
@@ -310,6 +323,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     accumulator::queue* queue = nullptr;
     /// How many of the records, from the first on, go to this queue.
     std::size_t count = 0;
+    sender_id caller = no_sender;
   };
   [[nodiscard]] destination find_destination(std::span<const message> records, steady_time since, engine_status& status,
                                              error& failure) const;
@@ -338,7 +352,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   topic_routes routes_;
   declared_topics declared_;
   std::vector<std::function<void()>> listeners_;
-  error kept_failure_;
+  unreported_failures failures_;
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
   waiting_records waiting_;
@@ -362,6 +376,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
       senders_to_wake_;  // on the strand
   /// The appended records whose callbacks have returned.
   std::atomic<std::uint64_t> reported_{0};
+  /// Those of accumulator::appended_for_flush() that have their outcomes. For a failure, it changes with the lock held.
+  std::atomic<std::uint64_t> completed_for_flush_{0};
   /// The unfinished tasks of report_failed(), which may outlive the engine.
   const std::shared_ptr<std::atomic<std::size_t>> posted_reports_ = std::make_shared<std::atomic<std::size_t>>(0);
   std::atomic<bool> has_listeners_{false};

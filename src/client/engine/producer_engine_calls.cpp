@@ -98,8 +98,9 @@ void producer_engine::finish_readiness(const completed_call& call) {
   finish_call(call.id, !result && admission_.is_closing() ? producer_closed() : std::move(result));
 }
 
-operation_id producer_engine::flush(steady_time deadline, result_callback done) {
-  const operation_id id = calls_.add(std::move(done));
+operation_id producer_engine::flush(flusher who, steady_time deadline, result_callback done) {
+  const operation_id id = calls_.add(
+      [this, who, done = std::move(done)](error failure) { done(failure ? std::move(failure) : take_failure(who)); });
   lock_type lock(mutex_);
   after_waiting(std::move(lock), id, deadline, [this, id, deadline](bool is_due) {
     if (!is_due) return finish_call(id, still_waiting());
@@ -176,7 +177,7 @@ void producer_engine::on_end_result(error& failure, bool is_commit) {
   const std::lock_guard lock(mutex_);
   failure = admission_.with_known_outcome(std::move(failure), is_commit);
   // The outcome of its records is decided, so the next transaction's flush must not report their failures.
-  if (!failure) kept_failure_ = {};
+  if (!failure) failures_.clear();
   // Only the core reports these two, on the strand.
   const bool had_no_effect = failure == client_errc::cancelled || failure == client_errc::invalid_state;
   admission_.on_end_result(had_no_effect && leaves_open_);
@@ -232,24 +233,35 @@ void producer_engine::cancel_transaction_call(operation_id id) {
 
 // --- the end
 
-void producer_engine::close(steady_time deadline, result_callback done) {
+void producer_engine::close(sender_id caller, steady_time deadline, result_callback done) {
   lock_type lock(mutex_);
   if (!admission_.close()) {
     // The first close may have more time than this one, and still sends records.
-    const auto then = [this, done = std::move(done)](bool /*is_due*/) {
+    const auto then = [this, caller, done = std::move(done)](bool /*is_due*/) {
       if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
-      shut_down(producer_closed(), [done] { done({}); });
+      shut_down(producer_closed(), [this, caller, done] {
+        lock_type ended(mutex_);
+        error own = failures_.take_own(caller);
+        ended.unlock();
+        done(std::move(own));
+      });
     };
     return defer(std::move(lock), next_operation_id(), {deadline, [] { return false; }, then});
   }
   interrupt_blocked(producer_closed());
-  after_waiting(std::move(lock), next_operation_id(), deadline, [this, deadline, done = std::move(done)](bool is_due) {
+  const flusher who = failures_.begin_flush(caller);
+  const auto then = [this, who, deadline, done = std::move(done)](bool is_due) {
     stop_accepting();
-    flush(deadline, [this, is_due, deadline, done](error result) {
+    flush(who, deadline, [this, who, is_due, deadline, done](error result) {
       if (!is_due && result != client_errc::closed) result = still_waiting();
-      shut_down(producer_closed(), [done, result = std::move(result)] { done(result); }, deadline);
+      const auto report = [this, who, done, result = std::move(result)] {
+        if (result) (void)take_failure(who);  // the result also stands for the records that the end has failed
+        done(result);
+      };
+      shut_down(producer_closed(), report, deadline);
     });
-  });
+  };
+  after_waiting(std::move(lock), next_operation_id(), deadline, then);
 }
 
 void producer_engine::stop_accepting() {

@@ -9,16 +9,6 @@
 
 namespace kafka::client {
 
-namespace {
-
-std::vector<delivery_callback> only(delivery_callback done) {
-  std::vector<delivery_callback> out;
-  out.push_back(std::move(done));
-  return out;
-}
-
-}  // namespace
-
 // --- blocked senders
 
 bool producer_engine::append(send_permit& permit, std::span<const message> records, delivery_callback* done,
@@ -184,15 +174,15 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
     if (config_.log && drops_.add(record.topic, failure)) runtime_->wake();
   }
   metrics_.count_unbatched_failures(record.topic, 1);
-  std::vector<delivery_callback> callback = copy ? only(std::move(copy->done)) : only(std::move(done));
+  failed_record failed{std::move(copy ? copy->done : done), topic_routes::this_sender()};
   if (!admission_.admits(permit)) {
     if (!failure) failure = admission_.rejection();
     if (admission_.was_begun_here()) fail_transaction(failure);
-    report_failed(std::move(callback), failure);
+    report_failed({&failed, 1}, failure);
     return 0;
   }
   if (!failure) failure = admission_.failure();
-  fail_records(std::move(callback), failure);
+  fail_records({&failed, 1}, failure);
   return 0;
 }
 
@@ -208,6 +198,7 @@ error producer_engine::check_limit(std::string_view topic, waiting_limit limit) 
 void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
   record->turn = next_turn_++;
   record->permit = admit();
+  record->permit.sender = topic_routes::this_sender();
   const bool is_first_of_topic = !waiting_.has_topic(record->kept.record.topic);
   waiting_.add(record);
   has_waiting_ = true;
@@ -233,15 +224,24 @@ void producer_engine::fail_transaction(const error& why) {
   if (admission_.on_lost_record()) runtime_->post(event::record_rejected{why});
 }
 
-void producer_engine::fail_records(std::vector<delivery_callback> callbacks, const error& why) {
-  if (callbacks.empty()) return;
-  report_failed(std::move(callbacks), why);
+void producer_engine::fail_records(std::span<failed_record> records, const error& why) {
+  if (records.empty()) return;
+  report_failed(records, why);
   fail_transaction(why);
 }
 
-void producer_engine::report_failed(std::vector<delivery_callback> callbacks, const error& why) {
-  if (!kept_failure_ && std::any_of(callbacks.begin(), callbacks.end(), is_detached)) kept_failure_ = why;
-  std::erase(callbacks, nullptr);
+void producer_engine::fail_record(waiting_record& record, const error& why) {
+  metrics_.count_unbatched_failures(record.kept.record.topic, 1);
+  failed_record failed{std::move(record.done), record.permit.sender};
+  fail_records({&failed, 1}, why);
+}
+
+void producer_engine::report_failed(std::span<failed_record> records, const error& why) {
+  std::vector<delivery_callback> callbacks;
+  for (failed_record& one : records) {
+    if (is_detached(one.done)) failures_.add({&one.sender, 1}, 1, why);
+    if (one.done) callbacks.push_back(std::move(one.done));
+  }
   if (callbacks.empty()) return;
   ++*posted_reports_;
   // May run after the engine's end.
@@ -259,17 +259,17 @@ void producer_engine::discard_waiting(const error& why) {
     in_hand_->permit.revoke();
   }
   if (waiting_.empty()) return;
-  std::vector<delivery_callback> callbacks;
+  std::vector<failed_record> failed;
   for (const waiting_records::record_ptr& record : waiting_.remove_all()) {
     if (record == in_hand_) continue;
     if (record->run) {
       fail_run(*record, why);
     } else {
       metrics_.count_unbatched_failures(record->kept.record.topic, 1);
-      callbacks.push_back(std::move(record->done));
+      failed.push_back({std::move(record->done), record->permit.sender});
     }
   }
-  fail_records(std::move(callbacks), why);
+  fail_records(failed, why);
   runtime_->wake();
 }
 
@@ -305,9 +305,7 @@ void producer_engine::append_waiting(lock_type& lock) {
     if (status != engine_status::accepted && record->removed_for) failure = record->removed_for;
     if (status == engine_status::accepted || failure) {
       waiting_.remove(record->turn);
-      if (!failure) continue;
-      metrics_.count_unbatched_failures(record->kept.record.topic, 1);
-      fail_records(only(std::move(record->done)), failure);
+      if (failure) fail_record(*record, failure);
     } else if (status == engine_status::needs_topic) {
       waiting_.set_missing(*record);
       want(record->kept.record.topic, record->until);
@@ -339,9 +337,8 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     const error why = is_missing ? topic_timed_out(record->kept.record) : buffer_timed_out();
     lock.lock();
     in_hand_.reset();
-    metrics_.count_unbatched_failures(topic, 1);
     if (config_.log) drops_.add(topic, why);
-    fail_records(only(std::move(record->done)), why);
+    fail_record(*record, why);
     if (why == client_errc::invalid_argument) {
       // Only its partition is missing. The records behind it have not been tried, and may be due as well.
       missing.erase(std::string(topic));

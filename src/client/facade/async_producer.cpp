@@ -57,6 +57,7 @@ producer::~producer() {
   if (!engine_) return;
   engine_->running().meter().silence();
   engine_->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr);
+  engine_->log_unreported();  // here, because the executor may never run again
 }
 
 boost::asio::any_io_executor executor_of(const producer_engine& of) noexcept {
@@ -111,9 +112,11 @@ void producer::start_room(const engine_ptr& engine, plain_handler handler, error
 
 void producer::start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                            error* failure) {
+  // Coroutines share threads and move between them, so the calling thread does not identify a sender.
+  const producer_engine::flusher who = engine->begin_flush(client::no_sender);
   client::start_call<>(
       engine, std::move(handler), failure, &producer_engine::cancel,
-      [&](const auto& done, const std::stop_token&) { return engine->flush(client::after(timeout), done); });
+      [&](const auto& done, const std::stop_token&) { return engine->flush(who, client::after(timeout), done); });
 }
 
 void producer::start_wait_ready(const engine_ptr& engine, plain_handler handler, std::vector<std::string> topics,
@@ -132,7 +135,8 @@ void producer::start_instance_id(const engine_ptr& engine, result_handler<uuid> 
 void producer::start_close(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                            error* failure) {
   const auto operation = client::open_close(engine, std::move(handler), failure, end_producer);
-  engine->close(client::after(timeout), [operation](error result) { operation->complete(std::move(result)); });
+  engine->close(client::no_sender, client::after(timeout),
+                [operation](error result) { operation->complete(std::move(result)); });
 }
 
 void producer::start_init(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,

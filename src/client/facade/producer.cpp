@@ -20,7 +20,10 @@ class producer_facade {
   }
   producer_facade(const producer_facade&) = delete;
   producer_facade& operator=(const producer_facade&) = delete;
-  ~producer_facade() { shut_down_and_wait(*engine_, {client_errc::closed, "the producer was destroyed"}); }
+  ~producer_facade() {
+    shut_down_and_wait(*engine_, {client_errc::closed, "the producer was destroyed"});
+    engine_->log_unreported();
+  }
 
   delivery send(const message& record, error& failure) {
     failure = {};
@@ -68,13 +71,14 @@ class producer_facade {
     // Keeps its own time, because a callback of the user may hold up the strand.
     const steady_time until = after(timeout);
     const auto over = std::make_shared<promised<error>>();
-    const operation_id id = engine_->flush(never, [over](error result) { over->set(std::move(result)); });
+    const producer_engine::flusher who = engine_->begin_flush(topic_routes::this_sender());
+    const operation_id id = engine_->flush(who, never, [over](error result) { over->set(std::move(result)); });
     if (over->wait_until(until)) return over->get();
     using enum producer_engine::progress;
     if (engine_->progress_now() == reporting) (void)over->wait_until(after(last_callback_time));
     const bool is_idle = engine_->progress_now() == idle;
     if (!engine_->cancel(id)) return over->get();
-    return is_idle ? engine_->take_kept_failure() : error(client_errc::timed_out, "records are still unacknowledged");
+    return is_idle ? engine_->take_failure(who) : error(client_errc::timed_out, "records are still unacknowledged");
   }
 
   error wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout) {
@@ -90,7 +94,7 @@ class producer_facade {
   error close(std::chrono::milliseconds timeout) {
     const auto over = std::make_shared<promised<error>>();
     const bool may_wait = !engine_->running().inside();
-    engine_->close(after(timeout), [over](error result) { over->set(std::move(result)); });
+    engine_->close(topic_routes::this_sender(), after(timeout), [over](error result) { over->set(std::move(result)); });
     return may_wait ? over->get() : error();
   }
 

@@ -43,6 +43,11 @@ std::size_t capacity_for(const message& record) noexcept {
          protocol::record_batch_writer::record_bytes_max(record.key, value_bytes(record), record.headers);
 }
 
+void add_sender(producer_batch& batch, sender_id sender) {
+  if (std::ranges::find(batch.senders, sender) == batch.senders.end()) batch.senders.push_back(sender);
+  batch.last_sender = sender;
+}
+
 /// For an open batch, with the lock of its queue.
 void note_records(producer_batch& batch, steady_time now) noexcept {
   const std::int32_t count = batch.writer.record_count();
@@ -247,7 +252,8 @@ accumulator::append_status accumulator::append_one(queue& to, const message& rec
 }
 
 accumulator::append_result accumulator::append(queue& to, std::span<const message> run, timestamp_ms now,
-                                               delivery_callback* done, bool urgent, const send_permit& permit) {
+                                               delivery_callback* done, bool urgent, const send_permit& permit,
+                                               sender_id sender) {
   std::vector<batch_ptr> full;  // allocates only when a batch is closed
   append_result result;
   steady_time due = never;
@@ -260,6 +266,10 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       result.status = append_one(to, record, now, done, full, result);
       if (result.status != append_status::appended) break;
       ++result.count;
+      if (sender == no_sender) continue;
+      ++to.appended_for_flush_;
+      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      if (batch.last_sender != sender) add_sender(batch, sender);
     }
     to.appended_ += result.count;
     if (to.open_.get() != before) due = needed_by(to);
@@ -572,11 +582,11 @@ std::vector<accumulator::queue*> accumulator::all_queues() const {
   return out;
 }
 
-std::uint64_t accumulator::appended() const {
+std::uint64_t accumulator::sum_of(std::uint64_t queue::* counter) const {
   std::uint64_t out = 0;
   for (queue* const one : all_queues()) {
     const std::lock_guard lock(one->mutex_);
-    out += one->appended_;
+    out += one->*counter;
   }
   return out;
 }

@@ -67,6 +67,9 @@ struct producer_batch {
   std::optional<std::int32_t> compression_level;
   /// A record was sent without a callback.
   bool has_detached = false;
+  /// The senders of the records whose outcome only a flush reports.
+  std::vector<sender_id> senders;
+  sender_id last_sender = no_sender;
   steady_time opened_at{};
   /// When the batch was first seen with its last record. The delivery timeout counts from then, so that no record
   /// fails early although no clock is read per record.
@@ -188,6 +191,7 @@ class accumulator {
     std::int32_t last_count_ = 1;
     std::atomic<std::uint32_t> backlog_{0};
     std::uint64_t appended_ = 0;
+    std::uint64_t appended_for_flush_ = 0;
     std::uint64_t place_ = room_claims::last;
   };
 
@@ -201,9 +205,9 @@ class accumulator {
 
   /// Encodes the records into the queue's open batch, one after the other. Records without a timestamp get `now`.
   /// `done` (for a single record; may be null) is moved from only if the record was appended. `urgent`: the caller
-  /// waits for the records, so the batch does not linger.
+  /// waits for the records, so the batch does not linger. `sender`: set if only a flush reports their outcome.
   append_result append(queue& to, std::span<const message> run, timestamp_ms now, delivery_callback* done, bool urgent,
-                       const send_permit& permit = send_permit());
+                       const send_permit& permit = send_permit(), sender_id sender = no_sender);
 
   /// The same for a record with a note. Its timestamp is written as it is, also -1. `since`: if the record had to wait,
   /// when it was sent; its linger time and its timeout count from then.
@@ -345,7 +349,9 @@ class accumulator {
   /// The lowest id among batches that are not settled; next_batch_id() if there is none.
   [[nodiscard]] std::uint64_t oldest_batch_id() const;
   /// How many records were appended.
-  [[nodiscard]] std::uint64_t appended() const;
+  [[nodiscard]] std::uint64_t appended() const { return sum_of(&queue::appended_); }
+  /// How many of them were appended with a sender.
+  [[nodiscard]] std::uint64_t appended_for_flush() const { return sum_of(&queue::appended_for_flush_); }
   [[nodiscard]] std::size_t buffered_bytes() const noexcept { return charged_.load(std::memory_order_relaxed); }
 
  private:
@@ -363,6 +369,7 @@ class accumulator {
     return {is_closed() ? append_status::closed : append_status::not_permitted};
   }
   void uncharge(producer_batch& batch);
+  [[nodiscard]] std::uint64_t sum_of(std::uint64_t queue::* counter) const;
   [[nodiscard]] bool fits(std::size_t more, std::size_t charged, std::size_t claimed) const noexcept {
     return charged <= buffers_max_ && more <= buffers_max_ - charged && claimed <= buffers_max_ - charged - more;
   }

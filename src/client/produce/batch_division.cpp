@@ -36,6 +36,7 @@ batch_ptr part_of(const producer_batch& whole, const producer_config& config, bu
   part->last_error = whole.last_error;
   part->first_sent_at = whole.first_sent_at;
   part->node_id = whole.node_id;
+  part->senders = whole.senders;
   protocol::record_batch_settings settings;
   // A timestamp delta may need more bytes than before, so the records of a full batch may exceed the usual size.
   settings.bytes_max = 2 * config.batch_bytes_max + protocol::batch_overhead;

@@ -8,6 +8,10 @@
 
 namespace kafka::client {
 
+/// Identifies a thread that sends. Unlike a thread's id, it is never reused.
+using sender_id = std::uint64_t;
+inline constexpr sender_id no_sender = 0;
+
 /// Ties the records of a send to the transaction in which the call began. The accumulator checks it under the lock of
 /// the partition, so it does not matter how long the sender was held up in between. Thread-safe.
 class send_permit {
@@ -31,6 +35,8 @@ class send_permit {
 
   /// The place of the send in room_claims. Only for the thread that appends; it is not copied.
   std::uint64_t place = room_claims::last;
+  /// Set if another thread than the sender appends the record. It is not copied.
+  sender_id sender = no_sender;
 
  private:
   static constexpr std::uint64_t revoked = std::uint64_t{1} << 63U;
