@@ -61,6 +61,7 @@ kafka_sources(asio_kafka_fast GROUP consumer_machines
   consume/group_status.cpp
   consume/group_subscription.cpp
   consume/offset_lookups.cpp
+  consume/partition_ages.cpp
   consume/topic_history.cpp
   consume/whole_topics.cpp
   core_consumer.cpp)

@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include <kafka/admin_calls.hpp>
+
 #include "base/assertion.hpp"
 #include "client/cluster/telemetry_meter.hpp"
 #include "client/consume/early_connections.hpp"
@@ -21,11 +23,14 @@ class core::consumer_machines final : public consumer_part {
  public:
   consumer_machines(core& whole, const consumer_config& config, std::shared_ptr<fetch_budget> budget,
                     std::vector<std::shared_ptr<assignor>> assignors, const consumer_rules& rules)
-      : core_(whole), fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules) {
+      : core_(whole),
+        fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules),
+        group_queries_(config.connection, whole.config_.seed + 8) {
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
     // The broker may apply a commit after its connection was closed, and so undo a later one.
     core_.admin_.use_own_lane();
+    group_queries_.use_own_lane();
   }
 
   [[nodiscard]] const fetch_machine& fetcher() const noexcept { return fetcher_; }
@@ -117,6 +122,7 @@ class core::consumer_machines final : public consumer_part {
 
   void on_reply(owner to, reply& answer, steady_time now) override {
     if (to == owner::fetcher) return core_.learn(fetcher_.on_reply(answer, core_.metadata_, now), false);
+    if (group_queries_.deadline() != never) core_.learn(group_queries_.on_reply(answer, now), false);
     if (group_) core_.learn(group_->on_reply(answer, now), false);
   }
 
@@ -216,17 +222,32 @@ class core::consumer_machines final : public consumer_part {
   steady_time deadline() const override {
     KAFKA_ASSERT(!group_ || (group_due_ == group_->deadline() && group_may_stall_ == group_->may_stall()),
                  "the group changes only in steps with news for it");
-    return std::min(fetcher_.deadline(core_.metadata_), core_.closed_ ? never : group_due_);
+    return std::min(fetcher_.deadline(core_.metadata_),
+                    core_.closed_ ? never : std::min(group_due_, group_queries_.deadline()));
   }
 
  private:
+  void step_group_queries(std::vector<outgoing>& out, steady_time now) {
+    const std::size_t before = out.size();
+    group_queries_.step(core_.next_request_, core_.router_.directory(), now, out);
+    for (std::size_t at = before; at < out.size(); ++at) out[at].from = owner::group;
+  }
+
   void step_group(std::vector<outgoing>& out, steady_time now) {
-    core_.group_has_news_ = core_.group_has_news_ || now >= group_due_;
+    core_.group_has_news_ = core_.group_has_news_ || now >= std::min(group_due_, group_queries_.deadline());
     if (!core_.group_has_news_) return;
+    step_group_queries(out, now);
+    for (const completed_call& done : group_queries_.take_completed())
+      group_->on_query_results(admin_call<std::vector<offset_result>>::take(done.result));
     if (const auto without_position = fetcher_.take_without_position(); !without_position.empty())
       group_->look_up_positions(without_position, !whole_topics_.is_empty());
     group_->step(core_.metadata_, core_.next_request_, now, out,
                  [this](request_id id) { return core_.router_.take_back(id); });
+    if (auto query = group_->take_query(); !query.empty()) {
+      group_queries_.start(++last_group_query_, admin_calls::list_offsets(std::move(query), false).operation,
+                           group_->short_deadline(now));
+      step_group_queries(out, now);
+    }
     if (const auto placed = group_->take_stored_positions(); !placed.empty()) {
       fetcher_.set_positions(placed, now, [this](const topic_partition& where) {
         return !whole_topics_.is_empty() && group_->was_added(where);
@@ -250,6 +271,9 @@ class core::consumer_machines final : public consumer_part {
   core& core_;
   fetch_machine fetcher_;
   std::optional<group_session> group_;
+  /// Runs group_session::take_query().
+  admin_requests group_queries_;
+  operation_id last_group_query_ = 0;
   /// The group's deadline() and may_stall(), which change only with news.
   steady_time group_due_ = never;
   bool group_may_stall_ = false;

@@ -426,13 +426,14 @@ offsets::answered offsets::on_extent(const protocol::offset_fetch_response* answ
     pause_fetching(failure ? failure : error(code, "OffsetFetch to " + broker), now);
     return out;
   }
-  std::map<std::string, std::set<std::int32_t>> stored;
+  extent_offsets_.clear();
   for (const reported& one : read(*answer)) {
-    if (one.code == broker_errc::none && one.stored.offset >= 0) stored[one.where.topic].insert(one.where.partition);
+    if (one.code == broker_errc::none && one.stored.offset >= 0)
+      extent_offsets_[one.where.topic][one.where.partition] = one.stored.offset;
   }
   extent_.emplace();
   gaps_.clear();
-  for (const auto& [topic, partitions] : stored) {
+  for (const auto& [topic, partitions] : extent_offsets_) {
     std::int32_t count = 0;
     while (partitions.contains(count)) ++count;
     if (count > 0) (partitions.size() == static_cast<std::size_t>(count) ? *extent_ : gaps_).emplace(topic, count);

@@ -113,6 +113,9 @@ class offsets {
   [[nodiscard]] std::optional<extent> take_extent() { return std::exchange(extent_, std::nullopt); }
   /// For the topics that the last extent omits although partition 0 has an offset: the first partition without one.
   [[nodiscard]] const extent& gaps() const noexcept { return gaps_; }
+  /// The offsets from which the last extent was derived, by topic and partition.
+  using by_topic = std::map<std::string, std::map<std::int32_t, std::int64_t>>;
+  [[nodiscard]] const by_topic& extent_offsets() const noexcept { return extent_offsets_; }
   /// Drops pending commits of these partitions, which the member no longer owns. A commit in flight is not
   /// retried for them.
   void forget(const std::set<topic_partition>& partitions, const error& why);
@@ -252,6 +255,7 @@ class offsets {
   bool extent_asked_ = false;  // by the request in flight
   std::optional<extent> extent_;
   extent gaps_;
+  by_topic extent_offsets_;
   error last_failure_;
   bool by_group_ = true;        // use the format of version 8, until a broker does not support it (before 3.0)
   bool require_stable_ = true;  // likewise (before 2.5)

@@ -32,6 +32,9 @@ struct growth_fixture : group_cluster {
     by_pattern ? out.subscribe_matching("t.*") : out.subscribe({"t"});
     return out;
   }
+  void append_at(std::chrono::milliseconds time, std::int32_t partition, const std::string& value) {
+    cluster.append("t", partition, {{-1, 1000 + time.count(), std::nullopt, value, {}}});
+  }
   void append(std::int32_t partition, const std::string& value, const std::string& topic = "t") {
     cluster.append(topic, partition, {{-1, 1000, std::nullopt, value, {}}});
   }
@@ -111,7 +114,9 @@ TEST_CASE_METHOD(growth_fixture, "an added partition is read after a restart if 
   cluster.add_partitions("t", 3);
   cluster.control(api_key::list_offsets, [](auto& request) { return request.fail(broker_errc::leader_not_available); });
   {
-    consumer second = member(latest());
+    consumer_config config = latest();
+    config.connection.request_timeout = 1s;  // for so long, it tries to find out the partitions' ages
+    consumer second = member(config);
     REQUIRE(poll_until({&second}, [&] { return second.assigned().size() == 3; }));
     second.commit(std::vector<group_offset>{{{"t", 2}, 0, -1, {}, {}}});
     REQUIRE_FALSE(second.close());
@@ -207,6 +212,60 @@ TEST_CASE_METHOD(idle_partition_fixture, "a member that subscribes again reads n
   REQUIRE(poll_until({&reader}, [&] { return reader.assigned().empty(); }));
   reader.subscribe({"t"});
   require_start_at_end(reader);
+}
+
+/// The group's earlier member has committed only partitions with new records, as other clients do.
+struct inherited_group_fixture : growth_fixture {
+  void commit_ends_of_first(std::int32_t count) {
+    consumer_config config = latest();
+    config.auto_commit = config.commit_first_position = false;
+    consumer earlier = member(config);
+    REQUIRE(poll_until({&earlier}, [&] { return !earlier.assigned().empty(); }));
+    for (std::int32_t index = 0; index < count; ++index)
+      earlier.commit(std::vector<group_offset>{{{"t", index}, cluster.end_offset("t", index), -1, {}, {}}});
+    REQUIRE_FALSE(earlier.close());
+  }
+  values read_to_end(consumer reader, std::int32_t partitions) {
+    for (std::int32_t index = 0; index < partitions; ++index)
+      REQUIRE(
+          poll_until({&reader}, [&] { return reader.position_of({"t", index}) == cluster.end_offset("t", index); }));
+    return seen;
+  }
+};
+
+TEST_CASE_METHOD(inherited_group_fixture, "a group reads an added partition but not the history of idle ones") {
+  with_both_protocols();
+  const std::int32_t committed = GENERATE(1, 2, 4);
+  cluster.add_partitions("t", 5);
+  for (std::int32_t index = 1; index < 5; ++index) append_at(index * 1h, index, "old");
+  append_at(24h, committed - 1, "processed");
+  commit_ends_of_first(committed);
+  cluster.add_partitions("t", 7);
+  append_at(24h - 1min, 5, "added before the group could notice");
+  append_at(25h, 6, "added");
+  consumer reader(latest());
+  GENERATE(false, true) ? reader.assign_topics({"t"}) : reader.subscribe({"t"});
+  CHECK(read_to_end(std::move(reader), 7) == values{"added", "added before the group could notice"});
+}
+
+TEST_CASE_METHOD(inherited_group_fixture, "records that the group has not committed make no partition an old one") {
+  commit_ends_of_first(1);
+  cluster.add_partitions("t", 2);
+  append_at(1h, 1, "added");
+  append_at(24h, 0, "new");
+  CHECK(read_to_end(member(latest()), 2) == values{"added", "new"});
+}
+
+TEST_CASE_METHOD(inherited_group_fixture, "without first positions, partitions that began together are equally old") {
+  cluster.add_partitions("t", 2);
+  append_at(1s, 1, "old");
+  append_at(10s, 0, "processed");
+  commit_ends_of_first(1);
+  cluster.add_partitions("t", 3);
+  append_at(9s, 2, "added");
+  consumer_config config = latest();
+  config.auto_commit = config.commit_first_position = false;
+  CHECK(read_to_end(member(config), 3) == values{"added"});
 }
 
 TEST_CASE_METHOD(growth_fixture, "a new group starts at the end of a topic that has grown before") {

@@ -173,11 +173,18 @@ void group_session::receive_offsets(const metadata& cluster, steady_time now) {
   history_.update(offsets_, needs_history());
   if (const auto* topics = needs_history() ? subscription_.listed_topics(cluster) : nullptr)
     history_.observe(*topics, cluster.view());
+  if (distinguishes_added(config_) && lookups_.partitions_waiting() > 0) {
+    // The leader finds the partition in the metadata, and a rebalance then waits for the slowest member.
+    history_.check_ages(lookups_.waiting(), offsets_,
+                        {.time_to_notice = config_.connection.metadata_max_age + config_.max_poll_interval,
+                         .expects_idle = !config_.commit_first_position && !config_.auto_commit});
+  }
+  if (history_.checks_ages()) return;
   group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());
   if (added.empty() || !needs_history() || !config_.commit_first_position) return;
   if (assignment_.is_releasing() || assignment_.is_leaving()) return;
-  // This waits neither for a poll nor for the partitions' leaders: once a higher partition has an offset, a new member
-  // cannot always tell that a lower one was added.
+  // This waits neither for a poll nor for the partitions' positions: once a higher partition has an offset, a new
+  // member cannot always tell that a lower one was added.
   for (auto& [where, start] : added) start = {.offset = 0, .topic = start.topic};
   offsets_.commit(0, added, now + config_.session_timeout, subscription_.ids());
 }

@@ -83,6 +83,13 @@ class group_session {
   /// The partitions that look_up_positions() has requested so far start somewhere else, or are not read at all.
   void forget_positions() { lookups_.cancel_manual(); }
 
+  /// What the leaders of partitions must be asked before it is known where some partitions start; usually empty. The
+  /// caller passes the results to on_query_results(), by short_deadline() at the latest.
+  [[nodiscard]] std::vector<assignment> take_query() { return history_.take_query(); }
+  void on_query_results(const std::vector<offset_result>& results) { history_.on_query_results(results); }
+  /// The deadline of a request that a broker responds to at once.
+  [[nodiscard]] steady_time short_deadline(steady_time now) const;
+
   /// `take_back` is as for cancel().
   void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
             const std::function<bool(request_id)>& take_back);
@@ -151,8 +158,6 @@ class group_session {
 
   // --- requests
 
-  /// The deadline of a request that the coordinator responds to at once.
-  [[nodiscard]] steady_time short_deadline(steady_time now) const;
   void ask(asked what, any_request request, lane on, std::int16_t version_max, steady_time deadline,
            request_id& next_id, std::vector<outgoing>& out);
   /// False if the commit in flight may have left this client.

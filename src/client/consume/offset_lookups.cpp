@@ -35,6 +35,14 @@ void offset_lookups::cancel_manual() {
   for (const auto& [where, one] : std::exchange(manual_, {})) release(where);
 }
 
+std::vector<topic_partition> offset_lookups::waiting() const {
+  std::vector<topic_partition> out;
+  for (const lookups* kind : {&assigned_, &manual_}) {
+    for (const auto& [where, one] : *kind) out.push_back(where);
+  }
+  return out;
+}
+
 void offset_lookups::release(const topic_partition& partition) {
   const bool is_needed = assigned_.contains(partition) || manual_.contains(partition) ||
                          std::ranges::any_of(calls_, [&](const call& one) { return one.missing.contains(partition); });

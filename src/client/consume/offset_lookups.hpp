@@ -57,6 +57,8 @@ class offset_lookups {
   [[nodiscard]] positions take_manual() { return std::exchange(manual_found_, {}); }
   /// How many partitions cannot be read yet.
   [[nodiscard]] std::size_t partitions_waiting() const noexcept { return assigned_.size() + manual_.size(); }
+  /// Those partitions.
+  [[nodiscard]] std::vector<topic_partition> waiting() const;
   /// Whether a look-up waited for a commit at the last request().
   [[nodiscard]] bool waits_for_commit() const noexcept { return has_unrequested_; }
 

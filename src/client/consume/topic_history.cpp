@@ -41,6 +41,37 @@ bool topic_history::is_new_to_group(const topic_partition& where) const {
   return before != read_before_.end() && where.partition >= before->second;
 }
 
+bool topic_history::is_new_to_member(const topic_partition& where) const {
+  const auto first = topics_.find(where.topic);
+  return first != topics_.end() && first->second.partitions &&
+         std::cmp_greater_equal(where.partition, *first->second.partitions);
+}
+
+void topic_history::check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
+                               partition_ages::limits with) {
+  if (ages_) return;
+  const group::offsets::by_topic::value_type* topic = nullptr;
+  std::vector<std::int32_t> uncommitted;
+  for (const topic_partition& where : partitions) {
+    if ((topic && topic->first != where.topic) || !is_new_to_group(where) || is_new_to_member(where)) continue;
+    const auto committed = offsets.extent_offsets().find(where.topic);
+    if (committed == offsets.extent_offsets().end() || committed->second.contains(where.partition)) continue;
+    if (!checked_.insert(where).second) continue;
+    topic = &*committed;
+    uncommitted.push_back(where.partition);
+  }
+  if (topic) ages_.emplace(topic->first, uncommitted, topic->second, with);
+}
+
+void topic_history::on_query_results(const std::vector<offset_result>& results) {
+  if (!ages_) return;
+  ages_->on_results(results);
+  if (!ages_->is_over()) return;
+  std::int32_t& known = read_before_[ages_->topic()];
+  known = std::max(known, ages_->old_count());
+  ages_.reset();
+}
+
 void topic_history::observe(const std::set<std::string>& topics, const cluster_view& view) {
   if (std::exchange(observed_version_, view.version) == view.version) return;
   bool has_all = true;
@@ -78,8 +109,7 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
       first.id = topic->id;
     }
     if (recreated.contains(where.topic)) assigned.made_again.insert(where);
-    const bool is_new_to_member = first.partitions && static_cast<std::size_t>(where.partition) >= *first.partitions;
-    if (is_new_to_member || is_new_to_group(where)) {
+    if (is_new_to_member(where) || is_new_to_group(where)) {
       assigned.added_later.insert(where);
     } else if (stored.offset < 0 && first.partitions) {
       // The group starts with these partitions. Later commits of only the first few do not make the others added ones.

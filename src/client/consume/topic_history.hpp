@@ -7,12 +7,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include <kafka/config.hpp>
 #include <kafka/types.hpp>
 
 #include "client/cluster/cluster_view.hpp"
 #include "client/consume/assignment_change.hpp"
+#include "client/consume/partition_ages.hpp"
 #include "group/offsets.hpp"
 
 namespace kafka::client {
@@ -42,6 +44,15 @@ class topic_history {
   /// Whether the group's offsets show that it has read the topic without this partition.
   [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
 
+  /// Begins to check the age of those `partitions` of one topic that only the group's offsets make new ones, unless a
+  /// check is running. Each partition is checked once.
+  void check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
+                  partition_ages::limits with);
+  /// While it is true, is_new_to_group() is not final.
+  [[nodiscard]] bool checks_ages() const noexcept { return ages_.has_value(); }
+  [[nodiscard]] std::vector<assignment> take_query() { return ages_ ? ages_->take_query() : std::vector<assignment>(); }
+  void on_query_results(const std::vector<offset_result>& results);
+
   /// Notes the sizes of the subscribed topics, because a member's first partition of one may be an added one.
   void observe(const std::set<std::string>& topics, const cluster_view& view);
   /// The member has got a partition of this topic.
@@ -57,6 +68,8 @@ class topic_history {
     bool is_late = false;  // it appeared after the subscription, and other members may have seen it earlier
     bool was_assigned = false;
   };
+  [[nodiscard]] bool is_new_to_member(const topic_partition& where) const;
+
   std::map<std::string, first_seen> topics_;
   /// How many partitions of each topic the group had read before this member joined or changed its subscription. Other
   /// members may start with a topic at the same time; offsets that they commit then do not make other partitions new
@@ -64,6 +77,8 @@ class topic_history {
   group::offsets::extent read_before_;
   group::offsets::extent gaps_;
   group::offsets::extent only_first_;
+  std::optional<partition_ages> ages_;
+  std::set<topic_partition> checked_;
   group_protocol status_protocol_ = group_protocol::classic;
   std::uint64_t observed_version_ = 0;
   bool has_observed_all_ = false;
