@@ -173,6 +173,8 @@ class blocking_member final : public group_member {
     // In run and run_batches, a commit includes what the handler is working on.
     act(caller, habits_.commits_in_handler && loop_ == loop::run_parallel);
     if (habits_.keeps_alive) keep_alive(caller);
+    // The other threads commit meanwhile.
+    if (habits_.has_slow_callbacks && loop_ == loop::run_parallel && chance(50)) give_up_query(caller);
     if (habits_.makes_forbidden_calls && loop_ != loop::poll && chance(30)) make_forbidden_call(*client_, caller);
   }
 
@@ -204,6 +206,13 @@ class blocking_member final : public group_member {
   void keep_alive(const std::string& caller) {
     note({caller, " calls keep_alive"});
     client_->keep_alive();
+  }
+
+  void give_up_query(const std::string& caller) {
+    const millis timeout = handled_records::slow_query_time / 3;
+    timed({caller, " calls offsets_for_times"}, timeout, [&] {
+      (void)client_->offsets_for_times({{plan_.written.any_partition(), handled_records::slow_query}}, timeout);
+    });
   }
 
   void pause(const std::string& caller) {

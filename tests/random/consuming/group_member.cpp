@@ -97,7 +97,7 @@ bool group_member::try_seek(std::int32_t partition, std::int64_t offset) {
 
 bool group_member::retries(const record_view& record, bool is_parallel) {
   if (!habits_.retries || !chance(15) || retries_left_-- <= 0) return false;
-  if (is_parallel) plan_.judge.retries_in_parallel(record.partition());
+  if (is_parallel) plan_.judge.retries_in_parallel(role_.number, record.partition());
   if (!try_seek(record.partition(), record.offset())) return false;
   pass(up_to(2s));
   return true;

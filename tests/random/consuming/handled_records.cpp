@@ -23,12 +23,19 @@ std::optional<int> take_field(std::string_view& json, std::string_view name) {
 
 }  // namespace
 
-handled_records::handled_records(fake_cluster& cluster, const history& written)
+handled_records::handled_records(program_cluster& cluster, const history& written)
     : cluster_(cluster),
       history_(written),
-      control_(cluster.control(api_key::offset_commit, [this](fake_request& request) {
-        judge_commit(request.body_json(), is_late(request));
-        return request.pass();
+      control_(cluster.control(api_key::offset_commit,
+                               [this](fake_request& request) {
+                                 judge_commit(request.body_json(), is_late(request));
+                                 return request.pass();
+                               })),
+      query_control_(cluster.control(api_key::list_offsets, [this](fake_request& request) {
+        if (request.body_json().find(joined({R"("timestamp":)", slow_query})) == std::string::npos)
+          return request.pass();
+        query_connections_.insert(request.connection());
+        return fake_verdict{fake_verdict::kind::apply_then_delay, {}, slow_query_time};
       })) {}
 
 void handled_records::assigned(int member, bool polls, const std::vector<topic_partition>& partitions) {
@@ -73,15 +80,27 @@ void handled_records::goes_back(int member, std::int32_t partition, std::int64_t
 void handled_records::forget_handled(int member) {
   const std::lock_guard lock(mutex_);
   for (auto& [partition, state] : partitions_) {
-    if (state.owners.contains(member)) state.handled.clear();
+    if (!state.owners.contains(member)) continue;
+    state.handled.clear();
+    state.handled_offsets.clear();
   }
 }
 
-void handled_records::retries_in_parallel(std::int32_t partition) {
+void handled_records::retries_in_parallel(int member, std::int32_t partition) {
   const std::lock_guard lock(mutex_);
   partition_state& state = partitions_[partition];
   state.keeps_key_order = false;
-  state.lowest_seek = std::min(state.lowest_seek, state.committed);
+  if (!state.owners.contains(member)) return;
+  const ownership& under = state.owners[member];
+  const auto is_finished = [&](std::int64_t offset) {
+    const auto is_last = [&](const auto& one) {
+      return one.first != std::this_thread::get_id() && one.second == std::pair(partition, offset);
+    };
+    return state.handled_offsets.contains({under.serial, offset}) && std::ranges::none_of(last_handled_, is_last);
+  };
+  std::int64_t unfinished = std::max(state.committed, under.committed_before.value_or(0));
+  while (is_finished(unfinished)) ++unfinished;
+  state.lowest_seek = std::min(state.lowest_seek, unfinished);
 }
 
 void handled_records::excuse_key_order(std::int32_t partition) {
@@ -116,6 +135,8 @@ void handled_records::handle(int member, const record_view& record, const std::f
   lock.lock();
   state.busy.erase({under.serial, key});
   processed_.insert(number);
+  state.handled_offsets.emplace(under.serial, record.offset());
+  last_handled_[std::this_thread::get_id()] = {record.partition(), record.offset()};
   // Only a new assignment, a seek or a truncation takes a member back.
   const bool may_repeat = under.serial == 0 || under.has_gone_back || !state.keeps_key_order || history_.truncates();
   if (!state.handled.emplace(under.serial, number).second && !may_repeat)
@@ -136,7 +157,8 @@ std::optional<std::int64_t> handled_records::first_open(const std::vector<fake_r
 
 bool handled_records::is_late(const fake_request& commit) {
   // A client has one commit in flight, so it has given up an older connection before it commits on a newer one.
-  return commit.connection() < std::exchange(commit_connections_[commit.client_id()], commit.connection());
+  const std::uint64_t before = std::exchange(commit_connections_[commit.client_id()], commit.connection());
+  return commit.connection() < before && cluster_.expects_faults() && !query_connections_.contains(commit.connection());
 }
 
 void handled_records::judge_commit(const std::string& request, bool is_late) {
@@ -149,18 +171,18 @@ void handled_records::judge_commit(const std::string& request, bool is_late) {
           is_late ? ", late" : ""});
     // After a truncation, the offset may be one of the old log.
     if (history_.truncates()) continue;
-    judge_fall(*partition, is_late);
+    judge_fall(*partition, is_late ? std::optional(offset) : std::nullopt);
     if (const auto open = first_unprocessed(*partition); open && *open < offset)
       broken("commit-beyond", {"offset ", offset, " of partition ", *partition, ", but ", *open, " is not processed"});
   }
 }
 
-void handled_records::judge_fall(std::int32_t partition, bool is_late) {
+void handled_records::judge_fall(std::int32_t partition, std::optional<std::int64_t> late_offset) {
   const std::int64_t offset = cluster_.committed_offset(group, history::topic, partition).value_or(-1);
   const std::lock_guard lock(mutex_);
   partition_state& state = partitions_[partition];
   const std::int64_t before = std::exchange(state.committed, offset);
-  const bool was_late = std::exchange(state.was_late, is_late);
+  const bool was_late = std::exchange(state.late_offset, late_offset) == offset;
   if (offset < before && offset < state.lowest_seek && !was_late)
     broken("commit-falls", {"partition ", partition, " went from ", before, " to ", offset, " without a seek"});
 }
