@@ -55,6 +55,13 @@ void history::change() {
   append(partition, between(1, one_of({3, 40})));
 }
 
+void history::recreate() {
+  note({"the topic is deleted"});
+  cluster_.delete_topic(topic);
+  for (const topic_partition& one : create_partitions(cluster_, topic, partition_count_))
+    append(one.partition, between(0, 40));
+}
+
 void history::grow(int added) {
   const int before = partition_count_;
   const int count = std::min(before + added, partitions_max);

@@ -36,6 +36,9 @@ class history {
   void append(std::int32_t partition, int count);
   /// Appends, compacts or truncates.
   void change();
+  /// Replaces the topic by a new one with a few records. Like a truncation, this gives offsets to other records, so it
+  /// needs truncates(). The cluster must be healthy.
+  void recreate();
   /// Adds partitions with a few records, unless there are partitions_max or a node is stopped.
   void grow(int added = one_of({1, 1, 2}));
   /// Adds one partition if the group has offsets for all others. With `latest`, a member that finds an empty group with
