@@ -238,8 +238,9 @@ class producer {
   }
 
   /// Sends all open batches and completes when every record sent before has been acknowledged or has failed. Reports
-  /// the first failure since the last flush among records that try_send accepted without a callback.
-  /// Ends with timed_out after `timeout`.
+  /// the first failure since the last flush among records that try_send accepted without a callback. All flushes in
+  /// progress report it, and later ones do not: senders that share the producer and need their own outcomes use
+  /// async_send or a callback. Ends with timed_out after `timeout`.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(3), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);

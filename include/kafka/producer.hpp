@@ -170,7 +170,9 @@ class producer {
 
   /// Sends all open batches now and waits until every record sent before has been acknowledged or has failed. Returns
   /// timed_out if `timeout` passes first. Otherwise returns the first failure since the last flush or the end of the
-  /// last transaction, counting only records sent without a callback while on_delivery is not set. Never throws.
+  /// last transaction, counting only records sent without a callback while on_delivery is not set. Another thread's
+  /// flush does not hide a failure from the thread that sent the record: its next flush or close returns it too. Never
+  /// throws.
   error flush(std::chrono::milliseconds timeout = std::chrono::minutes(3));
 
   /// Waits until a broker responds, these topics exist, and the leader of each of their partitions responds. Asks the
