@@ -27,6 +27,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1230308096},        // a new partition goes to a static member that has closed
     {"group", 1230701104},        // a commit waits after a slow Metadata request, and is applied late
     {"group", 1230705378},        // run_parallel polls after a marker while it stops
+    {"group", 288},               // a query with a short timeout closes the connection of a commit
 };
 
 }  // namespace kafka::test
