@@ -20,6 +20,8 @@ struct consumer_rules {
   bool checks_crcs = true;
   /// The pause after a failed fetch, instead of the growing retry back-off.
   std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
+  /// Transactions commit the first positions, so the group leaves no partition without an offset.
+  bool has_first_positions = false;
 };
 
 }  // namespace kafka::client

@@ -63,7 +63,8 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       subscription_(rules, distinguishes_added(config)),
       offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
       assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets),
-      commit_gate_(rules.revokes_deleted_topics) {}
+      commit_gate_(rules.revokes_deleted_topics),
+      expects_idle_(!config.commit_first_position && !config.auto_commit && !rules.has_first_positions) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
 
@@ -177,7 +178,7 @@ void group_session::receive_offsets(const metadata& cluster, steady_time now) {
     // The leader finds the partition in the metadata, and a rebalance then waits for the slowest member.
     history_.check_ages(lookups_.waiting(), offsets_,
                         {.time_to_notice = config_.connection.metadata_max_age + config_.max_poll_interval,
-                         .expects_idle = !config_.commit_first_position && !config_.auto_commit});
+                         .expects_idle = expects_idle_});
   }
   if (history_.checks_ages()) return;
   group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());

@@ -192,6 +192,8 @@ class group_session {
   topic_history history_;
   group_assignment assignment_;
   commit_gate commit_gate_;
+  /// See partition_ages::limits.
+  bool expects_idle_;
   group_stalls stalls_;
 
   std::map<request_id, sent_request> in_flight_;

@@ -30,7 +30,9 @@ void partition_ages::on_first_records(const std::vector<offset_result>& results)
   const auto has_time = [](const offset_result& one) { return !one.failure && one.offset >= 0 && one.timestamp >= 0; };
   timestamp_ms topic_began = time_max;
   for (const offset_result& one : results) {
-    if (has_time(one) && committed_.contains(one.partition)) topic_began = std::min(topic_began, one.timestamp);
+    // After retention, the oldest record says nothing about the topic's age.
+    if (has_time(one) && one.offset == 0 && committed_.contains(one.partition))
+      topic_began = std::min(topic_began, one.timestamp);
   }
   for (const offset_result& one : results) {
     if (!has_time(one) || committed_.contains(one.partition)) continue;

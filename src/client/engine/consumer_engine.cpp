@@ -18,10 +18,10 @@ consumer_engine::~consumer_engine() {
 }
 
 std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, std::shared_ptr<runtime> running,
-                                                       bool helps) {
+                                                       bool helps, const consumer_rules& rules) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
   auto made = std::make_shared<consumer_engine>(std::move(config), std::move(running), helps);
-  made->start(settings, {});
+  made->start(settings, rules);
   return made;
 }
 

@@ -60,7 +60,8 @@ class consumer_engine final : public consumer_reader {
   using error_filter = group_inbox::error_filter;
 
   /// For `helps` see consumer_reader. Throws kafka::error (invalid_config).
-  static std::shared_ptr<consumer_engine> make(consumer_config config, std::shared_ptr<runtime> running, bool helps);
+  static std::shared_ptr<consumer_engine> make(consumer_config config, std::shared_ptr<runtime> running, bool helps,
+                                               const consumer_rules& rules = {});
   consumer_engine(consumer_config config, std::shared_ptr<runtime> running, bool helps);
   consumer_engine(const consumer_engine&) = delete;
   consumer_engine& operator=(const consumer_engine&) = delete;

@@ -22,8 +22,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   using error_filter = consumer_engine::error_filter;
 
   /// What the user holds. When he lets go, the consumer ends, though a call may still be in progress.
-  [[nodiscard]] static std::shared_ptr<consumer_facade> make(consumer_config config) {
-    auto whole = std::make_shared<consumer_facade>(std::move(config));
+  [[nodiscard]] static std::shared_ptr<consumer_facade> make(consumer_config config, const consumer_rules& rules = {}) {
+    auto whole = std::make_shared<consumer_facade>(std::move(config), rules);
     consumer_facade* const seen = whole.get();
     return {seen, [whole = std::move(whole)](consumer_facade*) mutable {
               whole->abandon();
@@ -31,9 +31,9 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
             }};
   }
 
-  explicit consumer_facade(consumer_config config) {
+  consumer_facade(consumer_config config, const consumer_rules& rules) {
     runtime_options options = runtime_options_of(config);
-    engine_ = consumer_engine::make(std::move(config), make_threaded_runtime(std::move(options)), true);
+    engine_ = consumer_engine::make(std::move(config), make_threaded_runtime(std::move(options)), true, rules);
   }
   consumer_facade(const consumer_facade&) = delete;
   consumer_facade& operator=(const consumer_facade&) = delete;

@@ -93,7 +93,7 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
   reader.on_rebalance.on_revoked = both(&transactional_loop::on_revoked, user.on_revoked);
   reader.on_rebalance.on_lost = both(&transactional_loop::on_lost, user.on_lost);
   producer_.emplace(config_.producer);
-  consumer_ = consumer_facade::make(std::move(reader));
+  consumer_ = consumer_facade::make(std::move(reader), {.has_first_positions = must_store_first()});
   if (error failure = engine().subscribe(config_.topics)) throw failure;
 }
 
