@@ -121,6 +121,7 @@ error consumer_engine::prepare_subscription(const std::set<std::string>& topics)
 void consumer_engine::unsubscribe() {
   commit_loop_now();
   const auto guard = lock();
+  is_subscribed_ = false;
   end_manual_assignment();
   if (!partitions_.unsubscribe()) return runtime_->post(event::topics_subscribed{});
   fetched_.clear();

@@ -32,10 +32,7 @@ error consumer_engine::end_of_membership() const {
 }
 
 group_metadata consumer_engine::metadata_of_group() const {
-  const auto guard = lock();
-  // Without any id, the coordinator would accept offsets of the partitions that the member has lost with its id.
-  return metadata_of(inbox_.generation(),
-                     partitions_.is_chosen_by_group() ? inbox_.last_member_id() : inbox_.member_id());
+  return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
 }
 
 // --- the polling thread

@@ -123,8 +123,7 @@ void consumer_reader::take(actions& step) {
   if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
   const bool has_fetched = !step.fetches.empty();
   if (has_fetched) deliver(std::move(step.fetches));
-  for (const action::change_group& one : step.group_changes)
-    one.is_loss() ? fence_.on_loss(one.member_id) : fence_.on_generation(one.generation);
+  for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
   if (has_fetched) after_fetch();
   for (auto& stored : step.commits) take_stored(stored);
@@ -136,6 +135,12 @@ void consumer_reader::take(actions& step) {
   }
   if (step.left_group && step.uncommitted) locked([&] { commit_failure_ = step.uncommitted; });
   if (step.left_group && left_) std::exchange(left_, nullptr)();
+}
+
+void consumer_reader::update_fence(const action::change_group& change) {
+  const auto guard = lock();
+  if (!change.member_id.empty()) last_member_id_ = change.member_id;
+  change.is_loss() ? fence_.on_loss(last_member_id_) : fence_.on_generation(change.generation);
 }
 
 void consumer_reader::deliver(std::vector<fetched>&& results) {

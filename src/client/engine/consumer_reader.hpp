@@ -176,6 +176,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   }
   /// What calls after the end return.
   [[nodiscard]] error end_of_use() const;
+  /// With the lock held.
   [[nodiscard]] group_metadata metadata_of(std::int32_t generation, std::string member_id) const;
   /// How long a group waits for the offsets of partitions that go: for as long as storing can be expected to succeed.
   [[nodiscard]] std::chrono::milliseconds commit_wait_max() const {
@@ -209,11 +210,16 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// Why offsets that no caller waits for were not committed. The next successful commit clears it.
   error commit_failure_;
   std::function<void()> left_;  // called when the consumer has left its group
+  bool is_subscribed_ = false;
 
  private:
+  /// With the lock. It stays when the member is expelled.
+  std::string last_member_id_;
+
   [[nodiscard]] error join_group(event::topics_subscribed wanted);
 
   // Strand
+  void update_fence(const action::change_group& change);
   void take_stored(group::offsets::committed& done);
   void deliver(std::vector<fetched>&& results);
   /// With the lock held. Whether the result gives a poll something to return.

@@ -28,6 +28,7 @@ error consumer_reader::join_group(event::topics_subscribed wanted) {
   if (error ended = end_of_use()) return ended;
   if (config_.group_id.empty()) return {client_errc::invalid_state, "subscribing requires group.id"};
   if (error refused = prepare_subscription(wanted.topics)) return refused;
+  locked([&] { is_subscribed_ = true; });
   runtime_->post(std::move(wanted));
   return {};
 }
@@ -37,6 +38,9 @@ group_metadata consumer_reader::metadata_of(std::int32_t generation, std::string
   out.group_id = config_.group_id;
   out.generation_id = generation;
   out.member_id = std::move(member_id);
+  // The coordinator accepts offsets without a member id and generation from anybody. That is right for a manual
+  // assignment, but not for a member that was expelled.
+  if (generation < 0) out.member_id = is_subscribed_ ? last_member_id_ : std::string();
   if (!config_.group_instance_id.empty()) out.group_instance_id = config_.group_instance_id;
   return out;
 }

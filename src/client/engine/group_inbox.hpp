@@ -51,12 +51,9 @@ class group_inbox {
   void enter_generation(action::change_group& change) {
     generation_ = change.generation;
     member_id_ = std::move(change.member_id);
-    if (!member_id_.empty()) last_member_id_ = member_id_;
   }
   [[nodiscard]] std::int32_t generation() const noexcept { return generation_; }
   [[nodiscard]] const std::string& member_id() const noexcept { return member_id_; }
-  /// The same, but it stays when the member is expelled.
-  [[nodiscard]] const std::string& last_member_id() const noexcept { return last_member_id_; }
 
   // --- errors
 
@@ -100,7 +97,6 @@ class group_inbox {
   std::vector<action::change_group> changes_;
   std::int32_t generation_ = -1;
   std::string member_id_;
-  std::string last_member_id_;
   std::deque<report> errors_;
   error refusal_;
   bool has_ended_ = false;  // whether the refusal is final

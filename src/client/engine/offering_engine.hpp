@@ -86,7 +86,10 @@ class offering_engine final : public consumer_reader {
   void take_group_changes(actions& step) override;
   void after_fetch() override { after_fetch_(); }
   [[nodiscard]] error prepare_subscription(const std::set<std::string>&) override { return {}; }
-  void unsubscribe() override { runtime_->post(event::topics_subscribed{}); }
+  void unsubscribe() override {
+    locked([&] { is_subscribed_ = false; });
+    runtime_->post(event::topics_subscribed{});
+  }
   [[nodiscard]] ownership_ids ownership_ids_of(group::offsets::positions& what) const override;
 
   const std::function<void()> on_offer_;
