@@ -124,8 +124,8 @@ class consumer_engine final : public consumer_reader {
     consumer_engine& engine_;
   };
   /// See partition_table::advance.
-  void advance(const topic_partition& partition, std::uint64_t seek_version, progress_report report) {
-    locked([&] { partitions_.advance(partition, seek_version, std::move(report)); });
+  bool advance(const topic_partition& partition, std::uint64_t seek_version, progress_report report) {
+    return locked([&] { return partitions_.advance(partition, seek_version, std::move(report)); });
   }
   /// The partitions of which the loop has read records that it has not reported as processed.
   [[nodiscard]] std::vector<topic_partition> unprocessed_partitions() const;

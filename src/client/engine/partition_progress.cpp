@@ -26,9 +26,9 @@ void partition_table::on_read(assigned_partition& one, progress_mark first) {
   may_have_unreceived_ = one.at.is_past_own_commit = true;
 }
 
-void partition_table::advance(const topic_partition& where, std::uint64_t seek_version, progress_report report) {
+bool partition_table::advance(const topic_partition& where, std::uint64_t seek_version, progress_report report) {
   assigned_partition* const one = find(where);
-  if (!one || one->seek_version != seek_version || !has_unprocessed(*one)) return;
+  if (!one || one->seek_version != seek_version || !has_unprocessed(*one)) return one != nullptr;
   const bool is_truncated = report.processed && report.processed->offset < one->at.progress.unprocessed.from.offset;
   if (is_truncated) one->at.progress.committed.reset();
   using backlog = partition_progress::backlog;
@@ -36,6 +36,7 @@ void partition_table::advance(const topic_partition& where, std::uint64_t seek_v
   one->at.progress.unprocessed = report.processed ? backlog{*report.processed, processed_round_} : backlog();
   one->at.progress.beyond = std::move(report.beyond);
   if (report.needs_commit) uncommitted_.insert(where);
+  return true;
 }
 
 void partition_table::withdraw(const partitions& which) {

@@ -241,7 +241,8 @@ class partition_table {
   /// The application has processed all records that it has received.
   void mark_processed() noexcept { ++processed_round_; }
   /// Ignored if the partition was moved, assigned again or recreated since records were read under `seek_version`.
-  void advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
+  /// False if it is not assigned.
+  bool advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
   /// The unprocessed records of these partitions are left to the next owner, so they no longer count as received.
   void withdraw(const partitions& which);
   /// The records that a running handler has committed are processed, whatever becomes of that handler.

@@ -74,18 +74,15 @@ void poll_in_hand::report_progress() {
 }
 
 void poll_in_hand::report() {
-  for (auto& [where, one] : parts_) report(where, one);
-}
-
-bool poll_in_hand::report(const topic_partition& where, part& one) {
-  const bool has_received = std::exchange(one.reported_received, one.received.count) != one.received.count;
-  const bool has_processed = std::exchange(one.reported_processed, one.processed.count) != one.processed.count;
-  if (one.is_gone || (!has_received && !has_processed)) return false;
-  progress_report now{.needs_commit = has_processed};
-  if (one.received.count < one.count) now.received = one.received.end;
-  if (one.processed.count < one.count) now.processed = one.processed.end;
-  engine_.advance(where, one.seek_version, std::move(now));
-  return has_processed;
+  for (auto& [where, one] : parts_) {
+    const bool has_received = std::exchange(one.reported_received, one.received.count) != one.received.count;
+    const bool has_processed = one.reported_processed != one.processed.count;
+    if (one.is_gone || (!has_received && !has_processed)) continue;
+    progress_report now{.needs_commit = has_processed};
+    if (one.received.count < one.count) now.received = one.received.end;
+    if (one.processed.count < one.count) now.processed = one.processed.end;
+    if (engine_.advance(where, one.seek_version, std::move(now))) one.reported_processed = one.processed.count;
+  }
 }
 
 void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
@@ -98,12 +95,13 @@ void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool 
 void poll_in_hand::heed_choices() {
   using partition_change = consumer_engine::partition_change;
   choices_ = engine_.choices();
+  report();
   for (auto& [where, one] : parts_) {
     if (one.is_gone) continue;
-    const bool has_processed = report(where, one);
     const partition_change made = engine_.change_since_poll(where);
     one.is_gone = made != partition_change::none;
-    if (made == partition_change::deselected && has_processed) engine_.commit_unassigned(where, one.processed.end);
+    if (made == partition_change::deselected && one.reported_processed < one.processed.count)
+      engine_.commit_unassigned(where, one.processed.end);
   }
 }
 

@@ -95,8 +95,6 @@ class poll_in_hand final : public record_loop {
 
   void begin_run(const record_view& first) noexcept;
   void report();
-  /// Returns whether records were processed since the last report.
-  bool report(const topic_partition& where, part& one);
   /// Drops the records of partitions that were moved, paused, unassigned or lost.
   void heed_choices();
 
