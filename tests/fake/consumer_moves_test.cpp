@@ -113,6 +113,36 @@ TEST_CASE_METHOD(hundred_records, "assign with auto_commit commits the processed
   CHECK(next_offset(reader) == next);
 }
 
+TEST_CASE_METHOD(hundred_records, "the same partitions go back to the last poll also if one of them has a position") {
+  consumer reader(config());
+  reader.assign({{"t", 0}, {"t", 1}});
+  CHECK(next_offset(reader) == 0);
+  reader.assign({{"t", 0}, {"t", 1, position::at(0)}});
+  CHECK(next_offset(reader) == 0);
+}
+
+TEST_CASE_METHOD(hundred_records, "a partition that stays keeps a position from which nothing was read yet") {
+  consumer reader(config());
+  reader.assign({{"t", 0, position::at(60)}});
+  reader.assign({{"t", 0}, {"t", 1}});
+  CHECK(reader.committed({first}).empty());
+  CHECK(next_offset(reader) == 60);
+}
+
+TEST_CASE_METHOD(hundred_records, "the record of a handler that unassigns its partition and then waits is committed") {
+  consumer reader(config());
+  reader.assign({{"t", 0}});
+  reader.run([&](const record_view& record) {
+    if (record.offset() < 3) return;
+    reader.assign({{"t", 1}});
+    // Long enough for the loop to report its progress before it looks at the assignment.
+    reader.pause({{"t", 1}});
+    (void)reader.poll(150ms);
+    reader.stop();
+  });
+  CHECK(reader.committed({first}).at(0).offset == 4);
+}
+
 TEST_CASE_METHOD(hundred_records, "assign continues at an offset that the application has just committed") {
   consumer_config settings = config();
   settings.auto_commit = GENERATE(true, false);

@@ -27,15 +27,21 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 
 // --- which partitions to read
 
-std::vector<topic_partition> consumer_engine::end_manual_assignment() {
-  if (config_.group_id.empty() || !(config_.auto_commit || loop_commits())) return {};
-  std::vector<topic_partition> advanced = partitions_.past_own_commits();
-  if (!loop_) post_automatic_commit(partitions_.processed(advanced));
-  return advanced;
+std::set<topic_partition> consumer_engine::end_manual_assignment() {
+  std::set<topic_partition> known;
+  const bool commits = !config_.group_id.empty() && (config_.auto_commit || loop_commits());
+  if (!commits || !partitions_.is_chosen_by_application()) return known;
+  std::vector<topic_partition> moved;
+  for (const auto& [where, one] : partitions_) {
+    if (one.at.offset && one.at.last != position_state::event::committed) known.insert(where);
+    if (one.at.last == position_state::event::moved) moved.push_back(where);
+  }
+  if (!loop_) post_automatic_commit(partitions_.processed(moved));
+  return known;
 }
 
 template <class Event, class Fill>
-error consumer_engine::assign_by_application(Event event, std::set<topic_partition> listed, bool is_all,
+error consumer_engine::assign_by_application(Event event, const std::function<bool(const topic_partition&)>& may_stay,
                                              const Fill& fill) {
   commit_loop_now();
   const auto guard = lock();
@@ -43,44 +49,44 @@ error consumer_engine::assign_by_application(Event event, std::set<topic_partiti
     end_processing();
     post_automatic_commit(partitions_.processed(going));
   }
-  // Assigning the same partitions again is how applications go back to the records that they have not processed.
-  if (is_all && listed.size() == partitions_.size()) listed.clear();
-  const std::vector<topic_partition> advanced = end_manual_assignment();
-  std::erase_if(listed, [&](const topic_partition& one) { return !std::ranges::binary_search(advanced, one); });
-  if (!partitions_.begin_assignment(listed)) {
+  std::set<topic_partition> kept = end_manual_assignment();
+  std::erase_if(kept, std::not_fn(may_stay));
+  if (!partitions_.begin_assignment(kept)) {
     return {client_errc::invalid_state,
             "the consumer is subscribed to topics; call unsubscribe() before assigning partitions"};
   }
   fetched_.clear();
   inbox_.forget_refusal();
-  event::partitions_added kept;
-  for (auto& [where, one] : partitions_) kept.partitions.push_back(partitions_.fetch_again(where, one));
-  fill(event, listed);
+  event::partitions_added again;
+  for (auto& [where, one] : partitions_) again.partitions.push_back(partitions_.fetch_again(where, one));
+  fill(event, kept);
   runtime_->post(std::move(event));
-  if (!kept.partitions.empty()) runtime_->post(std::move(kept));
+  if (!kept.empty()) runtime_->post(std::move(again));
   return {};
 }
+
+// Assigning the same partitions or topics again is how applications go back to the records that they have not
+// processed, so none of them stays then.
 
 error consumer_engine::assign(std::vector<assignment> partitions) {
   if (partitions.empty()) return unsubscribe(), error();
   if (error ended = end_of_use()) return ended;
-  const std::vector<topic_partition> present = assignment_now();
-  std::set<topic_partition> listed;
-  for (const assignment& one : partitions) {
-    const topic_partition where{one.topic, one.partition};
-    if (error bad = check_position(where, one.from)) return bad;
-    listed.erase(where);  // the last entry of a partition counts
-    if (one.from.is_stored() && std::ranges::binary_search(present, where)) listed.insert(where);
+  std::map<topic_partition, position> wanted;
+  for (assignment& one : partitions) {
+    if (error bad = check_position({one.topic, one.partition}, one.from)) return bad;
+    wanted.insert_or_assign({std::move(one.topic), one.partition}, one.from);
   }
-  const bool is_all = listed.size() == partitions.size();
-  return assign_by_application(event::partitions_assigned(), std::move(listed), is_all,
-                               [&](auto& event, const auto& kept) {
-                                 for (assignment& one : partitions) {
-                                   const topic_partition where{std::move(one.topic), one.partition};
-                                   if (!kept.contains(where))
-                                     event.partitions.push_back(partitions_.assign(where, one.from));
-                                 }
-                               });
+  const auto is_same = [](const auto& one, const topic_partition& present) { return one.first == present; };
+  const std::vector<topic_partition> present = assignment_now();
+  const bool changes = !std::equal(wanted.begin(), wanted.end(), present.begin(), present.end(), is_same);
+  const auto may_stay = [&](const topic_partition& one) {
+    return changes && wanted.contains(one) && wanted.at(one).is_stored();
+  };
+  return assign_by_application(event::partitions_assigned(), may_stay, [&](auto& event, const auto& kept) {
+    for (const auto& [where, from] : wanted) {
+      if (!kept.contains(where)) event.partitions.push_back(partitions_.assign(where, from));
+    }
+  });
 }
 
 error consumer_engine::assign_topics(std::vector<std::string> topics, position from) {
@@ -88,13 +94,16 @@ error consumer_engine::assign_topics(std::vector<std::string> topics, position f
   if (error ended = end_of_use()) return ended;
   if (error bad = check_topics(topics)) return bad;
   if (error bad = check_position({topics.front(), 0}, from)) return bad;
-  std::set<topic_partition> listed;
-  for (topic_partition& one : assignment_now()) {
-    if (from.is_stored() && std::ranges::find(topics, one.topic) != topics.end()) listed.insert(std::move(one));
-  }
-  const bool is_all = std::ranges::all_of(topics, [&](const std::string& one) { return listed.contains({one, 0}); });
-  return assign_by_application(event::whole_topics_assigned{std::move(topics)}, std::move(listed), is_all,
-                               [&](auto& event, const auto&) { event.assignment = partitions_.assign_topics(from); });
+  const std::set<std::string> wanted(topics.begin(), topics.end());
+  const auto may_stay = [&](const topic_partition& one) {
+    const bool changes = !partitions_.reads_whole_topics() || wanted != whole_topics_;
+    return changes && wanted.contains(one.topic) && from.is_stored();
+  };
+  return assign_by_application(event::whole_topics_assigned{std::move(topics)}, may_stay,
+                               [&](auto& event, const auto&) {
+                                 whole_topics_ = wanted;
+                                 event.assignment = partitions_.assign_topics(from);
+                               });
 }
 
 void consumer_engine::add_found(const action::find_partitions& reported) {

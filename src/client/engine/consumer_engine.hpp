@@ -206,14 +206,13 @@ class consumer_engine final : public consumer_reader {
   }
   /// The application assigns what `fill` puts into the event, with the lock held. If the polls have not given up the
   /// partitions of the group yet, this does what the next poll would do, except for calling the listener.
-  /// `listed`: the present partitions that the application lists again without a position. `fill` gets those of them
-  /// that simply continue. `is_all`: it lists no others.
+  /// `may_stay` says which of the present partitions may continue where they are. `fill` leaves those out that do.
   template <class Event, class Fill>
-  [[nodiscard]] error assign_by_application(Event event, std::set<topic_partition> listed, bool is_all,
+  [[nodiscard]] error assign_by_application(Event event, const std::function<bool(const topic_partition&)>& may_stay,
                                             const Fill& fill);
   /// With the lock held. If commits are automatic, commits the processed records of a manual assignment that ends.
   /// Returns the partitions whose progress this consumer therefore knows better than the group.
-  std::vector<topic_partition> end_manual_assignment();
+  std::set<topic_partition> end_manual_assignment();
   void add_found(const action::find_partitions& reported);
 
   // Strand
@@ -292,6 +291,8 @@ class consumer_engine final : public consumer_reader {
 
   // With the lock.
   group_inbox inbox_;
+  /// Of the last assign_topics().
+  std::set<std::string> whole_topics_;
   steady_time poll_notified_at_{};
   steady_time store_at_{};
   std::size_t open_loop_commits_ = 0;

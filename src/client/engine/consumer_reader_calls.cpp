@@ -104,7 +104,7 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
     ownership_ids out = ownership_ids_of(what);
     replaced = partitions_.on_commit_requested(what);
     for (const auto& [where, offset] : what) {
-      if (assigned_partition* const one = partitions_.find(where)) one->at.is_past_own_commit = false;
+      if (assigned_partition* const one = partitions_.find(where)) one->at.last = position_state::event::committed;
     }
     return out;
   });

@@ -23,7 +23,8 @@ void partition_table::on_read(assigned_partition& one, progress_mark first) {
   hold(progress.unreceived, received_round_);
   if (!has_unprocessed(one)) first = progress.unreceived.from;
   hold(progress.unprocessed, processed_round_);
-  may_have_unreceived_ = one.at.is_past_own_commit = true;
+  one.at.last = position_state::event::moved;
+  may_have_unreceived_ = true;
 }
 
 bool partition_table::advance(const topic_partition& where, std::uint64_t seek_version, progress_report report) {

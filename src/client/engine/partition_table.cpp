@@ -72,14 +72,6 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
   return true;
 }
 
-partition_table::partitions partition_table::past_own_commits() const {
-  partitions out;
-  for (const auto& [where, one] : states_) {
-    if (is_chosen_by_application() && one.at.is_past_own_commit && one.at.offset) out.push_back(where);
-  }
-  return out;
-}
-
 fetch_start partition_table::assign(const topic_partition& where, position from) {
   assigned_partition& made = start(where);
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
@@ -227,7 +219,7 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   const bool is_offset = to.what() == position::kind::absolute;
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
              .leader_epoch = to.leader_epoch(),
-             .is_past_own_commit = true};
+             .last = position_state::event::moved};
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
   if (!rest) {

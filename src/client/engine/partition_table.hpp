@@ -56,8 +56,10 @@ struct position_state {
   partition_progress progress = {};
   /// The end that was last reported to on_partition_end.
   std::int64_t reported_end = -1;
-  /// Records were read, or the position was set, since the application last committed an offset of its own choice.
-  bool is_past_own_commit = false;
+  /// What has happened last: the position was assigned, it was moved by records or a seek, or the application has
+  /// committed an offset of its own choice.
+  enum class event : std::uint8_t { assigned, moved, committed };
+  event last = event::assigned;
   /// The topic was recreated, and the first offset of the new one is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
 };
@@ -107,8 +109,6 @@ class partition_table {
   /// The application assigns partitions from now on. False while topics are subscribed to. There are none yet, except
   /// for `kept`, which continue where they are.
   [[nodiscard]] bool begin_assignment(const std::set<topic_partition>& kept = {});
-  /// The manually assigned partitions whose position is newer than any offset that the application has committed.
-  [[nodiscard]] partitions past_own_commits() const;
   /// Adds a partition to that assignment.
   fetch_start assign(const topic_partition& where, position from);
   /// The application reads whole topics, whose partitions add_found() adds. Returns what identifies this assignment.
