@@ -2,6 +2,7 @@
 // kafka::consumer on topics that gain partitions, or that are unknown for a moment.
 #include <algorithm>
 #include <atomic>
+#include <kafka/transactional_processor.hpp>
 #include <memory>
 #include <set>
 #include <vector>
@@ -266,6 +267,25 @@ TEST_CASE_METHOD(inherited_group_fixture, "without first positions, partitions t
   consumer_config config = latest();
   config.auto_commit = config.commit_first_position = false;
   CHECK(read_to_end(member(config), 3) == values{"added"});
+}
+
+TEST_CASE_METHOD(inherited_group_fixture, "a processor reads a partition that was added to a young topic") {
+  cluster.add_partitions("t", 2);
+  append_at(1s, 1, "added");
+  append_at(10s, 0, "processed");
+  commit_ends_of_first(1);
+  std::stop_source end;
+  consumer_config config = latest();
+  config.on_partition_end = [&](const topic_partition& where, std::int64_t) {
+    if (where.partition == 1) end.request_stop();
+  };
+  transactional_processor processor(
+      {.consumer = config,
+       .producer = {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "p"},
+       .topics = {"t"}});
+  processor.run([&](const record_view& record, transactional_output&) { seen.insert(record.value().str()); },
+                end.get_token());
+  CHECK(seen == values{"added"});
 }
 
 TEST_CASE_METHOD(growth_fixture, "a new group starts at the end of a topic that has grown before") {
