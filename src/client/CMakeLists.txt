@@ -116,6 +116,7 @@ kafka_sources(asio_kafka_cold GROUP common
   engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
+  runtime/broker_monitor.cpp
   runtime/traffic_meter.cpp)
 kafka_sources(asio_kafka_more_cold GROUP admin
   admin/access_words.cpp

@@ -49,7 +49,7 @@ kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
 kafka_add_test(fake_registry SOURCES registry_test.cpp
   APART ../support/heap_watch.cpp
   LIBS asio_kafka_registry)
-kafka_add_test(fake_monitoring SOURCES metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp)
+kafka_add_test(fake_monitoring SOURCES broker_states_test.cpp metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp)
 kafka_trust_strings(fake_monitoring fake_registry)
 find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
 if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)

@@ -26,7 +26,7 @@ void for_every_metric(const metric_visitor& visit) {
   }
   for_each_metric(written, visit);
   for_each_metric(read, visit);
-  for_each_metric(share_metrics(), visit);
+  for_each_metric(share_metrics{.broker_states = {{1, broker_state::fine}, {2, broker_state::slow}}}, visit);
   for_each_metric(admin_metrics(), visit);
 }
 
@@ -56,7 +56,7 @@ TEST_CASE("every metric has a name that fits its kind and unit and its values ar
     CHECK(one.help.ends_with('.'));
     CHECK(one.labels.front().name == "client_id");
   });
-  CHECK(names.size() == 66);
+  CHECK(names.size() == 71);
 }
 
 TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
@@ -76,6 +76,20 @@ TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
   CHECK_THAT(text, Contains("kafka_producer_request_latency_seconds_max{client_id=\"shop\",node_id=\"3\"} 0.001\n"));
   CHECK_THAT(text, Contains("kafka_producer_throttle_time_seconds_sum{client_id=\"shop\",node_id=\"3\"} 0.25\n"));
   CHECK_THAT(text, Contains("kafka_producer_broker_connected{client_id=\"shop\",node_id=\"3\"} 1\n"));
+}
+
+TEST_CASE("the Prometheus text has broker states as numbers, moved positions and slow handlers") {
+  consumer_metrics read;
+  read.brokers[1].state = broker_state::slow;
+  read.brokers[2].state = broker_state::unreachable;
+  read.positions_moved = 4;
+  read.slow_handlers.resize(2);
+  CHECK_THAT(prometheus_text(read), Contains("kafka_consumer_broker_state{node_id=\"1\"} 1\n"
+                                             "kafka_consumer_broker_state{node_id=\"2\"} 3\n") &&
+                                        Contains("kafka_consumer_positions_moved_total 4\n") &&
+                                        Contains("kafka_consumer_slow_handlers 2\n"));
+  CHECK_THAT(prometheus_text(share_metrics{.broker_states = {{7, broker_state::throttled}}}),
+             Contains("kafka_share_consumer_broker_state{node_id=\"7\"} 2\n"));
 }
 
 TEST_CASE("label values with quotes and newlines and invalid UTF-8 are escaped") {

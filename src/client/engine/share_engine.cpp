@@ -63,7 +63,7 @@ std::shared_ptr<share_engine> share_engine::make(consumer_config config, decisio
                         .group_id = made->config_.group_id,
                         .read = [engine = made.get(), source = &whole->telemetry()] {
                           source->member_id = engine->machine_.member_id();
-                          const share_metrics all = engine->metrics();
+                          const share_metrics all = engine->locked([&] { return engine->metrics_; });
                           return application_counts{
                               .records = all.acquired,
                               .acknowledgements = all.accepted + all.released + all.rejected + all.failed_decisions,
@@ -301,7 +301,7 @@ error share_engine::next_problem() {
 }
 
 void share_engine::keep_for_flush(decided_range failed) {
-  const std::uint64_t closed = runtime_->meter().added_to(share_metrics()).connections.closed;
+  const std::uint64_t closed = runtime_->meter().connections().closed;
   if (failed_.empty()) closed_before_failed_ = closed;
   const bool is_wanted = has_flushed_ || closed - closed_before_failed_ <= unflushed_connections_max;
   if (is_wanted && failed_.size() < failed_ranges_max) failed_.push_back(std::move(failed));

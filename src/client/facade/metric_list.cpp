@@ -40,6 +40,10 @@ class metric_lister {
     const metric_kind kind = info.name.ends_with("_total") ? metric_kind::counter : metric_kind::gauge;
     pass_on(info, kind, {.sum = value}, first, second);
   }
+  /// A number and no label for each state, because applications may already use any label name for their own.
+  void add(const metric_info& info, broker_state value, metric_label first) const {
+    add(info, static_cast<std::uint64_t>(value), first);
+  }
   void add(const metric_info& info, const summary& value, metric_label first = {}) const {
     pass_on(info, metric_kind::summary, value, first, {});
   }
@@ -89,6 +93,7 @@ class metric_lister {
 constexpr std::string_view throttle_help = "The throttle time that the broker reported for each request.";
 constexpr std::string_view connected_help = "Whether there is a connection to the broker.";
 constexpr std::string_view throttled_help = "Whether the broker is throttling the client.";
+constexpr std::string_view state_help = "The state of the broker: 0 fine, 1 slow, 2 throttled, 3 unreachable.";
 
 }  // namespace
 
@@ -141,6 +146,7 @@ void for_each_metric(const producer_metrics& snapshot, const metric_visitor& vis
                   &broker::throttle_time_ms);
   list.per_broker({"kafka_producer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_producer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
+  list.per_broker({"kafka_producer_broker_state", "", state_help}, brokers, &broker::state);
 }
 
 void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit) {
@@ -174,6 +180,11 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
            snapshot.records_waiting);
   list.add({"kafka_consumer_stalls", "{stall}", "Partitions and groups that make no progress."},
            snapshot.stalls.size());
+  list.add({"kafka_consumer_slow_handlers", in_partitions, "Partitions whose records wait for a slow handler."},
+           snapshot.slow_handlers.size());
+  list.add(
+      {"kafka_consumer_positions_moved_total", "{move}", "How many times the consumer moved a position by itself."},
+      snapshot.positions_moved);
 
   list.add({"kafka_consumer_partitions_assigned", in_partitions, "Partitions that are assigned."},
            snapshot.partitions_assigned);
@@ -206,6 +217,7 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
                   &broker::throttle_time_ms);
   list.per_broker({"kafka_consumer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_consumer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
+  list.per_broker({"kafka_consumer_broker_state", "", state_help}, brokers, &broker::state);
 }
 
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit) {
@@ -225,6 +237,8 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
   list.connections(snapshot.connections,
                    {"kafka_share_consumer_connections_created_total", "kafka_share_consumer_connections_closed_total",
                     "kafka_share_consumer_connections_failed_total", "kafka_share_consumer_logins_failed_total"});
+  for (const auto& [id, state] : snapshot.broker_states)
+    list.add({"kafka_share_consumer_broker_state", "", state_help}, state, {"node_id", std::to_string(id)});
 }
 
 void for_each_metric(const admin_metrics& snapshot, const metric_visitor& visit) {

@@ -26,14 +26,19 @@ namespace {
 /// A broker that does not respond to the terminating push must not use up the whole timeout of a close.
 constexpr auto last_push_wait_max = std::chrono::seconds(1);
 
+runtime_options with_bounded_waits(runtime_options options) {
+  bound_waits(options.connection);
+  return options;
+}
+
 /// The driver itself. Everything except post, wake, wake_by, inside and shut_down happens on `strand_`.
 class driver final : public runtime, public net::connection_observer, public std::enable_shared_from_this<driver> {
  public:
   driver(io::executor_ptr strand, runtime_options options)
       : strand_(std::move(strand)),
-        options_(std::move(options)),
-        meter_(options_.client_id, options_.connection.on_request, options_.log) {
-    bound_waits(options_.connection);
+        options_(with_bounded_waits(std::move(options))),
+        monitor_(options_.connection.request_timeout),
+        meter_(options_.client_id, options_.connection.on_request, options_.log, monitor_) {
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
   }
@@ -49,6 +54,7 @@ class driver final : public runtime, public net::connection_observer, public std
     core_->take_back_with([this](connection_id connection, request_id request) {
       if (!pool_ || !pool_->take_back(connection, request)) return false;
       meter_.forget(request);
+      monitor_.forget(connection, request);
       if (options_.observer) {
         options_.observer->on_event(
             connection, net::event::request_failed{request, client_errc::cancelled, write_outcome::not_written});
@@ -117,6 +123,7 @@ class driver final : public runtime, public net::connection_observer, public std
         self->is_closed_ = true;
         self->bootstrap_names_.reset();
         self->meter_.on_end(why);
+        self->monitor_.on_end();
         if (self->await_last_push(push_by, done)) return;
         self->end();
       }
@@ -134,9 +141,15 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void on_event(net::connection_id connection, net::connection_event& what) override {
+    if (broker_monitor::is_check(connection)) {
+      monitor_.on_event(connection, what, std::chrono::steady_clock::now());
+      return alarm_->ring_by(monitor_.deadline());
+    }
     if (options_.observer && !is_closed_) options_.observer->on_event(connection, what);
     if (!is_closed_) meter_.on_event(connection, what);
-    step(connection, what);
+    const steady_time now = std::chrono::steady_clock::now();
+    monitor_.on_event(connection, what, now);
+    step_at(now, connection, what);
   }
 
  private:
@@ -195,24 +208,24 @@ class driver final : public runtime, public net::connection_observer, public std
     if (pool_) pool_->release();
   }
 
+  void step(any_event&& event) { step_at(std::chrono::steady_clock::now(), std::move(event)); }
+
   /// Passes an event to the core, which has one overload for those of connections.
   template <class... Event>
-  void step(Event&&... event) {
+  void step_at(steady_time now, Event&&... event) {
     if (!core_) return;
-    const steady_time now = std::chrono::steady_clock::now();
-    carry_out(core_->next(std::forward<Event>(event)..., now));
+    carry_out(core_->next(std::forward<Event>(event)..., now), now);
+    if (now >= monitor_.deadline()) {
+      network_actions checks = monitor_.check(core_->brokers(), now);
+      pass_to_connections(checks);
+    }
     sweeper_.step(now);
     alarm_->ring_by(deadline());
     if (!is_closed_ || core_->is_pushing_last()) return;
     if (const auto pushing = last_push_.lock()) pushing->timer->cancel();
   }
 
-  void carry_out(actions& wanted) {
-    if (options_.observer && !is_closed_) options_.observer->on_step(wanted, *core_);
-    if (!is_closed_) meter_.on_step(wanted, core_->brokers());
-    for (const auto& [level, line] : wanted.log) {
-      if (options_.log) options_.log(level, line);
-    }
+  void pass_to_connections(network_actions& wanted) {
     for (const auto& [connection, why] : wanted.close) pool_->close(connection, why);
     for (auto& one : wanted.open) {
       pool_->open(one.connection, std::move(one.host), one.port,
@@ -220,6 +233,18 @@ class driver final : public runtime, public net::connection_observer, public std
     }
     for (const auto& [connection, by] : wanted.postpone) pool_->postpone(connection, by);
     for (auto& [connection, request] : wanted.send) pool_->send(connection, std::move(request));
+  }
+
+  void carry_out(actions& wanted, steady_time now) {
+    if (!is_closed_) {
+      if (options_.observer) options_.observer->on_step(wanted, *core_);
+      meter_.on_step(wanted, core_->brokers());
+      monitor_.on_step(wanted, core_->brokers(), now);
+    }
+    for (const auto& [level, line] : wanted.log) {
+      if (options_.log) options_.log(level, line);
+    }
+    pass_to_connections(wanted);
     sink_due_ = never;
     if (sink_ && !is_closed_) sink_(wanted);
     for (instance_id_result& result : wanted.instance_ids) {
@@ -231,10 +256,13 @@ class driver final : public runtime, public net::connection_observer, public std
     wanted.clear();
   }
 
-  [[nodiscard]] steady_time deadline() const { return std::min({core_->deadline(), sink_due_, sweeper_.deadline()}); }
+  [[nodiscard]] steady_time deadline() const {
+    return std::min({core_->deadline(), sink_due_, sweeper_.deadline(), monitor_.deadline()});
+  }
 
   io::executor_ptr strand_;
   runtime_options options_;
+  broker_monitor monitor_;
   traffic_meter meter_;
   connection_supply connecting_;  // the options until start
   std::shared_ptr<alarm> alarm_;

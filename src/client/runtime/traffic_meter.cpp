@@ -10,8 +10,9 @@
 
 namespace kafka::client {
 
-traffic_meter::traffic_meter(std::string client_id, request_observer on_request, log_handler log)
-    : client_id_(std::move(client_id)), on_request_(std::move(on_request)), log_(std::move(log)) {}
+traffic_meter::traffic_meter(std::string client_id, request_observer on_request, log_handler log,
+                             const broker_monitor& monitor)
+    : client_id_(std::move(client_id)), on_request_(std::move(on_request)), log_(std::move(log)), monitor_(monitor) {}
 
 traffic_meter::link* traffic_meter::find(connection_id connection) {
   for (link& one : links_) {

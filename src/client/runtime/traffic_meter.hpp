@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -14,14 +15,16 @@
 #include "base/time.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/network_actions.hpp"
+#include "client/runtime/broker_monitor.hpp"
 
 namespace kafka::client {
 
 /// Watches what passes between a core and its connections: counts the connections, and reports each request to
-/// connection_config::on_request. Only added_to() and silence() may be called outside the strand.
+/// connection_config::on_request. Only the const functions may be called outside the strand.
 class traffic_meter {
  public:
-  traffic_meter(std::string client_id, request_observer on_request, log_handler log);
+  /// `monitor` must outlive this.
+  traffic_meter(std::string client_id, request_observer on_request, log_handler log, const broker_monitor& monitor);
 
   /// Before the actions are carried out.
   void on_step(const network_actions& step, const broker_directory& brokers);
@@ -36,9 +39,20 @@ class traffic_meter {
   /// be gone.
   void silence() const noexcept { is_silent_.store(true); }
 
-  /// Returns the snapshot with its connections, its client id and, if it has one, its cluster id.
+  [[nodiscard]] connection_counts connections() const {
+    const std::lock_guard lock(mutex_);
+    return counts_;
+  }
+  /// Returns the snapshot with its connections, its client id and, if it has them, its cluster id and broker states.
   template <class Metrics>
   [[nodiscard]] Metrics added_to(Metrics snapshot) const {
+    if constexpr (requires { snapshot.broker_states; }) {
+      snapshot.broker_states = monitor_.states(std::chrono::steady_clock::now());
+    } else if constexpr (requires { snapshot.brokers; }) {
+      for (const auto& [id, state] : monitor_.states(std::chrono::steady_clock::now())) {
+        if (const auto found = snapshot.brokers.find(id); found != snapshot.brokers.end()) found->second.state = state;
+      }
+    }
     const std::lock_guard lock(mutex_);
     snapshot.connections = counts_;
     snapshot.client_id = client_id_;
@@ -71,6 +85,7 @@ class traffic_meter {
   const std::string client_id_;
   const request_observer on_request_;
   const log_handler log_;
+  const broker_monitor& monitor_;
   std::vector<link> links_;
   /// Empty without an observer.
   std::vector<open_request> requests_;

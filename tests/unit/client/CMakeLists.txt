@@ -14,6 +14,7 @@ kafka_add_test(unit_client
     cluster/login_gate_test.cpp
     cluster/pacer_test.cpp
     runtime/alarm_test.cpp
+    runtime/broker_monitor_test.cpp
     runtime/runtime_loop_test.cpp
     runtime/traffic_meter_test.cpp
   APART cluster/broker_directory_test.cpp cluster/metadata_test.cpp cluster/outage_reporter_test.cpp

@@ -14,9 +14,11 @@ TEST_CASE("on_request reports a response as a failure only if it cannot be decod
                                     {client_errc::connection_lost, error()},
                                     {client_errc::malformed_response, client_errc::malformed_response}}));
   std::vector<error> failures;
-  traffic_meter meter(
-      "", [&](const request_observation& one) { failures.push_back(one.failure ? *one.failure : error()); }, nullptr);
   const connection_config config;
+  const broker_monitor monitor(config.request_timeout);
+  traffic_meter meter(
+      "", [&](const request_observation& one) { failures.push_back(one.failure ? *one.failure : error()); }, nullptr,
+      monitor);
   const broker_directory brokers(config, {}, 1);
   network_actions sending;
   sending.send.push_back({.connection = 1, .request = {.id = 7}});
