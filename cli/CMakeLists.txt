@@ -101,7 +101,6 @@ kafka_sources(kafka_cli_parts GROUP commands
   options.cpp
   other_tools.cpp
   session/admin_session.cpp
-  session/broker_probe.cpp
   session/broker_watch.cpp
   session/confirmation.cpp
   session/live_view.cpp

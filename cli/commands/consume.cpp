@@ -254,7 +254,7 @@ class reading {
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
         idle_(planned.partitions.empty()),
         from_(with_log(std::move(config))),
-        watch_(options.cluster, warnings_, probe_, watched()) {
+        watch_(options.cluster, warnings_, watched()) {
     from_.assign(planned.partitions);
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
@@ -290,7 +290,6 @@ class reading {
  private:
   consumer_config with_log(consumer_config config) {
     config.log = warnings_.before(std::move(config.log));
-    probe_.connect_like(config);
     return config;
   }
 
@@ -452,7 +451,6 @@ class reading {
   /// Whether there is nothing to read yet.
   std::atomic<bool> idle_;
   warning_log warnings_;
-  broker_probe probe_;
   consumer from_;
   broker_watch watch_;
 };

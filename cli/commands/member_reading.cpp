@@ -61,7 +61,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
-      watch_(options.cluster, warnings_, probe_, watched()) {
+      watch_(options.cluster, warnings_, watched()) {
   if (options.filter.empty()) {
     done_.records_total = options.count;
   } else {
@@ -71,7 +71,6 @@ member_reading::member_reading(const consume_options& options, consumer_config c
 
 consumer_config member_reading::listening(consumer_config config) {
   config.log = warnings_.before(std::move(config.log));
-  probe_.connect_like(config);
   config.on_rebalance.on_assigned = [this](const auto& partitions) {
     owned_ += static_cast<std::int64_t>(partitions.size());
     ++assignments_;
@@ -93,9 +92,8 @@ broker_watch::subject member_reading::watched() {
           .patience = answer_patience + fetch_wait_max_,
           .look =
               [this] {
-                outage::signs seen = signs_of(from_.metrics(), waiting_ || asking_);
+                outage::signs seen = signs_of(from_.metrics(), waiting_ || asking_, owned_ == 0 && !asking_);
                 seen.answers += assignments_;
-                if (owned_ == 0 && !asking_) seen.pause = heartbeat_pause;
                 return seen;
               },
           .give_up = [this] { stop_.request_stop(); },

@@ -165,7 +165,6 @@ class member_reading {
   std::atomic<bool> asking_{false};
   std::atomic<clock::time_point> last_read_{clock::now()};
   warning_log warnings_;
-  broker_probe probe_;
   /// Stops a poll, but not a commit.
   std::stop_source stop_;
   consumer from_;

@@ -130,7 +130,7 @@ std::uint64_t batch_bytes_of(const message& record) {
 
 /// `lost_bytes` counts what was not delivered.
 producer_config config_of(const produce_options& options, delivery_count& count, std::atomic<std::uint64_t>& lost_bytes,
-                          warning_log& warnings, broker_probe& probe, interrupts& interrupted) {
+                          warning_log& warnings, interrupts& interrupted) {
   producer_config config = make_producer_config(options.cluster);
   if (options.compression) config.compression = *options.compression;
   lift_size_limit(config);
@@ -142,7 +142,6 @@ producer_config config_of(const produce_options& options, delivery_count& count,
     interrupted.end_waiting();
   };
   config.log = warnings.before(std::move(config.log));
-  probe.connect_like(config);
   give_up_soon(options.cluster, config.connection);
   return config;
 }
@@ -160,10 +159,10 @@ class production {
       : options_(options),
         work_(work),
         encoder_(encoder_of(options, work)),
-        config_(config_of(options, count_, lost_bytes_, warnings_, probe_, work.interrupted)),
+        config_(config_of(options, count_, lost_bytes_, warnings_, work.interrupted)),
         to_(config_),
         window_(config_.delivery_timeout),
-        watch_(options.cluster, warnings_, probe_, watched()) {
+        watch_(options.cluster, warnings_, watched()) {
     work.interrupted.set_last_words([this] { return "produce: interrupted: " + counts(); });
   }
   production(const production&) = delete;
@@ -537,7 +536,6 @@ class production {
   delivery_count count_;
   std::atomic<std::uint64_t> lost_bytes_{0};
   warning_log warnings_;
-  broker_probe probe_;
   /// How many records the producer accepted, and whether one waits to be accepted. Other threads read these.
   std::atomic<std::uint64_t> accepted_{0};
   std::atomic<bool> sending_{false};

@@ -109,7 +109,7 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
     from.set_poll_records_max(static_cast<std::size_t>(std::min<std::uint64_t>(left, config.poll_records_max)));
     error problem;
     const acquired_records found = from.poll(timer.wait(share_poll_patience, clock::now()), problem);
-    if (!watch.absorbs(problem) && problem) get_over_problem(problem, options, admin);
+    if (!watch.absorbs(from, problem) && problem) get_over_problem(problem, options, admin);
     left -= print_and_decide(found, what, writer, work.out);
     if (!found.empty() || problem || !responded_at) timer.note_activity(clock::now());
     if (!found.empty() || work.interrupted) continue;

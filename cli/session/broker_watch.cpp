@@ -25,22 +25,32 @@ bool lacks_topic(const stall& one) {
   return one.last_error == broker_errc::unknown_topic_or_partition || one.last_error == broker_errc::unknown_topic_id;
 }
 
+template <class Metrics>
+std::size_t count_in(broker_state state, const Metrics& now) {
+  const auto is_in = [state](const auto& each) { return each.second.state == state; };
+  return static_cast<std::size_t>(std::ranges::count_if(now.brokers, is_in));
+}
+
+template <class Metrics>
+std::optional<broker_state> overall_state(const Metrics& now) {
+  // For a command, brokers that reject its requests are out of reach, too.
+  if (!std::ranges::all_of(now.stalls, only_waits)) return broker_state::unreachable;
+  // The pause of a quota is no silence, even if another broker is down.
+  for (const broker_state state : {broker_state::throttled, broker_state::unreachable, broker_state::slow}) {
+    if (count_in(state, now) > 0) return state;
+  }
+  if (!now.brokers.empty()) return broker_state::fine;
+  return now.connections.failed > 0 ? std::optional(broker_state::unreachable) : std::nullopt;
+}
+
 /// The signs that producers and consumers have in common.
 template <class Metrics>
-outage::signs connection_signs(const Metrics& now, bool awaited) {
-  outage::signs out{.awaited = awaited, .is_cut_off = !std::ranges::all_of(now.stalls, only_waits)};
+outage::signs common_signs(const Metrics& now, bool awaited) {
+  outage::signs out{.awaited = awaited, .state = overall_state(now), .logins_failed = now.connections.logins_failed};
   for (const auto& [node, broker] : now.brokers) {
-    // The client closes the connection to a broker that is too slow.
-    const bool may_be_there = broker.connected || broker.last_error == client_errc::request_timed_out;
-    if (may_be_there) out.brokers.push_back(node);
     out.is_refused = out.is_refused || broker.last_error == client_errc::authentication_failed;
-    out.is_cut_off = out.is_cut_off || (broker.last_error && !may_be_there);
-    out.is_throttled = out.is_throttled || broker.throttled;
     out.requests_failed += broker.requests_failed;
   }
-  out.logins_failed = now.connections.logins_failed;
-  out.is_stalled = !now.stalls.empty();
-  out.is_connecting = out.brokers.empty();
   return out;
 }
 
@@ -85,25 +95,29 @@ stall longest_stall(std::vector<stall> stalls, std::chrono::steady_clock::time_p
   return out;
 }
 
-outage::signs signs_of(const consumer_metrics& now, bool awaited) {
-  outage::signs out = connection_signs(now, awaited);
+outage::signs signs_of(const consumer_metrics& now, bool awaited, bool only_heartbeats) {
+  outage::signs out = common_signs(now, awaited);
   for (const auto& [node, counts] : now.brokers) out.answers += counts.requests - counts.requests_failed;
-  const auto has_failed = [](const auto& each) { return !each.second.connected && each.second.last_error; };
-  out.lacks_topics = out.is_stalled && !out.is_connecting && std::ranges::all_of(now.stalls, lacks_topic) &&
-                     std::ranges::none_of(now.brokers, has_failed);
+  const std::size_t lost = count_in(broker_state::unreachable, now);
+  if (only_heartbeats) {
+    // A broker that is down may be one that this member does not need.
+    const auto lacks_broker = [](const stall& one) { return breaks_connections(one.last_error); };
+    out.rests = (lost == 0 || lost < now.brokers.size()) && std::ranges::none_of(now.stalls, lacks_broker);
+  } else {
+    out.rests = lost == 0 && !now.stalls.empty() && std::ranges::all_of(now.stalls, lacks_topic);
+  }
   return out;
 }
 
 outage::signs signs_of(const producer_metrics& now, std::uint64_t delivered, bool awaited) {
-  outage::signs out = connection_signs(now, awaited);
+  outage::signs out = common_signs(now, awaited);
   out.answers = delivered;
   return out;
 }
 
-broker_watch::broker_watch(const cluster_options& options, const warning_log& warnings, broker_probe& probe, subject of)
+broker_watch::broker_watch(const cluster_options& options, const warning_log& warnings, subject of)
     : timeout_(options.timeout_given ? std::optional(options.timeout) : std::nullopt),
       warnings_(warnings),
-      probe_(probe),
       of_(std::move(of)),
       outage_(of_.patience),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
@@ -128,29 +142,26 @@ void broker_watch::run(const std::stop_token& stop) {
 void broker_watch::look(const std::stop_token& stop) {
   outage::signs seen = of_.look();
   seen.failures = warnings_.count();
-  seen.probes = probe_.rounds_answered();
-  if (!of_.stalled) seen.lacks_topics = false;  // only an outage can then end the command at its timeout
   const auto now = outage::clock::now();
   const outage::news news = outage_.look(seen, now);
-  if (seen.is_throttled && !seen.is_cut_off && !seen.is_connecting) held_up_at_ = throttled_at_ = now;
+  if (seen.state == broker_state::throttled) held_up_at_ = throttled_at_ = now;
   if (outage_.is_only_late()) held_up_at_ = now;
-  lasts_ = outage_.lasts() && outage_.why() != outage::cause::slow;
-  if (outage_.lasts() && outage_.why() == outage::cause::unreachable) unreachable_at_ = now;
-  if (outage_.needs_probe()) probe_.ask(seen.brokers);
+  lasts_ = outage_.lasts() && outage_.why() != broker_state::slow;
+  if (outage_.lasts() && outage_.why() == broker_state::unreachable) unreachable_at_ = now;
   report_pace(seen, news);
   report_outage(seen, news, stop);
   if (timeout_ && !verdict() && !stop.stop_requested()) enforce(*timeout_);
 }
 
 void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
-  if (seen.is_throttled && !std::exchange(reported_throttled_, true))
+  if (seen.state == broker_state::throttled && !std::exchange(reported_throttled_, true))
     say("throttled by brokers because a quota is exceeded; continuing at the rate that they allow");
-  // A late response on the same connection shows it as well as a probe does.
-  const bool is_late = outage_.lasts() ? outage_.why() == outage::cause::slow
-                                       : news == outage::news::ended && outage_.why() != outage::cause::unreachable;
+  // A response may arrive before the client has found out why it is late.
+  const bool is_late = outage_.lasts() ? outage_.why() == broker_state::slow
+                                       : news == outage::news::ended && outage_.why() != broker_state::unreachable;
   if (!(is_late || seen.is_slow) || reported_ || reported_throttled_ || reported_slow_) return;
   // A member without partitions awaits no fetch, and neither does a reader of a deleted topic.
-  if (seen.rests() || (of_.stalled && lacks_topic(of_.stalled()))) return;
+  if (seen.rests || (of_.stalled && lacks_topic(of_.stalled()))) return;
   reported_slow_ = true;
   say(slow_notice);
 }
@@ -162,7 +173,7 @@ void broker_watch::report_outage(const outage::signs& seen, outage::news news, c
   if (news == outage::news::began)
     reported_from_ = seen.is_refused || outage_.has_failed_login() ? refusal_patience : 0ms;
   const bool is_due =
-      outage_.lasts() && outage_.why() == outage::cause::unreachable && outage_.length() >= reported_from_;
+      outage_.lasts() && outage_.why() == broker_state::unreachable && outage_.length() >= reported_from_;
   if (!is_due || reported_ || (timeout_ && *timeout_ <= 2 * of_.patience)) return;
   // Brokers respond, and the command reports this error itself.
   if (of_.stalled && lacks_topic(of_.stalled())) return;
@@ -189,7 +200,7 @@ void broker_watch::enforce(std::chrono::milliseconds timeout) {
   }
   if (outage_.length() < timeout) return;
   if (lacks_topic(found)) return end_with(found.last_error.with_context("no progress for " + length));
-  if (outage_.why() == outage::cause::slow) {
+  if (outage_.why() == broker_state::slow) {
     // A consumer knows better: a response that is arriving is no stall at first.
     if (of_.stalled && found.lasts < timeout && outage_.is_only_late()) return;
     end_with({client_errc::timed_out,

@@ -16,7 +16,6 @@
 #include <kafka/error.hpp>
 #include <kafka/metrics.hpp>
 
-#include "cli/session/broker_probe.hpp"
 #include "cli/session/cluster_options.hpp"
 #include "cli/session/outage.hpp"
 
@@ -38,9 +37,6 @@ class warning_log {
 
 /// How long a broker may take to respond, in addition to the time that the request allows it to wait.
 inline constexpr std::chrono::milliseconds answer_patience{1000};
-/// How long a member without partitions may get no response: the longest default heartbeat interval, which is that of
-/// brokers for the consumer protocol.
-inline constexpr std::chrono::milliseconds heartbeat_pause{5000};
 
 /// What a command says, once, when its brokers respond late.
 inline constexpr const char* slow_notice = "brokers are slow, or the link to them is; continuing at their pace";
@@ -53,8 +49,8 @@ inline constexpr const char* slow_notice = "brokers are slow, or the link to the
 /// Whether the error only says that a broker cannot be reached.
 [[nodiscard]] bool breaks_connections(const error& why) noexcept;
 
-/// What a consumer's brokers have responded, for the watch.
-[[nodiscard]] outage::signs signs_of(const consumer_metrics& now, bool awaited);
+/// What a consumer's brokers have responded, for the watch. `only_heartbeats`: it is a member without partitions.
+[[nodiscard]] outage::signs signs_of(const consumer_metrics& now, bool awaited, bool only_heartbeats = false);
 /// The same for a producer, for which only `delivered` records count as responses.
 [[nodiscard]] outage::signs signs_of(const producer_metrics& now, std::uint64_t delivered, bool awaited);
 
@@ -72,7 +68,7 @@ class broker_watch {
     const char* consequence;
     /// How long a response may take while no connection fails; see answer_patience.
     std::chrono::milliseconds patience;
-    /// Returns the client's counters, to which this class adds `failures` and `probes`. Called ten times a second on
+    /// Returns the client's counters, to which this class adds `failures`. Called ten times a second on
     /// the watch's thread.
     std::function<outage::signs()> look;
     /// Ends what the command waits for. Called at most once, on the watch's thread.
@@ -85,7 +81,7 @@ class broker_watch {
     std::function<stall()> stalled = nullptr;
   };
 
-  broker_watch(const cluster_options& options, const warning_log& warnings, broker_probe& probe, subject of);
+  broker_watch(const cluster_options& options, const warning_log& warnings, subject of);
   broker_watch(const broker_watch&) = delete;
   broker_watch& operator=(const broker_watch&) = delete;
   ~broker_watch() = default;
@@ -114,7 +110,6 @@ class broker_watch {
 
   const std::optional<std::chrono::milliseconds> timeout_;
   const warning_log& warnings_;
-  broker_probe& probe_;
   const subject of_;
   outage outage_;
   bool reported_ = false;

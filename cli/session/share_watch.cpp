@@ -14,21 +14,22 @@ share_watch::share_watch(const cluster_options& options)
     : timeout_(options.timeout_given ? std::optional(options.timeout) : std::nullopt) {}
 
 consumer_config share_watch::attached_to(consumer_config config) {
-  config.connection.on_request = [this, patience = answer_patience +
-                                                   config.fetch_wait_max](const request_observation& request) {
+  config.connection.on_request = [this](const request_observation& request) {
     if (request.api != api_key::share_fetch || request.failure) return;
     responded_at_ = clock::now();
     has_response_ = true;
-    if (request.duration > patience) is_late_ = true;
   };
   return config;
 }
 
-bool share_watch::absorbs(const error& problem) {
+bool share_watch::absorbs(const share_consumer& from, const error& problem) {
   // The polls of a share consumer have this code only for a response that is still arriving.
   const bool is_arriving = problem == client_errc::timed_out;
-  if ((is_late_ || is_arriving) && !std::exchange(has_reported_, true))
+  const auto is_slow = [](const auto& broker) { return broker.second == broker_state::slow; };
+  if (!has_reported_ && (is_arriving || std::ranges::any_of(from.metrics().broker_states, is_slow))) {
+    has_reported_ = true;
     notice(std::string("kafka-cli: consume: ") + slow_notice);
+  }
   const auto now = clock::now();
   if (problem == client_errc::request_timed_out || is_arriving) {
     if (!stall_ || responded_at_.load() > stalled_at_) stalled_at_ = now;

@@ -7,13 +7,14 @@
 
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
+#include <kafka/share_consumer.hpp>
 
 #include "cli/session/cluster_options.hpp"
 
 namespace kafka::cli {
 
-/// Reports once that a share consumer's brokers are slow, and applies --timeout to a stall. Its metrics say nothing
-/// about brokers, so this follows its requests and polls instead. Must outlive the consumer.
+/// Reports once that a share consumer's brokers are slow, and applies --timeout to a stall. Must outlive the
+/// consumer.
 class share_watch {
  public:
   explicit share_watch(const cluster_options& options);
@@ -23,7 +24,7 @@ class share_watch {
 
   /// Call it after each poll, with its error or none. Returns whether the error needs no further report. Throws if a
   /// stall has lasted for --timeout.
-  [[nodiscard]] bool absorbs(const error& problem);
+  [[nodiscard]] bool absorbs(const share_consumer& from, const error& problem);
 
   /// When a broker last responded to a fetch, if one has.
   [[nodiscard]] std::optional<std::chrono::steady_clock::time_point> responded_at() const noexcept {
@@ -36,7 +37,6 @@ class share_watch {
   const std::optional<std::chrono::milliseconds> timeout_;
   bool has_reported_ = false;
   /// The consumer's IO thread sets these.
-  std::atomic<bool> is_late_{false};
   std::atomic<bool> has_response_{false};
   std::atomic<clock::time_point> responded_at_{clock::now()};
   /// The last stall that a poll has reported, and when.

@@ -36,7 +36,7 @@ class verifiable_reading {
         left_(options.messages_max < 0 ? std::numeric_limits<std::uint64_t>::max()
                                        : static_cast<std::uint64_t>(options.messages_max)),
         from_(config()),
-        watch_(options.cluster, warnings_, probe_, watched()) {}
+        watch_(options.cluster, warnings_, watched()) {}
 
   void run() {
     events_.print([](std::string& out) { append_event(out, wall_clock_now(), "startup_complete"); });
@@ -69,9 +69,8 @@ class verifiable_reading {
             .patience = answer_patience + fetch_wait_max_,
             .look =
                 [this] {
-                  outage::signs seen = signs_of(from_.metrics(), waiting_);
+                  outage::signs seen = signs_of(from_.metrics(), waiting_, owned_ == 0);
                   seen.answers += assignments_;
-                  if (owned_ == 0) seen.pause = heartbeat_pause;
                   return seen;
                 },
             .give_up =
@@ -85,7 +84,6 @@ class verifiable_reading {
   consumer_config config() {
     consumer_config made = make_verifiable_config(options_, complain);
     made.log = warnings_.before(std::move(made.log));
-    probe_.connect_like(made);
     fetch_wait_max_ = made.fetch_wait_max;
     const auto listener = [this](std::string_view name, std::int64_t sign) {
       return [this, name, sign](const std::vector<topic_partition>& partitions) {
@@ -187,7 +185,6 @@ class verifiable_reading {
   std::atomic<bool> waiting_{false};
   std::atomic<std::chrono::steady_clock::time_point> last_read_{std::chrono::steady_clock::now()};
   warning_log warnings_;
-  broker_probe probe_;
   consumer from_;
   broker_watch watch_;
 };

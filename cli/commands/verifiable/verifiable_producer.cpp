@@ -39,7 +39,7 @@ class verifiable_run {
         events_(work.out),
         started_(wall_clock_now()),
         to_(config()),
-        watch_(options.cluster, warnings_, probe_, watched()) {}
+        watch_(options.cluster, warnings_, watched()) {}
 
   void run() {
     const auto began = std::chrono::steady_clock::now();
@@ -90,7 +90,6 @@ class verifiable_run {
     });
     made.on_delivery = [this](const delivery_batch& batch) { print(batch); };
     made.log = warnings_.before(std::move(made.log));
-    probe_.connect_like(made);
     return made;
   }
 
@@ -170,7 +169,6 @@ class verifiable_run {
   std::atomic<bool> failing_{false};
   std::atomic<std::uint64_t> sent_{0};
   warning_log warnings_;
-  broker_probe probe_;
   producer to_;
   broker_watch watch_;
 };
