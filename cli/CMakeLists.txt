@@ -10,7 +10,6 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/demo_records.cpp
   commands/member_ends.cpp
   commands/member_reading.cpp
-  commands/position_jumps.cpp
   commands/produce.cpp
   commands/record_input.cpp
   commands/record_search.cpp

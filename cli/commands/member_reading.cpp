@@ -41,6 +41,19 @@ bool names_reset_policy(const cluster_options& options) {
   return given.offset_reset != offset_reset::none;
 }
 
+/// `oldest`: the oldest offset of the log, if that is where the deleted records end.
+std::string describe(const position_move& move, std::optional<std::int64_t> oldest) {
+  std::string out = to_string(move.partition) + ": ";
+  if (oldest) {
+    out += "offsets " + std::to_string(move.from) + " to " + std::to_string(*oldest - 1) +
+           " were deleted, by retention or on request, before the group read them";
+  } else {
+    out += "the group's offset " + std::to_string(move.from) +
+           " is not in the log, which was truncated or belongs to a recreated topic";
+  }
+  return out + "; continuing at offset " + std::to_string(move.to);
+}
+
 }  // namespace
 
 member_reading::member_reading(const consume_options& options, consumer_config config,
@@ -55,9 +68,6 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       writer_(writer),
       look_up_wanted_(std::move(look_up_wanted)),
       timer_(options.duration, options.idle_timeout, clock::now()),
-      jumps_([this](const topic_partition& where) {
-        return from_.beginning_offsets({where}, lookup_patience(), stop_.get_token()).at(where);
-      }),
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
@@ -75,7 +85,11 @@ consumer_config member_reading::listening(consumer_config config) {
     owned_ += static_cast<std::int64_t>(partitions.size());
     ++assignments_;
     timer_.note_activity(clock::now());
-    expect_committed(partitions);
+  };
+  config.on_position_moved = [this](const position_move& move) {
+    ++moves_heard_;
+    // A poll reports a recreated topic as an error.
+    if (move.cause != client_errc::topic_recreated) moves_.try_emplace(move.partition, move).first->second.to = move.to;
   };
   config.on_rebalance.on_revoked = [this](const auto& partitions) { on_going(partitions, true); };
   config.on_rebalance.on_lost_with_reason = [](const auto& partitions, const error& why) {
@@ -129,53 +143,52 @@ bool member_reading::is_idle() {
   return is_confirmed;
 }
 
-bool member_reading::accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next) {
+bool member_reading::accepts_position(const topic_partition& where, std::int64_t offset) {
+  const auto found = moves_.find(where);
+  if (found == moves_.end()) return true;
+  // Records that were fetched before their deletion may come first.
+  if (offset < found->second.from && offset < found->second.to) return true;
+  return settle(moves_.extract(found).mapped());
+}
+
+void member_reading::settle_moves() {
+  while (!moves_.empty()) (void)settle(moves_.extract(moves_.begin()).mapped());
+}
+
+bool member_reading::settle(position_move move) {
+  const topic_partition& where = move.partition;
+  if (std::ranges::count(from_.assigned(), where) == 0) return true;
   const auto move_back = [&](std::int64_t to) {
     gone_.insert(where);
     from_.seek(where, position::at(to));
-    jumps_.expect(where, to);
     return false;
   };
-  std::optional<position_jumps::jump> found;
-  try {
-    found = jumps_.note(where, offset, next, warnings_.count());
-  } catch (const error& why) {
-    // The gap must not be committed before its cause is known.
-    move_back(jumps_.expected(where).value_or(offset));
-    if (!stop_.stop_requested()) get_over(why);
-    return false;
+  std::optional<std::int64_t> oldest;
+  if (move.cause == broker_errc::offset_out_of_range && move.to > move.from) {
+    try {
+      oldest = from_.beginning_offsets({where}, lookup_patience(), stop_.get_token()).at(where);
+    } catch (const error& why) {
+      // The gap must not be committed before it is reported.
+      move_back(move.from);
+      if (!stop_.stop_requested()) get_over(why);
+      return false;
+    }
+    if (*oldest <= move.from) oldest.reset();
   }
-  if (!found) return true;
-  if (resumes_at_oldest_ && found->oldest) found->to = *found->oldest;
+  const std::int64_t reset_to = move.to;
+  if (resumes_at_oldest_ && oldest) move.to = *oldest;
   erase_progress();
-  std::fprintf(stderr, "kafka-cli: consume: warning: %s\n", describe_jump(where, *found).c_str());
-  return found->to == offset || move_back(found->to);
+  std::fprintf(stderr, "kafka-cli: consume: warning: %s\n", describe(move, oldest).c_str());
+  return move.to == reset_to || move_back(move.to);
 }
 
-bool member_reading::note_positions() {
+bool member_reading::awaits_move() const {
+  return from_.metrics().positions_moved != moves_heard_;
+}
+
+void member_reading::note_positions() {
   if (by_hand_) by_hand_->limits.set_positions(from_);
-  bool accepted = true;
-  for (const topic_partition& where : from_.assigned()) {
-    const auto position = from_.position_of(where);
-    if (position && !accepts_position(where, *position, *position)) accepted = false;
-  }
   positions_due_ = clock::now() + interval_;
-  return accepted;
-}
-
-void member_reading::expect_committed(const std::vector<topic_partition>& partitions) {
-  for (const topic_partition& where : partitions) {
-    if (const auto position = from_.position_of(where)) jumps_.expect(where, *position);
-  }
-  // Fetching has begun already. After a warning, a position may be the result of a reset.
-  if (warnings_.count() == 0 || partitions.empty()) return;
-  try {
-    for (const group_offset& each : from_.committed(partitions, lookup_patience(), stop_.get_token()))
-      jumps_.expect(each.partition, each.offset);
-  } catch (const error& why) {
-    if (!stop_.stop_requested())
-      notice(std::string("kafka-cli: consume: could not check whether unread records were deleted: ") + why.what());
-  }
 }
 
 std::chrono::milliseconds member_reading::lookup_patience() const {
@@ -334,7 +347,6 @@ void member_reading::begin() {
     for (const group_offset& each : from_.committed(names, options_.cluster.timeout, stop_.get_token())) {
       chosen.at(each.partition)->from = position::at(each.offset, each.leader_epoch);
       stored_[each.partition] = each.offset;
-      jumps_.expect(each.partition, each.offset);
       if (by_hand_->limits.bounded())
         by_hand_->limits.of(each.partition.topic).move_begin(each.partition.partition, each.offset);
     }
@@ -348,17 +360,19 @@ void member_reading::read() {
   begin();
   progress_meter meter(shows_progress(options_, false));
   // A signal during a look-up wakes that alone, and does not stop polls.
-  while (!finished() && !stop_.stop_requested() && !work_.interrupted) {
+  while ((!finished() || (whole_ && awaits_move())) && !stop_.stop_requested() && !work_.interrupted) {
     const records ready = next();
     // First, because writing may take long, and more may be written to the partitions in the meantime.
     if (drains()) look_up_ends();
     write(ready, meter);
+    settle_moves();
     timer_.note_activity(ready.empty() ? watch_.unreachable_at() : clock::now());
     if (!finished()) {
       idled_ = ready.empty() && is_idle();
       drained_ = drains() && is_drained();
+      if ((idled_ || drained_) && awaits_move()) idled_ = drained_ = false;
       // Other partitions may be so busy that no poll is empty.
-      if ((idled_ || drained_ || clock::now() >= positions_due_) && !note_positions()) idled_ = drained_ = false;
+      if (clock::now() >= positions_due_) note_positions();
     }
     if (by_hand_) by_hand_->limits.pause_finished(from_);
     if (drains() && !finished()) check_stalled();
@@ -370,7 +384,6 @@ void member_reading::read() {
   if (by_hand_) by_hand_->limits.report_cut_short();
   if (const error verdict = watch_.verdict()) throw error(verdict);
   if (const error failure = try_to_store()) throw error(failure);
-  if (whole_) (void)note_positions();
   store_positions();
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
     throw error(failure);
@@ -394,7 +407,8 @@ records member_reading::next() {
     if (!failure) {
       if (!ready.empty()) return ready;
       check_reader();
-      (void)note_positions();
+      settle_moves();
+      note_positions();
       store_positions();
       return ready;
     }
@@ -434,7 +448,7 @@ void member_reading::write(const records& batch, progress_meter& meter) {
 
 void member_reading::write(const record_view& record) {
   topic_partition where{std::string(record.topic()), record.partition()};
-  if (gone_.contains(where) || !accepts_position(where, record.offset(), record.offset() + 1)) return;
+  if (gone_.contains(where) || !accepts_position(where, record.offset())) return;
   if (by_hand_ && !by_hand_->limits.take(record)) {
     whole_ = false;
     return;
@@ -465,7 +479,6 @@ void member_reading::write(const record_view& record) {
 void member_reading::cut_off(const topic_partition& where, std::int64_t end) {
   gone_.insert(where);
   from_.seek(where, position::at(end));
-  jumps_.expect(where, end);
   from_.pause({where});
 }
 
@@ -528,30 +541,29 @@ void member_reading::store_before(const error& why) {
     printed_.clear();
     stored_.clear();
     member_ends_ = {};
-    jumps_.forget_all();
     from_.resume(from_.assigned());
   }
   store();
 }
 
 void member_reading::store_positions() {
-  if (!whole_ || !buffered_.empty() || !printed_.empty()) return;
+  if (!whole_ || !moves_.empty() || !buffered_.empty() || !printed_.empty()) return;
   std::map<topic_partition, std::int64_t> positions;
   bool moved = false;
   for (topic_partition& where : from_.assigned()) {
-    const auto position = jumps_.expected(where);
+    const auto position = from_.position_of(where);
     if (!position) continue;
     const auto known = stored_.find(where);
     moved = moved || known == stored_.end() || known->second < *position;
     positions.emplace(std::move(where), *position);
   }
-  if (!moved) return;
+  if (!moved || awaits_move()) return;
   const auto patience = std::min(commit_patience, max_poll_interval_ / 2);
   try {
     if (warnings_.count() == 0) {
       from_.commit(patience, work_.interrupted.late());
     } else {
-      // A position may have been reset since it was checked. The checked ones lack only their leader epochs.
+      // A position may be moved at any moment. The checked ones lack only their leader epochs.
       std::vector<group_offset> checked;
       checked.reserve(positions.size());
       for (const auto& [where, offset] : positions) checked.push_back({where, offset});
@@ -582,7 +594,7 @@ void member_reading::on_going(const std::vector<topic_partition>& partitions, bo
     buffered_.erase(one);
     printed_.erase(one);
     stored_.erase(one);
-    jumps_.forget(one);
+    moves_.erase(one);
   }
   if (thrown) std::rethrow_exception(thrown);
 }

@@ -18,7 +18,6 @@
 #include "cli/commands/consume_options.hpp"
 #include "cli/commands/consume_plan.hpp"
 #include "cli/commands/member_ends.hpp"
-#include "cli/commands/position_jumps.hpp"
 #include "cli/commands/reading_timer.hpp"
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/admin_session.hpp"
@@ -68,15 +67,18 @@ class member_reading {
   bool is_drained();
   /// Whether --idle-timeout has passed, and only because there is nothing to read.
   bool is_idle();
-  /// Checks that the consumer got to `offset` without a reset, and reports one. `next` is expected after it. Returns
-  /// false if the partition was moved back, so that the rest of its polled records must be left out.
-  bool accepts_position(const topic_partition& where, std::int64_t offset, std::int64_t next);
-  /// Checks the positions of all partitions and passes them to the limits. All polled records must have been written.
-  /// Returns false if one was moved back. A reset may change a position at any time, so a conclusion from positions
-  /// holds only if this returns true afterwards.
-  bool note_positions();
-  /// Notes where the group has stopped in newly assigned partitions.
-  void expect_committed(const std::vector<topic_partition>& partitions);
+  /// Settles the move of a partition before its first record from the new position. Returns as settle() does.
+  bool accepts_position(const topic_partition& where, std::int64_t offset);
+  /// Settles the moves that no record has followed. All polled records must have been written.
+  void settle_moves();
+  /// Reports that the consumer has moved a position, and decides where to continue. Returns false if the partition was
+  /// moved back, so that the rest of its polled records must be left out.
+  bool settle(position_move move);
+  /// Whether a position was moved and the next poll will say so. A conclusion from positions holds only if this returns
+  /// false afterwards.
+  [[nodiscard]] bool awaits_move() const;
+  /// Passes the positions to the limits. All polled records must have been written.
+  void note_positions();
   [[nodiscard]] std::chrono::milliseconds lookup_patience() const;
   /// The partitions that have made no progress for so long. Only those of this member.
   [[nodiscard]] std::map<topic_partition, error> stalled_for(std::chrono::milliseconds time) const;
@@ -137,7 +139,9 @@ class member_reading {
   bool drained_ = false;
   reading_timer timer_;
   bool idled_ = false;
-  position_jumps jumps_;
+  /// The positions that the last poll has moved, until they are settled.
+  std::map<topic_partition, position_move> moves_;
+  std::uint64_t moves_heard_ = 0;
   /// Whether reading continues at the oldest record after unread ones were deleted. --from only says where a group
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;

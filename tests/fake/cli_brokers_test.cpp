@@ -170,6 +170,29 @@ TEST_CASE_METHOD(read_by_group, "the lag is not known if the committed offset is
   CHECK(run({"groups", "lag", "g", "--lag", ">0"}) == "g\tt\t0\t3\t1\t-\t-\t-\t-\n");
 }
 
+TEST_CASE_METHOD(read_by_group, "consume warns if the offset of its group is beyond the end of the log") {
+  run({"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"});
+  cluster.elect_uncleanly("t", 0, 1, 0);
+  cluster.append("t", 0, {{.value = "new"}});
+  const captured_errors reported;
+  CHECK(run({"consume", "t", "-g", "g", "-n", "1"}) == "new\n");
+  CHECK_THAT(reported.file.text(),
+             Catch::Matchers::Contains("warning: t-0: the group's offset 3 is not in the log, which was truncated or "
+                                       "belongs to a recreated topic; continuing at offset 0\n"));
+}
+
+TEST_CASE_METHOD(read_by_group, "consume does not commit a reset position if it cannot look up what was deleted") {
+  run({"records", "delete", "t:0", "--before", "1", "--yes"});
+  REQUIRE_FALSE(failure);
+  cluster.control(api_key::list_offsets, [](fake_request& one) {
+    const bool wants_oldest = one.body_json().find("\"timestamp\":-2") != std::string::npos;
+    return wants_oldest ? one.fail(broker_errc::topic_authorization_failed) : one.pass();
+  });
+  CHECK(run({"consume", "t", "-g", "g", "-o", "newest", "-n", "1"}).empty());
+  CHECK(failure == broker_errc::topic_authorization_failed);
+  CHECK(cluster.committed_offset("g", "t", 0) == 0);
+}
+
 TEST_CASE_METHOD(read_by_group, "with a topic that cannot be described, a sum of lags is unknown only if it is 0") {
   const std::string total = GENERATE("3", "-");
   if (total == "-") run({"groups", "reset-offsets", "g", "-t", "t", "--to-latest", "--yes"});

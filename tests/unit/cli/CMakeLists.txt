@@ -26,7 +26,6 @@ if(TARGET kafka_cli_parts)
       text/csv_record_test.cpp
       commands/demo_records_test.cpp
       commands/followed_topics_test.cpp
-      commands/position_jumps_test.cpp
       commands/reading_timer_test.cpp
       commands/reassignment_plan_test.cpp
       commands/record_input_test.cpp
