@@ -230,7 +230,10 @@ refusal consumer_group::admit_static(const heartbeat_request& request, const std
   return check_epoch(*member, request.member_epoch, request.topic_partitions);
 }
 
-refusal consumer_group::check_epoch(const consumer_member& member, std::int32_t epoch, const owned_topics& owned) {
+refusal consumer_group::check_epoch(const consumer_member& member, std::int32_t epoch,
+                                    const owned_topics& owned) const {
+  // A fenced member rejoins with its id, and keeps its epoch and partitions (KAFKA-19233).
+  if (epoch == 0 && state_.versions().name >= "4.3") return {};
   const auto fenced = [&](const char* how) {
     return refusal{broker_errc::fenced_member_epoch,
                    "The consumer group member has a " + std::string(how) + " member epoch (" + std::to_string(epoch) +

@@ -105,8 +105,7 @@ class consumer_group {
   /// refused.
   [[nodiscard]] refusal admit(const heartbeat_request& request, const std::string& id, consumer_member*& member);
   [[nodiscard]] refusal admit_static(const heartbeat_request& request, const std::string& id, consumer_member*& member);
-  [[nodiscard]] static refusal check_epoch(const consumer_member& member, std::int32_t epoch,
-                                           const owned_topics& owned);
+  [[nodiscard]] refusal check_epoch(const consumer_member& member, std::int32_t epoch, const owned_topics& owned) const;
   /// Applies the request to the member. Returns whether the member is new or its subscription changed.
   bool update(consumer_member& member, const heartbeat_request& request, const std::string& client_id);
   /// Resolves all subscriptions again. Returns whether the group's topics changed.

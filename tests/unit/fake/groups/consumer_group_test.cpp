@@ -130,11 +130,23 @@ TEST_CASE("a wrong epoch is fenced, but the one before is not if only an answer 
   one.epoch = 2;
   one.owned = {{uuid{{9}}, 0}};
   CHECK(one.beat() == fenced_member_epoch);
-  one.epoch = 0;
-  one.owned.clear();
-  CHECK(one.beat() == fenced_member_epoch);
   CHECK(two.leave() == none);
   CHECK(two.beat() == unknown_member_id);
+}
+
+TEST_CASE("a fenced member that rejoins with epoch 0 keeps its epoch and its partitions") {
+  script cluster;
+  cluster.create_topic("t", 2);
+  consumer_client one(cluster, "one", {"t"});
+  REQUIRE(one.run_until_idle() == none);
+  one.epoch = 7;
+  REQUIRE(one.beat() == fenced_member_epoch);
+  one.epoch = 0;
+  one.owned.clear();
+  one.assigned.clear();
+  CHECK(one.beat() == none);
+  CHECK(one.epoch == 2);
+  CHECK(one.assigned.size() == 2);
 }
 
 TEST_CASE("first requests must be complete, and all must make sense") {
