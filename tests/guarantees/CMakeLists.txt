@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: Apache-2.0
+# The guarantees of docs/guarantees.md, on every way to send and consume; tests/README.md describes the suite.
+set(world scheduler.cpp sockets.cpp stalls.cpp waits.cpp)
+list(TRANSFORM world PREPEND ../random/world/)
+set(frame cell.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
+set(events
+  consuming/moving_events.cpp
+  consuming/reading_events.cpp
+  consuming/scenarios.cpp
+  consuming/stalling_events.cpp
+  consuming/starting_events.cpp
+  consuming/steering_events.cpp
+  sending/ledger.cpp
+  sending/scenario.cpp)
+set(blocking consuming/blocking_ways.cpp sending/blocking_forms.cpp)
+set(async consuming/async_ways.cpp sending/async_forms.cpp)
+if(TARGET asio_kafka_rdkafka)
+  list(APPEND blocking consuming/rdkafka_ways.cpp sending/rdkafka_forms.cpp)
+endif()
+
+add_executable(guarantees ${world} ${frame} ${events} ${blocking} ${async})
+set_target_properties(guarantees PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_MODE GROUP
+  UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
+foreach(group IN ITEMS frame events blocking async)
+  set_source_files_properties(${${group}} PROPERTIES UNITY_GROUP ${group})
+endforeach()
+set_source_files_properties(${world} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
+target_compile_options(guarantees PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+target_include_directories(guarantees PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(guarantees PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+if(TARGET asio_kafka_rdkafka)
+  target_link_libraries(guarantees PRIVATE asio_kafka_rdkafka)
+  target_compile_definitions(guarantees PRIVATE KAFKA_TEST_RDKAFKA)
+endif()
+target_link_options(guarantees PRIVATE ${kafka_fast_linker})
+kafka_trust_strings(guarantees)
+
+# Sanitizers take many times as long, so they get one mode of each kind.
+set(words "")
+if(KAFKA_SANITIZE)
+  set(words kip848,two_threads)
+endif()
+set(parts 4)
+foreach(part RANGE 1 ${parts})
+  set(name guarantees/hold_on_every_way_part_${part})
+  add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} ${words})
+  set_tests_properties(${name} PROPERTIES LABELS guarantees TIMEOUT 900)
+endforeach()
+
+find_package(Python3 REQUIRED COMPONENTS Interpreter)
+add_test(NAME guarantees/page_and_suite_name_the_same_guarantees_and_exceptions
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/page_test.py")
+set_tests_properties(guarantees/page_and_suite_name_the_same_guarantees_and_exceptions PROPERTIES LABELS guarantees)

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+// A cell is a scenario with one way, one mode and one event. It runs in a process of its own, in virtual time.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <sstream>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/log.hpp>
+
+namespace kafka::test {
+
+using namespace std::chrono_literals;
+using millis = std::chrono::milliseconds;
+
+struct cell {
+  std::string_view scenario;
+  std::string_view way;
+  std::string_view mode;
+  std::string_view event;
+  /// Ends the process.
+  std::function<void()> run;
+};
+
+[[nodiscard]] std::vector<cell> consuming_cells();
+[[nodiscard]] std::vector<cell> sending_cells();
+
+/// Begins a line of a cell's output. The name of a guarantee, a colon and the reason follow.
+constexpr std::string_view broken_mark = "BROKEN ";
+
+template <class... Parts>
+[[nodiscard]] std::string text(const Parts&... parts) {
+  std::ostringstream out;
+  (out << ... << parts);
+  return out.str();
+}
+
+/// Adds a line to the cell's trace.
+void note(const std::string& line);
+/// Adds a client's warnings and errors to the trace.
+[[nodiscard]] log_handler log_of(const std::string& client);
+/// Reports that a guarantee of promises.hpp does not hold. The cell continues.
+void broken(std::string_view guarantee, const std::string& reason);
+/// Ends the process without destroying anything, because a crashed application never ends.
+[[noreturn]] void end_cell();
+
+void pass(millis time);
+/// Whether `condition` became true within `limit`.
+[[nodiscard]] bool pass_until(const std::function<bool()>& condition, millis limit);
+
+}  // namespace kafka::test

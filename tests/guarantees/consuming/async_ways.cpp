@@ -1,0 +1,171 @@
+// SPDX-License-Identifier: Apache-2.0
+// The ways of kafka::async::consumer. The application works on a thread of its own, while the coroutine or completion
+// handler that it stands for waits. Its calls are made on that one's executor.
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include <kafka/async_consumer.hpp>
+
+#include "guarantees/consuming/way.hpp"
+#include "guarantees/io_thread.hpp"
+
+namespace kafka::test {
+namespace {
+
+namespace asio = boost::asio;
+using boost::system::error_code;
+
+class async_reader : public reader {
+ public:
+  explicit async_reader(const reader_setup& setup) : setup_(setup), client_(io_.executor(), setup.consumer) {}
+
+  void stop() override { client_.stop(); }
+  void wakeup() override { client_.wakeup(); }
+  consumer_metrics metrics() override { return client_.metrics(); }
+  error close() override {
+    error failure;
+    await([&](const auto& finish) { client_.async_close(30s, failure, completion{finish}); });
+    return failure;
+  }
+  void subscribe(const std::vector<std::string>& topics) override {
+    call([&] { client_.subscribe(topics); });
+  }
+  void assign(const std::vector<topic_partition>& partitions) override {
+    std::vector<assignment> list;
+    list.reserve(partitions.size());
+    for (const topic_partition& one : partitions) list.push_back({one.topic, one.partition});
+    call([&] { client_.assign(list); });
+  }
+  void assign_topics(const std::vector<std::string>& topics) override {
+    call([&] { client_.assign_topics(topics); });
+  }
+  void seek(const topic_partition& partition, std::int64_t to) override {
+    call([&] { client_.seek(partition, position::at(to)); });
+  }
+  void pause(const topic_partition& partition) override {
+    call([&] { client_.pause({partition}); });
+  }
+  void resume(const topic_partition& partition) override {
+    call([&] { client_.resume({partition}); });
+  }
+  error commit() override {
+    error failure;
+    if (io_.is_current()) {
+      commit_async([](const error&) {});  // a listener cannot wait
+    } else {
+      await([&](const auto& finish) { client_.async_commit(failure, completion{finish}); });
+    }
+    return failure;
+  }
+  void commit_async(const commit_callback& done) override {
+    const auto failure = std::make_shared<error>();
+    call([&] { client_.async_commit(*failure, completion{[failure, done] { done(*failure); }}); });
+  }
+  void query_offsets(const topic_partition& partition, millis timeout) override {
+    await([&](const auto& finish) { client_.async_committed({partition}, timeout, completion{finish}); });
+    await([&](const auto& finish) { client_.async_end_offsets({partition}, timeout, completion{finish}); });
+  }
+
+ protected:
+  /// A completion handler for any operation.
+  struct completion {
+    io_thread::finisher finish;
+    void operator()(error_code, const auto&...) const { finish(); }
+  };
+
+  void await(const std::function<void(const io_thread::finisher&)>& start) { io_thread::await(executor_, start); }
+  void call(const std::function<void()>& function) {
+    io_.is_current() ? function() : io_thread::call(executor_, function);
+  }
+
+  reader_setup setup_;
+  io_thread io_;
+  asio::any_io_executor executor_ = io_.executor();
+  async::consumer client_;
+};
+
+class async_poll_reader : public async_reader {
+ public:
+  using async_reader::async_reader;
+
+  void run() override {
+    while (!setup_.app.is_stopping()) {
+      error failure;
+      records polled;
+      await([&](const auto& finish) {
+        client_.async_poll(setup_.poll_timeout, failure, [&polled, finish](error_code, records result) {
+          polled = std::move(result);
+          finish();
+        });
+      });
+      if (failure) note(text("the application gets ", failure));
+      for (const record_view& record : polled) setup_.app.process(record);
+      if (!polled.empty()) setup_.app.take_turn();
+    }
+  }
+};
+
+class async_run_reader : public async_reader {
+ public:
+  using async_reader::async_reader;
+
+  void run() override {
+    const async::consumer::run_options options{[](const error& failure) { note(text("on_error gets ", failure)); }};
+    const async::consumer::record_handler handler = [this](const record_view& record) { return hand_over(record); };
+    error failure;
+    std::exception_ptr thrown;
+    await([&](const auto& finish) {
+      resume_application_ = finish;
+      client_.async_run(options, handler, failure, completion{[this] { resume_application_(); }});
+    });
+    while (job_) {
+      try {
+        setup_.app.process(*job_->record);
+        setup_.app.take_turn();
+      } catch (...) {
+        job_->thrown = thrown = std::current_exception();
+      }
+      await([&](const auto& finish) {
+        resume_application_ = finish;
+        std::exchange(job_, nullptr)->finished.cancel();
+      });
+    }
+    executor_ = io_.executor();
+    if (thrown) std::rethrow_exception(thrown);
+    if (failure) throw failure;
+  }
+
+ private:
+  struct job {
+    const record_view* record;
+    asio::steady_timer finished;
+    std::exception_ptr thrown = {};
+  };
+
+  asio::awaitable<void> hand_over(const record_view& record) {
+    executor_ = co_await asio::this_coro::executor;
+    job current{&record, asio::steady_timer(executor_, 24h)};
+    job_ = &current;
+    std::exchange(resume_application_, nullptr)();
+    error_code cancelled;
+    co_await current.finished.async_wait(asio::redirect_error(asio::use_awaitable, cancelled));
+    if (current.thrown) std::rethrow_exception(current.thrown);
+  }
+
+  job* job_ = nullptr;
+  /// Called with the next job, or without one when the loop has ended.
+  io_thread::finisher resume_application_;
+};
+
+}  // namespace
+
+std::unique_ptr<reader> read_by_async_poll(const reader_setup& setup) {
+  return std::make_unique<async_poll_reader>(setup);
+}
+
+std::unique_ptr<reader> read_by_async_run(const reader_setup& setup) {
+  return std::make_unique<async_run_reader>(setup);
+}
+
+}  // namespace kafka::test

@@ -1,0 +1,256 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "guarantees/consuming/journal.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "guarantees/cell.hpp"
+#include "guarantees/promises.hpp"
+
+namespace kafka::test {
+namespace {
+
+/// The key of a record is its offset modulo this.
+constexpr std::size_t key_count = 3;
+/// A log is truncated only between batches.
+constexpr std::ptrdiff_t batch_records_max = 10;
+
+}  // namespace
+
+journal::journal(fake_cluster& cluster, bool is_parallel) : cluster_(cluster), is_parallel_(is_parallel) {
+  for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit}) {
+    cluster_.control(key, [this](fake_request& request) {
+      check_commits();
+      return request.pass();
+    });
+  }
+}
+
+void journal::grow(const std::string& topic, std::int32_t partitions) {
+  note(text(topic, " gets ", partitions, " partitions"));
+  if (cluster_.topic_id(topic)) {
+    cluster_.add_partitions(topic, partitions);
+  } else {
+    cluster_.create_topic(topic, partitions);
+  }
+  const std::lock_guard lock(mutex_);
+  for (std::int32_t index = 0; index < partitions; ++index)
+    logs_[{topic, index}].is_replaced = std::ranges::count(deleted_topics_, topic) > 0;
+}
+
+void journal::delete_topic(const std::string& topic) {
+  note(text(topic, " is deleted"));
+  {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(logs_, [&](const auto& one) { return one.first.topic == topic; });
+    deleted_topics_.push_back(topic);
+  }
+  cluster_.delete_topic(topic);
+}
+
+void journal::append(const topic_partition& partition, int count) {
+  std::vector<fake_record> batch;
+  {
+    const std::lock_guard lock(mutex_);
+    std::vector<entry>& entries = logs_.at(partition).entries;
+    for (int number = 0; number < count; ++number) {
+      const std::string value = partition.topic + '-' + std::to_string(partition.partition) + '@' +
+                                std::to_string(entries.size()) + '#' + std::to_string(++appended_);
+      batch.push_back({.key = std::to_string(entries.size() % key_count), .value = value});
+      entries.push_back({value});
+    }
+  }
+  for (auto first = batch.begin(); first != batch.end();) {
+    const auto last = std::ranges::next(first, batch_records_max, batch.end());
+    cluster_.append(partition.topic, partition.partition, {first, last});
+    first = last;
+  }
+}
+
+void journal::append_to_all(int count) {
+  for (const topic_partition& partition : expected_partitions()) append(partition, count);
+}
+
+void journal::truncate(const topic_partition& partition, std::int32_t node, std::int64_t end) {
+  note(text(partition, " is truncated to ", end));
+  {
+    const std::lock_guard lock(mutex_);
+    partition_log& log = logs_.at(partition);
+    log.entries.resize(static_cast<std::size_t>(end));
+    log.progress = std::min(log.progress, log.entries.size());
+    log.highest_processed.clear();
+    log.is_replaced = log.is_truncated = true;
+  }
+  cluster_.elect_uncleanly(partition.topic, partition.partition, node, end);
+}
+
+std::vector<topic_partition> journal::partitions_of(const std::vector<std::string>& topics) const {
+  const std::lock_guard lock(mutex_);
+  std::vector<topic_partition> out;
+  for (const auto& [partition, log] : logs_) {
+    if (std::ranges::count(topics, partition.topic) > 0) out.push_back(partition);
+  }
+  return out;
+}
+
+std::vector<topic_partition> journal::expected_partitions() const {
+  std::unique_lock lock(mutex_);
+  const std::vector<std::string> topics = expected_topics_;
+  lock.unlock();
+  return partitions_of(topics);
+}
+
+std::int64_t journal::end_of(const topic_partition& partition) const {
+  const std::lock_guard lock(mutex_);
+  return std::ssize(logs_.at(partition).entries);
+}
+
+void journal::expect_topics(std::vector<std::string> topics) {
+  const std::lock_guard lock(mutex_);
+  expected_topics_ = std::move(topics);
+}
+
+void journal::excuse_before(const topic_partition& partition, std::int64_t offset) {
+  const std::lock_guard lock(mutex_);
+  partition_log& log = logs_.at(partition);
+  for (std::size_t at = 0; std::cmp_less(at, offset); ++at) log.entries[at].is_excused = true;
+  advance(log);
+}
+
+void journal::declare_past() {
+  const std::lock_guard lock(mutex_);
+  for (auto& [partition, log] : logs_) {
+    for (entry& one : log.entries) one.is_excused = one.is_past = true;
+    advance(log);
+  }
+}
+
+void journal::allow_repeats() {
+  const std::lock_guard lock(mutex_);
+  allows_repeats_ = true;
+}
+
+void journal::allow_rewinds() {
+  const std::lock_guard lock(mutex_);
+  allows_rewinds_ = true;
+}
+
+void journal::advance(partition_log& log) {
+  while (log.progress < log.entries.size() &&
+         (log.entries[log.progress].is_processed || log.entries[log.progress].is_excused))
+    ++log.progress;
+}
+
+void journal::begin(const topic_partition& partition, std::int64_t offset) {
+  const std::lock_guard lock(mutex_);
+  if (const auto found = logs_.find(partition); found != logs_.end()) found->second.begun.push_back(offset);
+}
+
+void journal::finish(const topic_partition& partition, std::int64_t offset, std::string_view value) {
+  const std::int64_t committed_now = committed(partition).value_or(-1);
+  const std::lock_guard lock(mutex_);
+  const auto found = logs_.find(partition);
+  if (found == logs_.end()) return;
+  partition_log& log = found->second;
+  const auto at = static_cast<std::size_t>(offset);
+  if (at >= log.entries.size() || log.entries[at].value != value) return;  // it was fetched before its deletion
+
+  entry& record = log.entries[at];
+  if (record.is_past) broken(guarantee::latest_skips_the_past, text(value, " was written before the first start"));
+  if (std::exchange(record.is_processed, true)) {
+    if (!allows_repeats_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
+    return;
+  }
+  if (committed_now > offset && !record.is_excused && !log.is_truncated)
+    broken(guarantee::commits_follow_processing, text(committed_now, " is committed while ", value, " is processed"));
+  if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
+    broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
+  std::size_t& highest = log.highest_processed[is_parallel_ ? at % key_count : 0];
+  if (at < highest && !record.is_excused)
+    broken(guarantee::processed_in_order, text(value, " is processed after offset ", highest));
+  highest = std::max(highest, at);
+  advance(log);
+}
+
+void journal::reach_end(const topic_partition& partition, std::int64_t end) {
+  const std::lock_guard lock(mutex_);
+  if (const auto found = logs_.find(partition); found != logs_.end()) found->second.reported_end = end;
+}
+
+std::int64_t journal::progress_of(const topic_partition& partition) const {
+  const std::lock_guard lock(mutex_);
+  return static_cast<std::int64_t>(logs_.at(partition).progress);
+}
+
+std::vector<std::int64_t> journal::begun(const topic_partition& partition) const {
+  const std::lock_guard lock(mutex_);
+  return logs_.at(partition).begun;
+}
+
+std::optional<std::int64_t> journal::committed(const topic_partition& partition) const {
+  try {
+    return cluster_.committed_offset(group_name, partition.topic, partition.partition);
+  } catch (const std::invalid_argument&) {
+    return {};  // the topic has just been deleted
+  }
+}
+
+std::string journal::unprocessed() const {
+  for (const topic_partition& partition : expected_partitions()) {
+    if (const std::int64_t next = progress_of(partition); next < end_of(partition))
+      return text(partition, " is processed up to ", next, " of ", end_of(partition));
+  }
+  return {};
+}
+
+std::string journal::uncommitted() const {
+  for (const topic_partition& partition : expected_partitions()) {
+    if (const std::int64_t offset = committed(partition).value_or(-1); offset != end_of(partition))
+      return text(partition, " is committed up to ", offset, " of ", end_of(partition));
+  }
+  return {};
+}
+
+std::string journal::unreported_end() const {
+  for (const topic_partition& partition : expected_partitions()) {
+    const std::lock_guard lock(mutex_);
+    if (const partition_log& log = logs_.at(partition); log.reported_end != std::ssize(log.entries))
+      return text(partition, " ends at ", log.entries.size(), ", but the last reported end is ", log.reported_end);
+  }
+  return {};
+}
+
+void journal::check_commits() {
+  for (const topic_partition& partition : expected_partitions()) {
+    const std::optional<std::int64_t> offset = committed(partition);
+    const std::lock_guard lock(mutex_);
+    const auto found = logs_.find(partition);
+    if (!offset || found == logs_.end() || found->second.is_truncated) continue;
+    partition_log& log = found->second;
+    if (std::cmp_greater(*offset, log.progress)) {
+      broken(guarantee::commits_follow_processing,
+             text(partition, " is committed up to ", *offset, ", but ", log.progress, " is unprocessed"));
+    }
+    if (*offset < log.committed && !allows_rewinds_)
+      broken(guarantee::commits_stay, text(partition, " goes back from ", log.committed, " to ", *offset));
+    log.committed = *offset;
+  }
+}
+
+void journal::check_outputs(const std::vector<std::string>& outputs) const {
+  std::map<std::string_view, int> counts;
+  const std::vector<topic_partition> partitions = expected_partitions();
+  const std::lock_guard lock(mutex_);
+  for (const std::string& value : outputs) {
+    if (++counts[value] > 1 && !allows_rewinds_)
+      return broken(guarantee::exactly_once, text(value, " has two outputs"));
+  }
+  for (const topic_partition& partition : partitions) {
+    for (const entry& one : logs_.at(partition).entries) {
+      if (!one.is_excused && !counts.contains(one.value))
+        return broken(guarantee::exactly_once, text(one.value, " has no output"));
+    }
+  }
+}
+
+}  // namespace kafka::test

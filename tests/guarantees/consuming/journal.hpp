@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/fake_cluster.hpp>
+
+namespace kafka::test {
+
+constexpr const char* group_name = "group";
+
+/// Writes the input topics, learns what applications do with their records, and checks the guarantees that hold at
+/// every moment. Thread-safe.
+class journal {
+ public:
+  /// `is_parallel`: only records with the same key must be processed in order.
+  journal(fake_cluster& cluster, bool is_parallel);
+
+  // --- what happens to the topics
+
+  /// Creates the topic, or adds partitions to it.
+  void grow(const std::string& topic, std::int32_t partitions);
+  void delete_topic(const std::string& topic);
+  void append(const topic_partition& partition, int count);
+  void append_to_all(int count);
+  /// Lets `node` become the leader with a log that ends at `end`.
+  void truncate(const topic_partition& partition, std::int32_t node, std::int64_t end);
+  [[nodiscard]] std::vector<topic_partition> partitions_of(const std::vector<std::string>& topics) const;
+  [[nodiscard]] std::int64_t end_of(const topic_partition& partition) const;
+
+  // --- what is expected
+
+  /// The topics whose records must be processed.
+  void expect_topics(std::vector<std::string> topics);
+  /// The records before `offset` need not be processed.
+  void excuse_before(const topic_partition& partition, std::int64_t offset);
+  /// The records that exist now must not be processed.
+  void declare_past();
+  void allow_repeats();
+  void allow_rewinds();
+
+  // --- what applications do
+
+  void begin(const topic_partition& partition, std::int64_t offset);
+  void finish(const topic_partition& partition, std::int64_t offset, std::string_view value);
+  void reach_end(const topic_partition& partition, std::int64_t end);
+
+  // --- what has happened
+
+  /// The offset of the first record that must still be processed.
+  [[nodiscard]] std::int64_t progress_of(const topic_partition& partition) const;
+  /// The offsets of the records that were begun, in that order.
+  [[nodiscard]] std::vector<std::int64_t> begun(const topic_partition& partition) const;
+  /// Each of these describes the first expected partition that is behind, or is empty.
+  [[nodiscard]] std::string unprocessed() const;
+  [[nodiscard]] std::string uncommitted() const;
+  [[nodiscard]] std::string unreported_end() const;
+  /// Compares the committed offsets with the processed records, and with the offsets of the previous call. The journal
+  /// calls this whenever a commit arrives.
+  void check_commits();
+  /// Each expected record must be among `outputs`, and none twice.
+  void check_outputs(const std::vector<std::string>& outputs) const;
+
+ private:
+  struct entry {
+    /// Unique, also among deleted records.
+    std::string value;
+    bool is_processed = false;
+    bool is_excused = false;
+    bool is_past = false;
+  };
+  struct partition_log {
+    std::vector<entry> entries;
+    std::size_t progress = 0;
+    /// By key, if only the records of a key are ordered.
+    std::map<std::size_t, std::size_t> highest_processed;
+    std::vector<std::int64_t> begun;
+    std::int64_t committed = -1;
+    std::int64_t reported_end = -1;
+    /// Offsets may refer to records that were replaced.
+    bool is_replaced = false;
+    bool is_truncated = false;
+  };
+
+  [[nodiscard]] std::optional<std::int64_t> committed(const topic_partition& partition) const;
+  [[nodiscard]] std::vector<topic_partition> expected_partitions() const;
+  static void advance(partition_log& log);
+
+  fake_cluster& cluster_;
+  bool is_parallel_;
+  /// Never held during a call of the cluster, whose thread takes it too.
+  mutable std::mutex mutex_;
+  std::map<topic_partition, partition_log> logs_;
+  std::vector<std::string> expected_topics_;
+  std::vector<std::string> deleted_topics_;
+  int appended_ = 0;
+  bool allows_repeats_ = false;
+  bool allows_rewinds_ = false;
+};
+
+}  // namespace kafka::test

@@ -1,0 +1,81 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <stdexcept>
+#include <string>
+#include <vector>
+
+#include "guarantees/consuming/journal.hpp"
+#include "guarantees/consuming/way.hpp"
+
+namespace kafka::test {
+
+/// An event may throw this while a record is processed. The application then starts its loop again.
+struct processing_failure : std::runtime_error {
+  processing_failure() : std::runtime_error("the record cannot be processed") {}
+};
+
+/// One run of an application, on a thread of its own, from its start until it closes or crashes. It must live until the
+/// cell ends.
+class member : public application {
+ public:
+  member(journal& records, const way& how, const mode& assigned_by, consumer_config config, producer_config output,
+         const std::vector<std::string>& topics);
+
+  // --- for the scenario's thread
+
+  /// Lets `action` run while the next record is processed, and waits for its end. False if no record arrives.
+  [[nodiscard]] bool while_processing(const std::function<void()>& action);
+  /// The same for the next turn.
+  [[nodiscard]] bool in_turn(const std::function<void()>& action);
+  void on_revoked(std::function<void()> action);
+  /// Ends the loop, and closes the client. False if that does not end.
+  [[nodiscard]] bool stop();
+  /// From now on, no record is finished.
+  void freeze() { is_frozen_ = true; }
+  [[nodiscard]] bool has_ended() const { return has_ended_; }
+  [[nodiscard]] const std::string& name() const { return name_; }
+  [[nodiscard]] std::vector<position_move> moves() const;
+  /// How many times the group has assigned this partition.
+  [[nodiscard]] int assignments_of(const topic_partition& partition) const;
+
+  // --- for actions
+
+  [[nodiscard]] reader& client() { return *reader_; }
+  /// Replaces the assignment or the subscription.
+  void read(const std::vector<std::string>& topics);
+  void close();
+
+  void process(const topic_partition& partition, std::int64_t offset, std::string_view value) override;
+  void take_turn() override;
+  [[nodiscard]] bool is_stopping() const override { return is_stopping_; }
+
+ private:
+  void listen(consumer_config& config);
+  void run();
+  bool hand_over(std::function<void()>& slot, const std::function<void()>& action);
+  void perform(std::function<void()>& slot);
+
+  journal& journal_;
+  const mode& mode_;
+  std::string name_;
+  std::unique_ptr<reader> reader_;
+  std::atomic<bool> is_stopping_ = false;
+  std::atomic<bool> is_closed_ = false;
+  std::atomic<bool> is_frozen_ = false;
+  std::atomic<bool> has_ended_ = false;
+  std::atomic<bool> is_action_over_ = false;
+
+  mutable std::mutex mutex_;
+  std::function<void()> while_processing_;
+  std::function<void()> in_turn_;
+  std::function<void()> on_revoked_;
+  std::vector<position_move> moves_;
+  std::vector<topic_partition> assignments_;
+};
+
+}  // namespace kafka::test

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: Apache-2.0
+// What an application does and meets while it reads. The journal checks the guarantees.
+#include <kafka/consumer.hpp>
+
+#include "guarantees/consuming/stage.hpp"
+#include "guarantees/promises.hpp"
+
+namespace kafka::test {
+namespace {
+
+// --- the application changes what it reads
+
+void add_topic(stage& on) {
+  on.in_turn([&] { on.read({"orders", "refunds", "returns"}); });
+}
+
+void drop_topic_and_return(stage& on) {
+  on.in_turn([&] { on.read({"refunds"}); });
+  pass(1s);
+  on.in_turn([&] { on.read({"orders", "refunds"}); });
+}
+
+void unsubscribe_and_return(stage& on) {
+  // The records of a handler that has not returned are not processed.
+  if (on.has(has_handler)) on.records.allow_repeats();
+  on.in_turn([&] {
+    on.app().read({});
+    on.app().read({"orders", "refunds"});
+  });
+}
+
+// --- it commits
+
+void commit_in_turn(stage& on) {
+  on.in_turn([&] {
+    if (const error failure = on.app().client().commit()) broken(guarantee::commits_keep_up, failure.message());
+  });
+}
+
+/// The callback runs while the following records are processed.
+void repeat_commit_in_callback(stage& on) {
+  on.cluster.set_service_time(api_key::offset_commit, 15ms);
+  on.in_turn([&] {
+    on.cluster.control(
+        api_key::offset_commit, [](fake_request& request) { return request.fail(broker_errc::unknown_server_error); },
+        1);
+    reader& client = on.app().client();
+    client.commit_async([&client](const error&) { client.commit_async([](const error&) {}); });
+  });
+}
+
+/// The coordinator is slow to apply a commit, and the application does not wait as long for its queries.
+void query_during_commit(stage& on) {
+  on.in_turn([&] {
+    on.cluster.control(api_key::offset_commit, [](fake_request& request) { return request.delay(1s); }, 1);
+    on.app().client().commit_async([](const error&) {});
+    pass(5ms);
+    on.app().client().query_offsets({"returns", 0}, 50ms);
+  });
+  on.in_turn([&] { (void)on.app().client().commit(); });
+  pass(1s);
+}
+
+// --- it ends, and is started again
+
+void restart(stage& on) {
+  on.stop(on.app());
+  on.start();
+}
+
+void close_in_turn(stage& on) {
+  // A handler that has not returned has not processed its records.
+  if (on.has(has_handler)) on.records.allow_repeats();
+  on.in_turn([&] { on.app().close(); });
+  restart(on);
+}
+
+void commit_and_close_in_turn(stage& on) {
+  on.in_turn([&] {
+    (void)on.app().client().commit();
+    on.app().close();
+  });
+  restart(on);
+}
+
+void throw_from_handler(stage& on) {
+  on.records.allow_repeats();
+  on.while_processing([] { throw processing_failure(); });
+}
+
+/// The last record takes so long that an automatic commit is due before the crash.
+void crash(stage& on) {
+  on.records.allow_repeats();
+  on.while_processing([&] {
+    pass(on.times.auto_commit_interval + 100ms);
+    on.disconnect();
+    on.app().freeze();
+  });
+  on.start();
+}
+
+void watch_from_second_thread(stage& on) {
+  reader& client = on.app().client();
+  for (int round = 0; round < 100; ++round, pass(7ms)) {
+    (void)client.metrics();
+    client.wakeup();
+  }
+}
+
+// --- the group changes
+
+/// Keeps the members busy for a while.
+void supply_records(stage& on) {
+  for (int round = 0; round < 6; ++round, pass(250ms)) on.records.append_to_all(8);
+}
+
+void neighbour_comes_and_goes(stage& on) {
+  member& neighbour = on.start_neighbour();
+  supply_records(on);
+  on.stop(neighbour);
+}
+
+void commit_in_listener(stage& on) {
+  on.app().on_revoked([&client = on.app().client()] { (void)client.commit(); });
+  neighbour_comes_and_goes(on);
+}
+
+void restart_during_rebalance(stage& on) {
+  on.records.append_to_all(30);
+  member& neighbour = on.start_neighbour();
+  pass(on.times.heartbeat_interval);
+  restart(on);
+  supply_records(on);
+  on.stop(neighbour);
+}
+
+/// A record takes longer than max_poll_interval, and a neighbour takes over meanwhile.
+void overstay(stage& on) {
+  on.records.allow_repeats();
+  member* neighbour = nullptr;
+  on.while_processing([&] {
+    neighbour = &on.start_neighbour();
+    pass(on.times.max_poll_interval + 3s);
+  });
+  supply_records(on);
+  on.stop(*neighbour);
+}
+
+/// While it processes a record, the member misses the responses that tell it of two rebalances. It is fenced, and gets
+/// the same partitions again.
+void fence(stage& on) {
+  on.records.allow_repeats();
+  on.while_processing([&] {
+    const auto lose_response = [name = on.app().name()](fake_request& request) {
+      return request.client_id() == name ? request.apply_then_drop() : request.pass();
+    };
+    const auto losses = {on.cluster.control(api_key::heartbeat, lose_response),
+                         on.cluster.control(api_key::consumer_group_heartbeat, lose_response)};
+    for (int round = 0; round < 2; ++round) {
+      consumer visitor(on.config);
+      visitor.subscribe({std::string(output_topic)});
+      for (int polls = 0; polls < 4; ++polls, pass(500ms)) (void)visitor.poll(0ms);
+      (void)visitor.close(1s);
+    }
+    for (const fake_cluster::control_id loss : losses) on.cluster.remove_control(loss);
+    pass(3s);
+  });
+}
+
+// --- the cluster changes
+
+void drop_connections(stage& on) {
+  for (int round = 0; round < 3; ++round, pass(130ms)) {
+    on.cluster.drop_connections(1);
+    on.cluster.drop_connections(2);
+  }
+}
+
+void restart_brokers(stage& on) {
+  for (const std::int32_t node : {1, 2}) {
+    on.cluster.stop_node(node);
+    on.records.append_to_all(10);
+    pass(1s);
+    on.cluster.start_node(node);
+    pass(500ms);
+  }
+}
+
+void move_coordinator(stage& on) {
+  for (const std::int32_t node : {1, 2}) {
+    on.cluster.set_coordinator(group_name, node, 700ms);
+    supply_records(on);
+  }
+}
+
+/// One partition has no leader for a while.
+void lose_leader(stage& on) {
+  on.catch_up();
+  on.cluster.set_replicas("refunds", 0, {2});
+  on.cluster.stop_node(2);
+  pass(3s);
+  on.records.expect_topics({"orders"});
+  on.records.append_to_all(25);
+  on.await(guarantee::partitions_are_independent, [&] { return on.records.unprocessed(); }, 3s);
+  on.cluster.start_node(2);
+  on.records.expect_topics({"orders", "refunds"});
+}
+
+void lose_commit_responses(stage& on) {
+  for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit, api_key::end_txn})
+    on.cluster.control(key, [](fake_request& request) { return request.apply_then_drop(); }, 2);
+}
+
+void add_partition(stage& on) {
+  on.records.grow("orders", 3);
+  on.records.append({"orders", 2}, 10);
+}
+
+/// Deletes the topic while the application has records of it. Its transaction may be aborted.
+void delete_topic(stage& on) {
+  if (on.has(transacts)) on.records.allow_repeats();
+  on.records.delete_topic("orders");
+}
+
+/// Once the application has got over the deletion, the other topic is read as fast as ever.
+void delete_topic_and_go_on(stage& on) {
+  delete_topic(on);
+  on.catch_up();
+  pass(30s);
+  on.records.append_to_all(50);
+  on.await(guarantee::partitions_are_independent, [&] { return on.records.unprocessed(); }, 3s);
+}
+
+void delete_idle_topic_and_wait_an_hour(stage& on) {
+  on.catch_up();
+  pass(1s);
+  on.records.delete_topic("orders");
+  pass(61min);
+}
+
+void recreate_topic(stage& on) {
+  delete_topic(on);
+  on.records.grow("orders", 2);
+  on.records.append_to_all(40);
+}
+
+void recreate_topic_and_restart(stage& on) {
+  recreate_topic(on);
+  restart(on);
+}
+
+void recreate_paused_topic(stage& on) {
+  on.in_turn([&] { on.app().client().pause({"orders", 0}); });
+  recreate_topic(on);
+  pass(on.times.metadata_max_age + 1s);
+  on.in_turn([&] { on.app().client().resume({"orders", 0}); });
+}
+
+void recreate_smaller_topic(stage& on) {
+  delete_topic(on);
+  on.records.grow("orders", 1);
+}
+
+void recreate_topic_later(stage& on) {
+  delete_topic(on);
+  pass(5s);
+  on.records.grow("orders", 2);
+}
+
+/// More records wait than any loop reads ahead.
+void recreate_topic_with_backlog(stage& on) {
+  on.records.append({"orders", 0}, 1500 * parallel_threads);
+  pass(1s);
+  recreate_topic(on);
+}
+
+/// Commits are still in flight when the event happens.
+template <void (*Event)(stage&)>
+void with_slow_commits(stage& on) {
+  for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit})
+    on.cluster.set_service_time(key, 300ms);
+  pass(150ms);
+  Event(on);
+}
+
+constexpr timing patient{.session_timeout = 30s, .max_poll_interval = 60s};
+constexpr timing sleepy{.heartbeat_interval = 60s,
+                        .session_timeout = 5min,
+                        .max_poll_interval = 5min,
+                        .auto_commit_interval = 60s,
+                        .fetch_wait_max = 25s,
+                        .metadata_max_age = 5min,
+                        .retry_backoff_max = 60s};
+
+constexpr event reading_table[] = {
+    {"nothing", [](stage&) {}},
+    {"add_topic", add_topic, steers},
+    {"drop_topic", drop_topic_and_return, steers},
+    {"unsubscribe", unsubscribe_and_return, steers},
+    {"commit", commit_in_turn, commits},
+    {"commit_in_callback", repeat_commit_in_callback, commits},
+    {"commit_in_listener", commit_in_listener, commits | subscribes},
+    {"query_during_commit", query_during_commit, commits},
+    {"restart", restart},
+    {"close", close_in_turn},
+    {"commit_and_close", commit_and_close_in_turn, commits},
+    {"throw", throw_from_handler, has_handler},
+    {"crash", crash},
+    {"second_thread", watch_from_second_thread},
+    {"neighbour", neighbour_comes_and_goes, subscribes},
+    {"restart_in_rebalance", restart_during_rebalance, subscribes},
+    {"overstay", overstay, subscribes},
+    {"fence", fence, subscribes, patient},
+    {"drop_connections", drop_connections},
+    {"restart_brokers", restart_brokers},
+    {"move_coordinator", move_coordinator},
+    {"lose_commit_responses", lose_commit_responses},
+    {"add_partition", add_partition, follows_topics},
+    {"delete_topic", delete_topic_and_go_on},
+    {"lose_leader", lose_leader},
+    {"delete_topic_for_an_hour", delete_idle_topic_and_wait_an_hour, is_default_mode, sleepy},
+    {"recreate_topic", recreate_topic},
+    {"recreate_topic_later", recreate_topic_later},
+    {"recreate_with_backlog", recreate_topic_with_backlog},
+    {"recreate_and_restart", recreate_topic_and_restart},
+    {"recreate_paused", recreate_paused_topic, steers},
+    {"recreate_smaller", recreate_smaller_topic},
+    {"slow_commits_drop_topic", with_slow_commits<drop_topic_and_return>, steers},
+    {"slow_commits_restart", with_slow_commits<restart>},
+    {"slow_commits_neighbour", with_slow_commits<neighbour_comes_and_goes>, subscribes},
+    {"slow_commits_recreate", with_slow_commits<recreate_topic>},
+};
+
+}  // namespace
+
+constexpr std::span<const event> reading_events = reading_table;
+
+}  // namespace kafka::test

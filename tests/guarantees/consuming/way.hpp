@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+// A way to consume is an application's use of one client API, as the manual recommends it.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include <kafka/config.hpp>
+#include <kafka/metrics.hpp>
+#include <kafka/record.hpp>
+
+#include "guarantees/cell.hpp"
+
+namespace kafka::test {
+
+/// What a way or mode offers, and an event needs.
+enum trait : unsigned {
+  /// The application has the consumer, and can seek, pause and change what it reads.
+  steers = 1U << 0U,
+  /// The application may commit with the consumer.
+  commits = 1U << 1U,
+  /// The library calls a handler.
+  has_handler = 1U << 2U,
+  /// Each record is copied to `output_topic` in the transaction that commits its offset.
+  transacts = 1U << 3U,
+  /// `parallel_threads` threads process records.
+  is_parallel = 1U << 4U,
+  assigns_partitions = 1U << 5U,
+  assigns_topics = 1U << 6U,
+  subscribes = 1U << 7U,
+  /// Partitions that are added to a topic are read.
+  follows_topics = 1U << 8U,
+  /// For events that are too expensive to run in every mode.
+  is_default_mode = 1U << 9U,
+};
+
+constexpr std::size_t parallel_threads = 2;
+constexpr std::string_view output_topic = "output";
+
+/// The part of an application that is the same for all ways.
+class application {
+ public:
+  virtual ~application() = default;
+  /// Takes time, and may throw.
+  virtual void process(const topic_partition& partition, std::int64_t offset, std::string_view value) = 0;
+  /// Makes the calls that an event has asked for. A handler calls this last, and a poll loop before it polls again.
+  virtual void take_turn() = 0;
+  [[nodiscard]] virtual bool is_stopping() const = 0;
+
+  void process(const record_view& record) {
+    process({std::string(record.topic()), record.partition()}, record.offset(), record.value());
+  }
+};
+
+struct reader_setup {
+  application& app;
+  consumer_config consumer;
+  /// For ways that transact.
+  producer_config producer;
+  millis poll_timeout;
+};
+
+/// A client and the loop around it. A way leaves out the calls for which it lacks the trait.
+class reader {
+ public:
+  using commit_callback = std::function<void(const error&)>;
+
+  virtual ~reader() = default;
+  /// Until the application is stopping and stop() was called, or until close().
+  virtual void run() = 0;
+  /// Any thread may call these three.
+  virtual void stop() {}
+  virtual void wakeup() {}
+  [[nodiscard]] virtual consumer_metrics metrics() { return {}; }
+
+  virtual error close() = 0;
+  virtual void subscribe(const std::vector<std::string>& topics) = 0;
+  virtual void assign(const std::vector<topic_partition>&) { lacks("assign"); }
+  virtual void assign_topics(const std::vector<std::string>&) { lacks("assign_topics"); }
+  virtual void seek(const topic_partition&, std::int64_t) { lacks("seek"); }
+  virtual void pause(const topic_partition&) { lacks("pause"); }
+  virtual void resume(const topic_partition&) { lacks("resume"); }
+  /// Commits without offsets.
+  virtual error commit() { lacks("commit"); }
+  virtual void commit_async(const commit_callback&) { lacks("commit_async"); }
+  /// Asks for the committed offset and the end offset, and ignores the results.
+  virtual void query_offsets(const topic_partition&, millis) { lacks("offset queries"); }
+
+ private:
+  [[noreturn]] static void lacks(const char* call) { throw std::logic_error(text("this way has no ", call)); }
+};
+
+using reader_factory = std::unique_ptr<reader>(const reader_setup& setup);
+
+reader_factory read_by_poll, read_by_poll_and_commit, read_by_run, read_by_run_batches, read_by_run_parallel,
+    read_in_own_transactions, read_by_processor, read_by_async_poll, read_by_async_run, read_by_rdkafka,
+    read_by_rdkafka_and_store;
+
+struct way {
+  std::string_view name;
+  reader_factory* make;
+  unsigned traits;
+};
+
+constexpr unsigned rdkafka_traits = steers | commits | assigns_partitions | subscribes | follows_topics;
+constexpr unsigned consumer_traits = rdkafka_traits | assigns_topics;
+
+constexpr way ways[] = {
+    {"poll", read_by_poll, consumer_traits},
+    {"poll_commit", read_by_poll_and_commit, consumer_traits},
+    {"run", read_by_run, consumer_traits | has_handler},
+    {"run_batches", read_by_run_batches, consumer_traits | has_handler},
+    {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | is_parallel},
+    {"async_poll", read_by_async_poll, consumer_traits},
+    {"async_run", read_by_async_run, consumer_traits | has_handler},
+    {"send_offsets", read_in_own_transactions, (consumer_traits & ~unsigned{commits}) | transacts},
+    {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
+#ifdef KAFKA_TEST_RDKAFKA
+    {"rdkafka", read_by_rdkafka, rdkafka_traits},
+    {"rdkafka_store", read_by_rdkafka_and_store, rdkafka_traits},
+#endif
+};
+
+/// How an application gets its partitions.
+struct mode {
+  std::string_view name;
+  /// A way needs those of them that are among mode_traits.
+  unsigned traits;
+  group_protocol protocol = group_protocol::classic;
+  std::string_view assignor = {};
+};
+
+constexpr unsigned mode_traits = assigns_partitions | assigns_topics | subscribes | follows_topics;
+
+constexpr mode modes[] = {
+    {"assign", assigns_partitions},
+    {"assign_topics", assigns_topics | follows_topics},
+    {"classic", subscribes | follows_topics | is_default_mode, group_protocol::classic, "range"},
+    {"cooperative", subscribes | follows_topics, group_protocol::classic, "cooperative-sticky"},
+    {"kip848", subscribes | follows_topics, group_protocol::consumer},
+};
+
+}  // namespace kafka::test

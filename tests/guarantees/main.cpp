@@ -1,0 +1,206 @@
+// SPDX-License-Identifier: Apache-2.0
+// Runs each cell in a process of its own, and compares the guarantees that it breaks with the exceptions.
+#include <malloc.h>
+#include <sched.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <exception>
+#include <iostream>
+#include <map>
+#include <set>
+#include <system_error>
+
+#include "guarantees/cell.hpp"
+#include "guarantees/promises.hpp"
+#include "random/world/world.hpp"
+
+namespace kafka::test {
+namespace {
+
+constexpr const char* usage = R"(usage: guarantees [--list | --trace] [--seed N] [--part K N] [WORD...]
+Runs the cells whose scenario, way, mode and event include all WORDs. A WORD may list alternatives with commas.
+--list    prints the names of the cells instead
+--trace   prints what happens in each cell
+--seed N  lets the threads take their turns in another order
+--part    runs the K-th of N parts, counted from 1; the cells of a way are in the same part
+)";
+
+constexpr std::chrono::nanoseconds virtual_time_max = 2h;
+/// For loops without a wait, and for waits that the scheduler does not know.
+constexpr rlim_t processor_seconds_max = 120;
+constexpr unsigned real_seconds_max = 600;
+
+struct options {
+  std::vector<std::string_view> words;
+  bool lists = false;
+  bool traces = false;
+  std::uint64_t seed = 1;
+  std::size_t part = 1;
+  std::size_t parts = 1;
+};
+
+bool has_item(std::string_view list, std::string_view item) {
+  return (',' + std::string(list) + ',').find(',' + std::string(item) + ',') != std::string::npos;
+}
+
+/// Whether one of the alternatives in `word` is a part of the cell's name.
+bool matches(const cell& one, std::string_view word) {
+  return std::ranges::any_of(std::initializer_list{one.scenario, one.way, one.mode, one.event},
+                             [&](std::string_view name) { return has_item(word, name); });
+}
+
+std::vector<cell> chosen_cells(const options& given) {
+  std::vector<cell> all = consuming_cells();
+  std::ranges::move(sending_cells(), std::back_inserter(all));
+  std::map<std::string_view, std::size_t> way_numbers;
+  for (const cell& one : all) way_numbers.try_emplace(one.way, way_numbers.size());
+  std::erase_if(all, [&](const cell& one) {
+    return way_numbers[one.way] % given.parts != given.part - 1 ||
+           !std::ranges::all_of(given.words, [&](std::string_view word) { return matches(one, word); });
+  });
+  return all;
+}
+
+[[noreturn]] void run_in_child(const cell& one, std::uint64_t seed) {
+  const rlimit processor_time{processor_seconds_max, processor_seconds_max + 1};
+  ::setrlimit(RLIMIT_CPU, &processor_time);
+  ::alarm(real_seconds_max);
+  // The threads take turns, which is cheapest on one processor and with one arena.
+  cpu_set_t processors;
+  CPU_ZERO(&processors);
+  CPU_SET(static_cast<std::size_t>(std::max(0, ::sched_getcpu())), &processors);
+  ::sched_setaffinity(0, sizeof processors, &processors);
+  ::mallopt(M_ARENA_MAX, 1);
+  world::enter(seed, world::threading::serial, virtual_time_max.count(), [] {
+    broken("the cell", "it does not end");
+    end_cell();
+  });
+  one.run();
+  ::_exit(1);
+}
+
+/// Returns what the cell has printed.
+std::string trace_of(const cell& one, std::uint64_t seed) {
+  int ends[2];
+  std::cout.flush();
+  const pid_t child = ::pipe(ends) == 0 ? ::fork() : -1;
+  if (child < 0) throw std::system_error(errno, std::system_category(), "cannot start a cell");
+  if (child == 0) {
+    ::dup2(ends[1], STDOUT_FILENO);
+    ::dup2(ends[1], STDERR_FILENO);
+    run_in_child(one, seed);
+  }
+  ::close(ends[1]);
+  std::string out;
+  char piece[65'536];
+  for (ssize_t size = 0; (size = ::read(ends[0], piece, sizeof piece)) > 0;)
+    out.append(piece, static_cast<std::size_t>(size));
+  ::close(ends[0]);
+  int status = 0;
+  ::waitpid(child, &status, 0);
+  if (WIFSIGNALED(status)) return text(out, '\n', broken_mark, "the cell: ", ::strsignal(WTERMSIG(status)), '\n');
+  return status == 0 ? out : text(out, '\n', broken_mark, "the cell: exit status ", WEXITSTATUS(status), '\n');
+}
+
+/// The first reason for each broken guarantee.
+std::map<std::string, std::string> verdicts_in(const std::string& trace) {
+  std::map<std::string, std::string> out;
+  std::istringstream lines(trace);
+  for (std::string line; std::getline(lines, line);) {
+    if (!line.starts_with(broken_mark)) continue;
+    const std::size_t colon = line.find(':');
+    out.try_emplace(line.substr(broken_mark.size(), colon - broken_mark.size()), line.substr(colon + 2));
+  }
+  return out;
+}
+
+const exception* exception_for(const cell& one, std::string_view broken_guarantee) {
+  for (const exception& known : exceptions) {
+    if (known.guarantee == broken_guarantee && known.way == one.way && (known.only.empty() || matches(one, known.only)))
+      return &known;
+  }
+  return nullptr;
+}
+
+std::string name_of(const cell& one) {
+  return text(one.scenario, ' ', one.way, ' ', one.mode, ' ', one.event);
+}
+
+/// Prints the exceptions of these cells' ways that no cell has needed, and returns their number.
+std::size_t report_unneeded(const std::vector<cell>& cells, const std::set<const exception*>& needed) {
+  std::size_t count = 0;
+  for (const exception& known : exceptions) {
+    if (needed.contains(&known) || std::ranges::find(cells, known.way, &cell::way) == cells.end()) continue;
+    std::cout << "FAILED " << known.way << " keeps " << known.guarantee << " in all cells: remove the exception\n";
+    ++count;
+  }
+  return count;
+}
+
+bool run_cells(std::string_view program, const options& given) {
+  const std::vector<cell> cells = chosen_cells(given);
+  if (given.lists) {
+    for (const cell& one : cells) std::cout << name_of(one) << '\n';
+    return !cells.empty();
+  }
+  std::set<const exception*> needed;
+  std::size_t failed = 0;
+  for (const cell& one : cells) {
+    const std::string trace = trace_of(one, given.seed);
+    if (given.traces) std::cout << "--- " << name_of(one) << '\n' << trace;
+    bool has_failed = false;
+    for (const auto& [name, reason] : verdicts_in(trace)) {
+      if (const exception* known = exception_for(one, name)) {
+        needed.insert(known);
+      } else {
+        std::cout << "FAILED " << name_of(one) << ": " << name << ": " << reason << '\n';
+        has_failed = true;
+      }
+    }
+    if (has_failed)
+      std::cout << "  again: " << program << " --trace --seed " << given.seed << ' ' << name_of(one) << '\n';
+    failed += has_failed;
+  }
+  std::cout << failed << " of " << cells.size() << " cells failed\n";
+  if (given.words.empty()) failed += report_unneeded(cells, needed);
+  return !cells.empty() && failed == 0;
+}
+
+bool parse(const std::vector<std::string_view>& arguments, options& into) {
+  for (std::size_t at = 0; at < arguments.size(); ++at) {
+    const auto number = [&] { return ++at < arguments.size() ? std::strtoul(arguments[at].data(), nullptr, 10) : 0; };
+    if (arguments[at] == "--list") {
+      into.lists = true;
+    } else if (arguments[at] == "--trace") {
+      into.traces = true;
+    } else if (arguments[at] == "--seed") {
+      into.seed = number();
+    } else if (arguments[at] == "--part") {
+      into.part = number();
+      into.parts = number();
+    } else if (arguments[at].starts_with('-')) {
+      return false;
+    } else {
+      into.words.push_back(arguments[at]);
+    }
+  }
+  return into.part >= 1 && into.part <= into.parts;
+}
+
+}  // namespace
+}  // namespace kafka::test
+
+int main(int argc, char** argv) try {
+  kafka::test::options given;
+  if (kafka::test::parse({argv + 1, argv + argc}, given)) return kafka::test::run_cells(argv[0], given) ? 0 : 1;
+  std::cerr << kafka::test::usage;
+  return 2;
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 2;
+}

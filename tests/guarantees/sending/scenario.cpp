@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+// The scenario of the guarantees about sending: three rounds of records, of which the second meets the event.
+#include <atomic>
+#include <thread>
+
+#include "guarantees/promises.hpp"
+#include "guarantees/sending/ledger.hpp"
+
+namespace kafka::test {
+namespace {
+
+constexpr millis delivery_timeout = 8s;
+
+struct sending_stage {
+  sending_stage(const form& how, bool has_transactions) : records(cluster, how.outcomes) {
+    cluster.create_topic(ledger::topic, ledger::partitions);
+    config.bootstrap_servers = cluster.bootstrap_servers();
+    config.connection.request_timeout = 3s;
+    config.linger = 20ms;
+    config.batch_bytes_max = 16 << 10;
+    config.buffer_memory = 256 << 10;
+    config.max_block = 5s;
+    config.delivery_timeout = delivery_timeout;
+    config.transactional_id = has_transactions ? "payer" : "";
+    config.log = log_of("the producer");
+    client = how.make(config, [this](std::uint64_t id, const delivery_result& result) { records.report(id, result); });
+  }
+
+  fake_cluster cluster{{.nodes = 2, .auto_create_topics = false, .default_replication_factor = 2}};
+  ledger records;
+  producer_config config;
+  std::unique_ptr<sender> client;
+  /// What each thread sends in a round.
+  std::atomic<std::size_t> count = 6;
+  std::atomic<std::size_t> size = 10;
+  std::atomic<bool> has_ended = false;
+};
+
+// --- modes: who sends in a round, and how it ends
+
+void send_and_flush(sending_stage& on, int thread, millis before_flush) {
+  const std::vector<message> records = on.records.make(thread, on.count, on.size);
+  on.client->send(records);
+  pass(before_flush);
+  on.records.flushed(records, on.client->flush());
+}
+
+void send_on_two_threads(sending_stage& on, millis before_second_flush) {
+  const std::jthread second([&] { send_and_flush(on, 1, before_second_flush); });
+  send_and_flush(on, 0, 2ms);
+}
+
+error settled_call(sender& client, transaction_call call) {
+  error failure = client.transact(call);
+  while (failure.retriable()) failure = client.transact(call);
+  return failure;
+}
+
+void send_in_transaction(sending_stage& on) {
+  if (const error failure = on.client->transact(transaction_call::begin)) {
+    if (!on.has_ended) broken(guarantee::all_or_nothing, text("no transaction can begin: ", failure));
+    return;
+  }
+  const std::vector<message> records = on.records.make(0, on.count, on.size);
+  on.client->send(records);
+  // The manual says to abort if a record was not accepted.
+  const error failure = on.records.has_failure(records)
+                            ? error(client_errc::cancelled, "a record has failed").with_severity(error_class::abortable)
+                            : settled_call(*on.client, transaction_call::commit);
+  on.records.ended(records, failure);
+  if (!failure || failure.severity() != error_class::abortable) return;
+  if (const error not_aborted = settled_call(*on.client, transaction_call::abort)) note(not_aborted.message());
+}
+
+struct sending_mode {
+  std::string_view name;
+  void (*round)(sending_stage& on);
+  bool has_transactions = false;
+};
+
+constexpr sending_mode sending_modes[] = {
+    {"one_thread", [](sending_stage& on) { send_and_flush(on, 0, 0ms); }},
+    {"two_threads", [](sending_stage& on) { send_on_two_threads(on, 2ms); }},
+    {"late_flush", [](sending_stage& on) { send_on_two_threads(on, 2 * delivery_timeout); }},
+    {"transaction", send_in_transaction, true},
+};
+
+// --- events: the second round begins 10 ms after them
+
+template <fake_verdict::kind What, std::size_t Times, broker_errc Code = broker_errc::none>
+void disturb_produce(sending_stage& on) {
+  on.cluster.control(api_key::produce, [](fake_request&) { return fake_verdict{What, Code, 1s}; }, Times);
+}
+
+void lose_end_txn_response(sending_stage& on) {
+  on.cluster.control(api_key::end_txn, [](fake_request& request) { return request.apply_then_drop(); }, 2);
+}
+
+/// Returns when the round's first records are in flight.
+void await_requests(sending_stage& on) {
+  on.cluster.control(api_key::produce, [](fake_request& request) { return request.apply_then_delay(1s); }, 2);
+  pass(100ms);
+}
+
+void move_leaders(sending_stage& on) {
+  await_requests(on);
+  for (std::int32_t partition = 0; partition < ledger::partitions; ++partition)
+    on.cluster.move_leader(ledger::topic, partition, 3 - on.cluster.leader(ledger::topic, partition));
+}
+
+void stop_broker(sending_stage& on) {
+  await_requests(on);
+  on.cluster.stop_node(1);
+  pass(2s);
+  on.cluster.start_node(1);
+}
+
+void fill_buffer(sending_stage& on) {
+  on.count = 40;
+  on.size = 10'000;
+  await_requests(on);
+}
+
+void send_huge_records(sending_stage& on) {
+  on.size = 2 << 20;
+  on.count = 2;
+}
+
+void delete_sent_topic(sending_stage& on, millis until_recreation) {
+  on.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(1s); }, 2);
+  pass(100ms);
+  on.records.delete_topic();
+  pass(until_recreation);
+  on.cluster.create_topic(ledger::topic, ledger::partitions);
+}
+
+void purge_records(sending_stage& on) {
+  await_requests(on);
+  on.client->purge();
+}
+
+void close_early(sending_stage& on) {
+  on.has_ended = true;
+  await_requests(on);
+  note(text("close returns ", on.client->close(100ms)));
+}
+
+void fence_producer(sending_stage& on) {
+  on.has_ended = true;
+  await_requests(on);
+  producer(on.config).init_transactions();
+}
+
+enum sending_trait : unsigned { is_harmless = 0, fails_records = 1U << 0U, needs_transactions = 1U << 1U };
+
+struct sending_event {
+  std::string_view name;
+  void (*happen)(sending_stage& on);
+  unsigned traits = is_harmless;
+};
+
+using verdict = fake_verdict::kind;
+constexpr std::size_t always = fake_cluster::always;
+
+constexpr sending_event sending_events[] = {
+    {"nothing", [](sending_stage&) {}},
+    {"lose_requests", disturb_produce<verdict::drop_connection, 3>},
+    {"lose_responses", disturb_produce<verdict::apply_then_drop, 3>},
+    {"apply_late", disturb_produce<verdict::drop_then_apply, 2>},
+    {"reject_briefly", disturb_produce<verdict::fail, 3, broker_errc::not_enough_replicas>},
+    {"move_leaders", move_leaders},
+    {"stop_broker", stop_broker},
+    {"lose_end_txn_response", lose_end_txn_response, needs_transactions},
+    {"fill_buffer", fill_buffer, fails_records},
+    {"huge_records", send_huge_records, fails_records},
+    {"reject_once", disturb_produce<verdict::fail, 1, broker_errc::invalid_record>, fails_records},
+    {"reject_until_timeout", disturb_produce<verdict::fail, always, broker_errc::not_enough_replicas>, fails_records},
+    {"never_respond", disturb_produce<verdict::apply_then_swallow, always>, fails_records},
+    {"delete_topic", [](sending_stage& on) { delete_sent_topic(on, 2 * delivery_timeout); }, fails_records},
+    {"recreate_topic", [](sending_stage& on) { delete_sent_topic(on, 0ms); }, fails_records},
+    {"purge", purge_records, fails_records},
+    {"close", close_early, fails_records},
+    {"fence", fence_producer, fails_records | needs_transactions},
+};
+
+[[noreturn]] void run_sending(const form& how, const sending_mode& who, const sending_event& what) {
+  sending_stage on(how, who.has_transactions);
+  if (who.has_transactions) (void)on.client->transact(transaction_call::init);
+  who.round(on);
+
+  note(text("the event ", what.name, " begins"));
+  const std::size_t usual_count = on.count, usual_size = on.size;
+  std::thread disturbed([&] {
+    pass(10ms);
+    who.round(on);
+  });
+  what.happen(on);
+  disturbed.join();
+  on.cluster.remove_all_controls();
+  pass(2s);
+
+  note("the event is over");
+  on.count = usual_count;
+  on.size = usual_size;
+  who.round(on);
+  (void)on.client->close(1min);
+  on.records.check(what.traits & fails_records);
+  end_cell();
+}
+
+}  // namespace
+
+std::vector<cell> sending_cells() {
+  std::vector<cell> out;
+  for (const sending_event& what : sending_events) {
+    for (const form& how : forms) {
+      for (const sending_mode& who : sending_modes) {
+        if ((what.traits & needs_transactions) && !who.has_transactions) continue;
+        out.push_back({"sending", how.name, who.name, what.name, [&how, &who, &what] { run_sending(how, who, what); }});
+      }
+    }
+  }
+  return out;
+}
+
+}  // namespace kafka::test
