@@ -125,9 +125,9 @@ void journal::declare_past() {
   }
 }
 
-void journal::allow_repeats() {
+void journal::allow_repeats(std::size_t count) {
   const std::lock_guard lock(mutex_);
-  allows_repeats_ = true;
+  repeats_max_ = std::max(repeats_max_, count);
 }
 
 void journal::allow_rewinds() {
@@ -158,7 +158,7 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   entry& record = log.entries[at];
   if (record.is_past) broken(guarantee::latest_skips_the_past, text(value, " was written before the first start"));
   if (std::exchange(record.is_processed, true)) {
-    if (!allows_repeats_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
+    if (++repeats_ > repeats_max_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
     return;
   }
   if (committed_now > offset && !record.is_excused && !log.is_truncated)

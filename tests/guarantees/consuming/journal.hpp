@@ -42,7 +42,8 @@ class journal {
   void excuse_before(const topic_partition& partition, std::int64_t offset);
   /// The records that exist now must not be processed.
   void declare_past();
-  void allow_repeats();
+  /// This many records may be processed again.
+  void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
 
   // --- what applications do
@@ -100,7 +101,8 @@ class journal {
   std::vector<std::string> expected_topics_;
   std::vector<std::string> deleted_topics_;
   int appended_ = 0;
-  bool allows_repeats_ = false;
+  std::size_t repeats_ = 0;
+  std::size_t repeats_max_ = 0;
   bool allows_rewinds_ = false;
 };
 

@@ -55,6 +55,7 @@ class rdkafka_reader : public reader {
   }
   error close() override { return error_of(rd_kafka_consumer_close(client_)); }
   void subscribe(const std::vector<std::string>& topics) override {
+    if (topics.empty()) return check(rd_kafka_unsubscribe(client_));
     const partition_list list = list_of({});
     for (const std::string& topic : topics)
       rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);

@@ -8,6 +8,12 @@
 namespace kafka::test {
 namespace {
 
+/// In a turn, the handler has not returned, or no poll has followed. So the library does not know that the application
+/// has finished these records.
+void allow_repeats_of_turn(stage& on) {
+  on.records.allow_repeats(on.has(is_parallel) ? parallel_threads : on.config.poll_records_max);
+}
+
 // --- the application changes what it reads
 
 void add_topic(stage& on) {
@@ -15,14 +21,14 @@ void add_topic(stage& on) {
 }
 
 void drop_topic_and_return(stage& on) {
+  if (!on.has(subscribes)) allow_repeats_of_turn(on);
   on.in_turn([&] { on.read({"refunds"}); });
   pass(1s);
   on.in_turn([&] { on.read({"orders", "refunds"}); });
 }
 
 void unsubscribe_and_return(stage& on) {
-  // The records of a handler that has not returned are not processed.
-  if (on.has(has_handler)) on.records.allow_repeats();
+  if (!on.has(subscribes) || on.has(has_handler)) allow_repeats_of_turn(on);
   on.in_turn([&] {
     on.app().read({});
     on.app().read({"orders", "refunds"});
@@ -69,8 +75,7 @@ void restart(stage& on) {
 }
 
 void close_in_turn(stage& on) {
-  // A handler that has not returned has not processed its records.
-  if (on.has(has_handler)) on.records.allow_repeats();
+  if (on.has(has_handler)) allow_repeats_of_turn(on);
   on.in_turn([&] { on.app().close(); });
   restart(on);
 }

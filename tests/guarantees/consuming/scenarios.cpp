@@ -45,7 +45,7 @@ std::vector<cell> consuming_cells() {
     for (const event& what : plot.events) {
       for (const way& how : ways) {
         for (const mode& assigned_by : modes) {
-          const unsigned traits = (how.traits & ~mode_traits) | assigned_by.traits;
+          const unsigned traits = traits_of(how, assigned_by);
           if ((assigned_by.traits & mode_traits & ~how.traits) != 0 || (what.needs & ~traits) != 0) continue;
           out.push_back({plot.name, how.name, assigned_by.name, what.name, [&plot, &what, &how, &assigned_by] {
                            stage on(how, assigned_by, what.times);

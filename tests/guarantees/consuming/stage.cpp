@@ -68,6 +68,7 @@ void stage::start() {
 }
 
 member& stage::start_neighbour() {
+  if (has(transacts)) records.allow_repeats();  // the rebalance may abort a transaction
   return start("second");
 }
 

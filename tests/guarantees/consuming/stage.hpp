@@ -35,7 +35,7 @@ class stage {
 
   stage(const way& how, const mode& assigned_by, const timing& times);
 
-  [[nodiscard]] bool has(trait wanted) const { return (way_.traits & wanted) != 0; }
+  [[nodiscard]] bool has(trait wanted) const { return (traits_of(way_, mode_) & wanted) != 0; }
   /// The application that was started last in the first place.
   [[nodiscard]] member& app() { return *app_; }
   /// Starts the application, or its successor, which has the same transactional id.

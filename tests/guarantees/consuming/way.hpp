@@ -145,4 +145,8 @@ constexpr mode modes[] = {
     {"kip848", subscribes | follows_topics, group_protocol::consumer},
 };
 
+[[nodiscard]] constexpr unsigned traits_of(const way& how, const mode& assigned_by) {
+  return (how.traits & ~mode_traits) | assigned_by.traits;
+}
+
 }  // namespace kafka::test
