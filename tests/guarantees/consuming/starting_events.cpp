@@ -38,6 +38,7 @@ void restart_quietly(stage& on) {
 
 /// Like other clients, the application commits only partitions from which it has processed records.
 void restart_with_few_offsets(stage& on) {
+  pass(on.times.metadata_max_age + on.times.max_poll_interval);  // younger records may be those of added partitions
   on.config.auto_commit = on.config.commit_first_position = false;
   start_and_settle(on);
   on.records.append({"orders", 0}, 3);
