@@ -205,9 +205,12 @@ void assignment::remove(const partitions& which) {
 }
 
 void assignment::restart(consumed_partition& of) {
+  const std::int64_t position = of.buffer->position().offset;
   clear({&of});
+  of.fed.replaced_position = position;
   of.buffer->store({});
   of.commits.last = {};
+  of.commits.topic_id = {};
 }
 
 // --- pauses

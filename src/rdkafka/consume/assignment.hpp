@@ -2,6 +2,7 @@
 // The partitions that a consumer reads, from where, and whether the application gets their messages.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -29,6 +30,10 @@ struct consumed_partition {
     simple,  ///< By rd_kafka_consume_start().
   };
   [[nodiscard]] bool is_read() const noexcept { return used != use::none; }
+  /// Whether the application can only have this offset from a message of a topic that was recreated since.
+  [[nodiscard]] bool is_of_replaced_topic(std::int64_t offset) const noexcept {
+    return offset <= fed.replaced_position && offset > std::max<std::int64_t>(buffer->position().offset, 0);
+  }
 
   topic_partition where;
   rd_kafka_topic_t* topic = nullptr;
@@ -73,6 +78,8 @@ struct consumed_partition {
     steady_time moved_at{};
     /// The end, while all before it is in the buffer; -1: it is not reached, or not to be reported.
     std::int64_t end = -1;
+    /// If the topic was recreated: how far the application had read the old one.
+    std::int64_t replaced_position = -1;
   } fed;
 
   /// Of the feeder: what brokers said last.
@@ -89,6 +96,8 @@ struct consumed_partition {
     bool is_automatic = false;
     std::string stored_metadata;
     read_offset last;
+    /// Of the topic that the stored offset was read from; zero: not known.
+    uuid topic_id;
     /// Null: offsets go to the group.
     std::shared_ptr<offset_file> file;
   } commits;

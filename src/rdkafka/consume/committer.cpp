@@ -64,6 +64,7 @@ rd_kafka_resp_err_t committer::store(const group_offset& offset) {
   consumed_partition* const of = partitions_.find_read(offset.partition);
   if (!of)
     return partitions_.accepts(offset.partition) ? RD_KAFKA_RESP_ERR__STATE : RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION;
+  if (of->is_of_replaced_topic(offset.offset)) return RD_KAFKA_RESP_ERR_NO_ERROR;
   of->buffer->store({offset.offset, offset.leader_epoch});
   of->commits.stored_metadata = offset.metadata;
   return RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -136,12 +137,15 @@ rd_kafka_resp_err_t committer::write_file(consumed_partition& of) {
 
 void committer::commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal) {
   group::offsets::positions what;
-  for (const rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
+  for (rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
     const group_offset wanted = offset_of(one);
-    if (one.offset < 0) continue;
-    // The engine no longer knows a partition that is being released.
     const consumed_partition* const of = partitions_.find_read(wanted.partition);
-    what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata, of ? of->topic_id : uuid()};
+    if (of && of->is_of_replaced_topic(one.offset)) one.offset = RD_KAFKA_OFFSET_INVALID;
+    if (one.offset < 0) continue;
+    // The engine no longer knows the topic of a partition that is being released.
+    uuid topic_id;
+    if (of) topic_id = of->commits.topic_id.is_zero() ? of->topic_id : of->commits.topic_id;
+    what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata, topic_id};
   }
   const std::shared_ptr<rd_kafka_topic_partition_list_t> kept = std::move(offsets);
   if (context_.client.has_failed) refusal = RD_KAFKA_RESP_ERR__FATAL;
@@ -167,7 +171,7 @@ void committer::on_committed(const std::shared_ptr<rd_kafka_topic_partition_list
   for (rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
     one.err = one.offset < 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
     consumed_partition* const of = partitions_.find(partition_of(one));
-    if (of && one.offset >= 0 && code == RD_KAFKA_RESP_ERR_NO_ERROR)
+    if (of && one.offset >= 0 && code == RD_KAFKA_RESP_ERR_NO_ERROR && !of->is_of_replaced_topic(one.offset))
       of->commits.last = {one.offset, rd_kafka_topic_partition_get_leader_epoch(&one)};
   }
   outside_locks([of = &context_.client, offsets, code, cause, reply, is_closing = is_closing_] {

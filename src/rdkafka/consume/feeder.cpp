@@ -117,7 +117,7 @@ void feeder::on_result(const client::fetched& result, const client::cluster_view
   if (result.last_stable_offset >= 0) known.stable = result.last_stable_offset;
   // A look-up of the end names only one of the two.
   known.high = result.high_watermark >= 0 ? result.high_watermark : std::max(known.high, known.stable);
-  if (!result.batches.empty() && of->fed.topic_id.is_zero()) of->fed.topic_id = result.topic_id;
+  if (!result.batches.empty() && of->fed.topic_id.is_zero()) of->fed.topic_id = of->commits.topic_id = result.topic_id;
   if (result.is_stored) of->commits.last = {result.from_offset, result.next_epoch};
   if (result.next_offset <= result.from_offset) return;
   of->fed.moved_at = now;
