@@ -82,8 +82,7 @@ void consumer_engine::remember_for_close(const error& failure) {
 
 error consumer_engine::commit_failure() const {
   const auto guard = lock();
-  const bool is_deleted =
-      commit_failure_ == broker_errc::unknown_topic_id || commit_failure_ == broker_errc::unknown_topic_or_partition;
+  const bool is_deleted = is_unknown_topic(commit_failure_);
   return is_deleted || is_of_rebalance(commit_failure_) || config_.group_id.empty() ? error() : commit_failure_;
 }
 

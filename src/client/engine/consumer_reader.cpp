@@ -119,7 +119,10 @@ consumer_metrics consumer_reader::common_metrics() const {
 void consumer_reader::take(actions& step) {
   for (const observed_request& seen : step.requests) metrics_.count(seen);
   for (const broker_condition& now : step.brokers) metrics_.update(now);
-  for (std::vector<stall>& now : step.stalls) metrics_.update(std::move(now));
+  for (std::vector<stall>& now : step.stalls) {
+    locked([&] { partitions_.on_stalls(now); });
+    metrics_.update(std::move(now));
+  }
   if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
   const bool has_fetched = !step.fetches.empty();
   if (has_fetched) deliver(std::move(step.fetches));

@@ -94,6 +94,7 @@ void consumer_reader::take_stored(group::offsets::committed& done) {
     partitions_.on_committed(done.what);
     commit_failure_ = {};
   }
+  if (done.failure) locked([&] { partitions_.on_commit_failed(done.failure); });
   if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
 }
 

@@ -89,6 +89,7 @@ bool partition_table::add_offset(const topic_partition& where, const assigned_pa
                                  positions& out) const {
   const auto end = progress_of(one, stage);
   if (!end) return false;
+  if (const auto missing = missing_.find(where.topic); missing != missing_.end() && missing->second) return true;
   const progress_place place{config_.group_id, one.log.topic_id, where.partition, end->offset};
   std::string metadata;
   if (has_unprocessed(one) && one.at.progress.beyond) {
@@ -118,6 +119,19 @@ partition_table::positions partition_table::processed(const partitions& which, b
     add_offset(where, *one, progress_stage::processed, out);
   }
   return out;
+}
+
+void partition_table::on_stalls(const std::vector<stall>& stalls) {
+  auto before = std::exchange(missing_, {});
+  for (const stall& one : stalls) {
+    if (is_unknown_topic(one.last_error)) missing_[one.partition.topic] = before[one.partition.topic];
+  }
+}
+
+void partition_table::on_commit_failed(const error& why) {
+  const auto missing =
+      is_unknown_topic(why) && why.partition() ? missing_.find(why.partition()->topic) : missing_.end();
+  if (missing != missing_.end()) missing->second = true;
 }
 
 partition_table::positions partition_table::take_uncommitted() {

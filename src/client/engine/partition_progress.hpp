@@ -4,9 +4,15 @@
 #include <cstdint>
 #include <optional>
 
+#include <kafka/error.hpp>
+
 #include "client/consume/processed_ranges.hpp"
 
 namespace kafka::client {
+
+[[nodiscard]] inline bool is_unknown_topic(const error& why) noexcept {
+  return why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_topic_id;
+}
 
 /// The offset of a next record, and the leader epoch to commit with it.
 struct progress_mark {
