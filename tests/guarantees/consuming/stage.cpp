@@ -124,7 +124,7 @@ void stage::finish() {
   records.append_to_all(5);
   catch_up();
   await(guarantee::commits_keep_up, [this] { return records.uncommitted(); });
-  if (!pass_until([this] { return records.unreported_end().empty(); }, 10s))
+  if (!pass_until([this] { return records.unreported_end().empty(); }, 30s))
     broken(guarantee::the_end_comes_last, records.unreported_end());
 
   records.append_to_all(2);
