@@ -89,7 +89,7 @@ bool partition_table::add_offset(const topic_partition& where, const assigned_pa
                                  positions& out) const {
   const auto end = progress_of(one, stage);
   if (!end) return false;
-  if (const auto missing = missing_.find(where.topic); missing != missing_.end() && missing->second) return true;
+  if (const auto missing = missing_.find(where); missing != missing_.end() && missing->second) return true;
   const progress_place place{config_.group_id, one.log.topic_id, where.partition, end->offset};
   std::string metadata;
   if (has_unprocessed(one) && one.at.progress.beyond) {
@@ -124,14 +124,14 @@ partition_table::positions partition_table::processed(const partitions& which, b
 void partition_table::on_stalls(const std::vector<stall>& stalls) {
   auto before = std::exchange(missing_, {});
   for (const stall& one : stalls) {
-    if (is_unknown_topic(one.last_error)) missing_[one.partition.topic] = before[one.partition.topic];
+    if (is_unknown_topic(one.last_error)) missing_[one.partition] = before[one.partition];
   }
 }
 
 void partition_table::on_commit_failed(const error& why) {
-  const auto missing =
-      is_unknown_topic(why) && why.partition() ? missing_.find(why.partition()->topic) : missing_.end();
-  if (missing != missing_.end()) missing->second = true;
+  if (!is_unknown_topic(why) || !why.partition()) return;
+  // The error names only the first partition that was rejected.
+  for (auto& [where, is_deleted] : missing_) is_deleted = is_deleted || where.topic == why.partition()->topic;
 }
 
 partition_table::positions partition_table::take_uncommitted() {

@@ -256,7 +256,7 @@ void partition_table::learn(assigned_partition& one, const fetched& from) {
   if (from.high_watermark >= 0) one.log.end_offset = from.high_watermark;
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
-    missing_.erase(from.partition.topic);
+    missing_.erase(from.partition);
     if (!one.at.offset) move(one, from.from_offset, one.at.leader_epoch);
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
     if (one.at.unfinished_move) {

@@ -261,9 +261,8 @@ class partition_table {
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
   [[nodiscard]] positions take_uncommitted();
-  /// These offsets leave out a deleted topic, for which each commit would wait for seconds and then fail. A topic
-  /// counts as deleted if it is stalled because the metadata lacks it, once the coordinator has rejected a commit as
-  /// well.
+  /// These offsets leave out a deleted partition, for which each commit would wait for seconds and then fail. It counts
+  /// as deleted if it is stalled because the metadata lacks it, once the coordinator has rejected a commit as well.
   void on_stalls(const std::vector<stall>& stalls);
   void on_commit_failed(const error& why);
   void forget_uncommitted() noexcept { uncommitted_.clear(); }
@@ -297,8 +296,8 @@ class partition_table {
   std::uint64_t processed_round_ = 1;
   bool may_have_unreceived_ = false;
   std::set<topic_partition> uncommitted_;
-  /// The topics that the metadata lacks, and whether they count as deleted.
-  std::map<std::string, bool> missing_;
+  /// The partitions that the metadata lacks, and whether they count as deleted.
+  std::map<topic_partition, bool> missing_;
   std::uint64_t next_version_ = 1;
   std::atomic<std::uint64_t> choices_{0};
   chooser chosen_by_ = chooser::nobody;

@@ -59,5 +59,21 @@ TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the ne
   CHECK(table.processed({first}).at(first).offset == 12);
 }
 
+TEST_CASE_METHOD(table_of_member, "commits leave out only the partitions that metadata and coordinator both lack") {
+  REQUIRE(table.begin_assignment());
+  table.assign(first, position::at(5));
+  table.assign(second, position::at(5));
+  const error unknown = error(broker_errc::unknown_topic_or_partition).with_partition(second);
+  const auto committed = [this] { return table.offsets_of(table.all(), progress_stage::received); };
+  table.on_commit_failed(unknown);
+  table.on_stalls({{second, {}, unknown}});
+  CHECK(committed().size() == 2);
+  table.on_commit_failed(unknown);
+  CHECK(committed().size() == 1);
+  CHECK(committed().contains(first));
+  table.on_stalls({});
+  CHECK(committed().size() == 2);
+}
+
 }  // namespace
 }  // namespace kafka::client
