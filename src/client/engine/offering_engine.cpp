@@ -31,7 +31,6 @@ std::optional<assignment_change> offering_engine::next_offer() {
   while (auto next = offers_.open()) {
     generation_ = next->generation;
     member_id_ = std::move(next->member_id);
-    if (next->is_loss()) fence_.on_loss_reported();
     if (!next->renamed) return std::move(next->news);
   }
   return std::nullopt;
@@ -39,6 +38,7 @@ std::optional<assignment_change> offering_engine::next_offer() {
 
 void offering_engine::answer_offer() {
   std::optional<assignment_change> answered = locked([&] { return offers_.close(); });
+  if (answered && answered->what == group_offers::kind::lost) fence_.on_loss_reported();
   if (!answered || answered->what != group_offers::kind::revoking) return;
   runtime_->post(event::revocation_confirmed{std::move(answered->partitions), after(commit_wait_max())});
 }
