@@ -238,7 +238,7 @@ TEST_CASE_METHOD(inherited_group_fixture, "a group reads an added partition but 
   with_both_protocols();
   const std::int32_t committed = GENERATE(1, 2, 4);
   cluster.add_partitions("t", 5);
-  for (std::int32_t index = 1; index < 5; ++index) append_at(index * 1h, index, "old");
+  for (std::int32_t index = 1; index < 5; ++index) append_at(index * (committed == 1 ? 60min : 1min), index, "old");
   append_at(24h, committed - 1, "processed");
   commit_ends_of_first(committed);
   cluster.add_partitions("t", 7);
@@ -247,6 +247,15 @@ TEST_CASE_METHOD(inherited_group_fixture, "a group reads an added partition but 
   consumer reader(latest());
   GENERATE(false, true) ? reader.assign_topics({"t"}) : reader.subscribe({"t"});
   CHECK(read_to_end(std::move(reader), 7) == values{"added", "added before the group could notice"});
+}
+
+TEST_CASE_METHOD(inherited_group_fixture, "a partition that was added to several is read despite old event times") {
+  cluster.add_partitions("t", 2);
+  append_at(24h, 1, "processed");
+  commit_ends_of_first(2);
+  cluster.add_partitions("t", 3);
+  append_at(23h, 2, "added");
+  CHECK(read_to_end(member(latest()), 3) == values{"added"});
 }
 
 TEST_CASE_METHOD(inherited_group_fixture, "records that the group has not committed make no partition an old one") {

@@ -2,6 +2,7 @@
 #include "client/consume/partition_ages.hpp"
 
 #include <algorithm>
+#include <cstdlib>
 #include <limits>
 
 namespace kafka::client {
@@ -28,14 +29,21 @@ void partition_ages::on_results(const std::vector<offset_result>& results) {
 void partition_ages::on_first_records(const std::vector<offset_result>& results) {
   constexpr timestamp_ms time_max = std::numeric_limits<timestamp_ms>::max();
   const auto has_time = [](const offset_result& one) { return !one.failure && one.offset >= 0 && one.timestamp >= 0; };
+  timestamp_ms oldest = time_max;
   timestamp_ms topic_began = time_max;
   for (const offset_result& one : results) {
+    if (!has_time(one) || !committed_.contains(one.partition)) continue;
+    oldest = std::min(oldest, one.timestamp);
     // After retention, the oldest record says nothing about the topic's age.
-    if (has_time(one) && one.offset == 0 && committed_.contains(one.partition))
-      topic_began = std::min(topic_began, one.timestamp);
+    if (one.offset == 0) topic_began = std::min(topic_began, one.timestamp);
   }
   for (const offset_result& one : results) {
     if (!has_time(one) || committed_.contains(one.partition)) continue;
+    // A group that commits first positions leaves exactly such offsets when partitions are added, and their records may
+    // have old event times. So as not to skip those, it takes more evidence: the partition began with the others.
+    const bool looks_added =
+        !limits_.expects_idle && committed_.size() > 1 && one.partition > committed_.rbegin()->first;
+    if (looks_added && std::abs(one.timestamp - oldest) > limits_.time_to_notice.count()) continue;
     timestamp_ms margin = limits_.time_to_notice.count();
     if (limits_.expects_idle && topic_began <= one.timestamp) margin = std::min(margin, one.timestamp - topic_began);
     if (one.timestamp < time_max - margin) undecided_.emplace_back(one.timestamp + margin + 1, one.partition);
