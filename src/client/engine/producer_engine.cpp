@@ -159,8 +159,7 @@ engine_status producer_engine::without_route(const message& record, const topic_
 producer_engine::destination producer_engine::find_destination(std::span<const message> records, steady_time since,
                                                                engine_status& status, error& failure) const {
   const std::string_view topic = records.front().topic;
-  sender_id caller = no_sender;
-  const topic_route* route = routes_.route_to(topic, caller);
+  const topic_route* route = routes_.route_to(topic);
   const auto look_up = [&]() -> destination {
     status = without_route(records.front(), route, since, failure);
     return {};
@@ -169,7 +168,7 @@ producer_engine::destination producer_engine::find_destination(std::span<const m
   const auto [partition, count] =
       config_.custom_partitioner ? topic_routes::choose_custom(*route, records) : route->chooser->choose(records);
   if (partition >= 0 && static_cast<std::size_t>(partition) < route->queues.size()) {
-    return {route->queues[static_cast<std::size_t>(partition)], count, caller};
+    return {route->queues[static_cast<std::size_t>(partition)], count};
   }
   if (records.front().partition) return look_up();  // the topic may have got more partitions
   status = engine_status::failed;
@@ -219,14 +218,14 @@ void producer_engine::append_counting(const send_permit& permit, std::span<const
   // For records that have no time of their own.
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
   const timestamp_ms now = needs_time ? wall_clock_ms() : records.front().timestamp;
-  const bool is_for_flush = (!done || !*done || (hook_log_ && is_detached(*done))) && !config_.on_delivery;
+  sender_id sender = no_sender;
+  if ((!done || !*done || (hook_log_ && is_detached(*done))) && !config_.on_delivery)
+    sender = permit.sender != no_sender ? permit.sender : topic_routes::this_sender();
   while (out.count < records.size()) {
     // Records for the same partition are appended under one lock.
     const std::span<const message> rest = records.subspan(out.count);
     const destination to = find_destination(rest, since, out.status, failure);
     if (!to.queue) return;
-    sender_id sender = no_sender;
-    if (is_for_flush) sender = permit.sender != no_sender ? permit.sender : to.caller;
     const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit, sender);
     out.count += run.count;
     if (run.status == accumulator::append_status::appended) continue;

@@ -323,7 +323,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     accumulator::queue* queue = nullptr;
     /// How many of the records, from the first on, go to this queue.
     std::size_t count = 0;
-    sender_id caller = no_sender;
   };
   [[nodiscard]] destination find_destination(std::span<const message> records, steady_time since, engine_status& status,
                                              error& failure) const;

@@ -40,8 +40,10 @@ topic_routes::topic_routes(const producer_config& config, accumulator& records, 
       identity_(next_identity.fetch_add(1, std::memory_order_relaxed)),
       table_(std::make_shared<const route_table>()) {}
 
-sender_id topic_routes::next_sender() noexcept {
-  return next_identity.fetch_add(1, std::memory_order_relaxed);
+sender_id topic_routes::this_sender() noexcept {
+  static constinit thread_local sender_id id = no_sender;
+  if (id == no_sender) id = next_identity.fetch_add(1, std::memory_order_relaxed);
+  return id;
 }
 
 topic_routes::last_send& topic_routes::last_sent() {
@@ -73,9 +75,8 @@ partition_chooser::choice topic_routes::choose_custom(const topic_route& route, 
   return route.chooser->choose(records);
 }
 
-const topic_route* topic_routes::route_to(std::string_view topic, sender_id& caller) const {
+const topic_route* topic_routes::route_to(std::string_view topic) const {
   last_send& last = remembered();
-  caller = last.sender;
   if (last.route && last.topic == topic) return last.route;
   const auto* found = last.table->find(topic);
   if (!found) return nullptr;

@@ -70,13 +70,8 @@ class topic_routes {
   // --- without the lock
 
   /// Null if the topic is not known. Valid until this thread uses a producer again.
-  [[nodiscard]] const topic_route* route_to(std::string_view topic) const {
-    sender_id unused = no_sender;
-    return route_to(topic, unused);
-  }
-  /// Also sets `caller` to this_sender(), which saves a send the second access to thread-local storage.
-  [[nodiscard]] const topic_route* route_to(std::string_view topic, sender_id& caller) const;
-  [[nodiscard]] static sender_id this_sender() { return last_sent().sender; }
+  [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
+  [[nodiscard]] static sender_id this_sender() noexcept;
   /// Calls the application's partitioner. A route from route_to stays valid even if that function uses a producer.
   [[nodiscard]] static partition_chooser::choice choose_custom(const topic_route& route,
                                                                std::span<const message> records);
@@ -104,7 +99,6 @@ class topic_routes {
   /// What a thread remembers of its last send. So sending takes no lock that all threads share, and the topic is not
   /// looked up for each record.
   struct last_send {
-    const sender_id sender = next_sender();
     std::uint64_t identity = 0;
     std::shared_ptr<const route_table> table;
     std::string_view topic;
@@ -122,7 +116,6 @@ class topic_routes {
     std::size_t known_partitions = 0;
   };
 
-  [[nodiscard]] static sender_id next_sender() noexcept;
   /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
   /// outdated table.
   [[nodiscard]] static last_send& last_sent();

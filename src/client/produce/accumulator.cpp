@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "client/config/config_table.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::client {
 
@@ -219,9 +220,10 @@ batch_ptr accumulator::close_early(queue& in, steady_time now) {
   return out;
 }
 
-accumulator::append_status accumulator::append_one(queue& to, const message& record, timestamp_ms now,
-                                                   delivery_callback* done, std::vector<batch_ptr>& full,
-                                                   append_result& result) {
+KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(queue& to, const message& record,
+                                                                              timestamp_ms now, delivery_callback* done,
+                                                                              std::vector<batch_ptr>& full,
+                                                                              append_result& result) {
   if (record.timestamp < -1) [[unlikely]]
     return append_status::impossible_time;
   if (to.open_ && to.open_->writer.size() < to.bytes_limit_) {
