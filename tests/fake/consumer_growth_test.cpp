@@ -246,7 +246,8 @@ TEST_CASE_METHOD(inherited_group_fixture, "a group reads an added partition but 
   append_at(25h, 6, "added");
   consumer reader(latest());
   GENERATE(false, true) ? reader.assign_topics({"t"}) : reader.subscribe({"t"});
-  CHECK(read_to_end(std::move(reader), 7) == values{"added", "added before the group could notice"});
+  const values read = read_to_end(std::move(reader), 7);
+  CHECK(read == values{"added", "added before the group could notice"});
 }
 
 TEST_CASE_METHOD(inherited_group_fixture, "a partition that was added to several is read despite old event times") {
