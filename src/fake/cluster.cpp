@@ -138,6 +138,11 @@ std::size_t cluster::connection_count() const noexcept {
       std::count_if(connections_.begin(), connections_.end(), [](const auto& one) { return !one.second->gone; }));
 }
 
+bool cluster::is_abandoned(connection_id id) const noexcept {
+  const auto found = connections_.find(id);
+  return found == connections_.end() || found->second->gone;
+}
+
 void cluster::set_writable(connection_id id, bool writable, instant now) {
   const auto found = connections_.find(id);
   if (found == connections_.end()) return;

@@ -110,6 +110,8 @@ class cluster {
   void swap_addresses(std::int32_t first, std::int32_t second);
   /// Without connections whose clients have disconnected.
   [[nodiscard]] std::size_t connection_count() const noexcept;
+  /// Whether nobody waits for the responses of this connection any more.
+  [[nodiscard]] bool is_abandoned(connection_id connection) const noexcept;
 
  private:
   struct connection;

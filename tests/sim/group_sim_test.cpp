@@ -41,6 +41,16 @@ TEST_CASE("a commit that a member's own JoinGroup overtakes does not move the gr
   REQUIRE(world.judge.verdict().empty());
 }
 
+TEST_CASE("a commit may be applied late if the request before it has timed out") {
+  constexpr std::uint64_t seed = 1230909562;
+  group_plan plan(seed);
+  plan.draw_topic_changes();
+  group_world world(std::move(plan), group_kind::cooperative, consumer_rules_of(rule_set::librdkafka, seed));
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("each partition has one owner if a new coordinator reuses the number of an incomplete generation") {
   group_world world(881405279, group_kind::cooperative);
   world.run(60);

@@ -171,6 +171,8 @@ class group_world : public cluster_fixture {
     cluster.control(api_key::offset_commit, [this](fake::call& one) {
       const auto& request = *one.as<protocol::offset_commit_request>();
       judge_commit(request);
+      // It has waited for the response to an earlier request, whose timeout has closed the connection.
+      if (cluster.is_abandoned(one.header().connection)) excuse_late(request);
       return !healed && chance(plan.late) ? come_late(request) : misfortune(one);
     });
     add_member();
@@ -407,12 +409,15 @@ class group_world : public cluster_fixture {
     }
   }
 
-  fake::verdict come_late(const protocol::offset_commit_request& request) {
+  void excuse_late(const protocol::offset_commit_request& request) {
     for (const auto& topic : request.topics) {
       for (const auto& partition : topic.partitions) {
         judge.may_come_late({"t", partition.partition_index}, partition.committed_offset);
       }
     }
+  }
+  fake::verdict come_late(const protocol::offset_commit_request& request) {
+    excuse_late(request);
     const std::chrono::milliseconds time(below(std::chrono::milliseconds(late_max).count()));
     if (below(2) == 0) return fake_verdict{fake_verdict::kind::drop_then_apply, {}, time};
     return fake_verdict{fake_verdict::kind::delay, {}, std::chrono::seconds(3) + time / 4};
