@@ -171,7 +171,7 @@ class group_world : public cluster_fixture {
     cluster.control(api_key::offset_commit, [this](fake::call& one) {
       const auto& request = *one.as<protocol::offset_commit_request>();
       judge_commit(request);
-      // It has waited for the response to an earlier request, whose timeout has closed the connection.
+      // Its connection has ended while it waited for an earlier request: by a timeout, or because the member died.
       if (cluster.is_abandoned(one.header().connection)) excuse_late(request);
       return !healed && chance(plan.late) ? come_late(request) : misfortune(one);
     });
