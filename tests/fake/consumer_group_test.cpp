@@ -632,6 +632,25 @@ TEST_CASE_METHOD(group_fixture, "a commit stores the offsets of the member's own
   REQUIRE(stored(second.assigned().at(0).partition) == -1);
 }
 
+TEST_CASE_METHOD(group_fixture, "a member that changes to a manual assignment sends offsets without a member id") {
+  with_both_protocols();
+  consumer_config config = settings();
+  config.auto_commit = config.commit_first_position = false;
+  consumer reader = member(config);
+  REQUIRE(until({&reader}, [&] { return reader.assigned().size() == 2; }));
+  REQUIRE_FALSE(reader.group_metadata().member_id.empty());
+  reader.unsubscribe();
+  reader.assign({{"t", 0, position::oldest()}});
+  REQUIRE(until({&reader}, [&] { return reader.group_metadata().generation_id < 0; }));
+  CHECK(reader.group_metadata().member_id.empty());
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "p"});
+  writer.init_transactions();
+  writer.begin();
+  writer.send_offsets(std::vector<group_offset>{{{"t", 0}, 7, -1, {}, {}}}, reader.group_metadata());
+  writer.commit();
+  CHECK(until({}, [&] { return stored() == 7; }));
+}
+
 TEST_CASE_METHOD(group_fixture, "run stores what its handler is done with, and stops when it is asked to") {
   write(0, 10);
   std::stop_source stop;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -447,6 +448,82 @@ TEST_CASE("group metadata identifies the member that has joined") {
   CHECK(std::string_view(rd_kafka_consumer_group_metadata_group_id(outsider)) == "h");
   CHECK(rd_kafka_consumer_group_metadata_generation_id(outsider) == -1);
   rd_kafka_consumer_group_metadata_destroy(outsider);
+}
+
+constexpr std::int16_t consumer_group_heartbeat_api = 68;
+
+using shared_metadata = std::shared_ptr<rd_kafka_consumer_group_metadata_t>;
+
+shared_metadata metadata_of(const group_member& member) {
+  return {rd_kafka_consumer_group_metadata(member.handle), rd_kafka_consumer_group_metadata_destroy};
+}
+std::string member_id_in(const shared_metadata& group) {
+  return rd_kafka_consumer_group_metadata_member_id(group.get());
+}
+std::int32_t generation_in(const shared_metadata& group) {
+  return rd_kafka_consumer_group_metadata_generation_id(group.get());
+}
+
+/// Commits offset 7 in a transaction. Returns false if sending the offset required an abort.
+bool commits_in_transaction(const cluster& brokers, const shared_metadata& group) {
+  const auto producer = brokers.producer({{"transactional.id", "x"}, {"log_level", "0"}});
+  REQUIRE(code_in(rd_kafka_init_transactions(producer.get(), 60'000)) == 0);
+  REQUIRE(code_in(rd_kafka_begin_transaction(producer.get())) == 0);
+  const owned<rd_kafka_error_t> why(
+      rd_kafka_send_offsets_to_transaction(producer.get(), list_of({{0, 7}}).get(), group.get(), 60'000));
+  if (why) REQUIRE(rd_kafka_error_txn_requires_abort(why.get()) == 1);
+  REQUIRE(code_in((why ? rd_kafka_abort_transaction : rd_kafka_commit_transaction)(producer.get(), 60'000)) == 0);
+  return !why;
+}
+
+TEST_CASE("group metadata keeps the id of an expelled member, so that a transaction cannot commit its offsets") {
+  const std::string protocol = EACH_PROTOCOL;
+  CAPTURE(protocol);
+  const group_cluster brokers;
+  group_member member(brokers, protocol);
+  member.await_assignment(1);
+  const std::string id = member_id_in(metadata_of(member));
+  shared_metadata expelled;
+  member.in_callback = [&](rd_kafka_resp_err_t what, rd_kafka_topic_partition_list_t* which) {
+    if (!expelled) expelled = metadata_of(member);
+    member.answer(what, which);
+  };
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(),
+                                    protocol == "consumer" ? consumer_group_heartbeat_api : heartbeat_api, 1,
+                                    RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
+  REQUIRE(poll_until(member.handle, [&] { return expelled != nullptr; }));
+  CHECK(member_id_in(expelled) == id);
+  CHECK_FALSE(commits_in_transaction(brokers, expelled));
+}
+
+TEST_CASE("a fenced member that gets its epoch back commits no transaction until it has handled the loss") {
+  const group_cluster brokers;
+  group_member member(brokers, "consumer");
+  member.await_assignment(1);
+  const shared_metadata before = metadata_of(member);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), consumer_group_heartbeat_api, 1,
+                                    RD_KAFKA_RESP_ERR_FENCED_MEMBER_EPOCH);
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  // The rejected one, the one that joins again, and one that shows that the member has its response.
+  REQUIRE(eventually([&] { return request_times(brokers, consumer_group_heartbeat_api).size() >= 3; }));
+  CHECK_FALSE(commits_in_transaction(brokers, before));
+  REQUIRE(poll_until(member.handle, [&] { return member.changes() == lines{"assign 1", "lost 1", "assign 1"}; }));
+  const shared_metadata after = metadata_of(member);
+  REQUIRE(member_id_in(after) == member_id_in(before));
+  REQUIRE(generation_in(after) == generation_in(before));
+  CHECK(commits_in_transaction(brokers, after));
+}
+
+TEST_CASE("group metadata has no member id after a change to a manual assignment, and a transaction commits") {
+  const group_cluster brokers;
+  const group_member member(brokers, EACH_PROTOCOL);
+  member.await_assignment(1);
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  REQUIRE(poll_until(member.handle, [&] { return generation_in(metadata_of(member)) < 0; }));
+  REQUIRE(rd_kafka_assign(member.handle, list_of({{0, 0}}).get()) == 0);
+  CHECK(member_id_in(metadata_of(member)).empty());
+  CHECK(commits_in_transaction(brokers, metadata_of(member)));
+  CHECK(committed_offset(brokers) == 7);
 }
 
 TEST_CASE("the group's first assignment keeps the offset at which the application assigned after subscribing") {
