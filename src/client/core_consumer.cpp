@@ -237,8 +237,10 @@ class core::consumer_machines final : public consumer_part {
     core_.group_has_news_ = core_.group_has_news_ || now >= std::min(group_due_, group_queries_.deadline());
     if (!core_.group_has_news_) return;
     step_group_queries(out, now);
-    for (const completed_call& done : group_queries_.take_completed())
-      group_->on_query_results(admin_call<std::vector<offset_result>>::take(done.result));
+    for (const completed_call& done : group_queries_.take_completed()) {
+      const auto idle = group_->on_query_results(admin_call<std::vector<offset_result>>::take(done.result));
+      if (!idle.empty()) core_.out_.log.push_back(line_of_idle(group_->membership().settings().group_id, idle));
+    }
     if (const auto without_position = fetcher_.take_without_position(); !without_position.empty())
       group_->look_up_positions(without_position, !whole_topics_.is_empty());
     group_->step(core_.metadata_, core_.next_request_, now, out,

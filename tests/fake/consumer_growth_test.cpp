@@ -4,6 +4,7 @@
 #include <atomic>
 #include <kafka/transactional_processor.hpp>
 #include <memory>
+#include <mutex>
 #include <set>
 #include <vector>
 
@@ -248,6 +249,32 @@ TEST_CASE_METHOD(inherited_group_fixture, "a group reads an added partition but 
   GENERATE(false, true) ? reader.assign_topics({"t"}) : reader.subscribe({"t"});
   const values read = read_to_end(std::move(reader), 7);
   CHECK(read == values{"added", "added before the group could notice"});
+}
+
+TEST_CASE_METHOD(inherited_group_fixture, "a consumer logs one warning that names the partitions it takes for idle") {
+  with_both_protocols();
+  const bool are_idle = GENERATE(false, true);
+  cluster.add_partitions("t", 4);
+  for (const std::int32_t index : {1, 2}) append_at(are_idle ? 1h : 25h, index, "first");
+  append_at(25h, 3, "added");
+  append_at(24h, 0, "processed");
+  commit_ends_of_first(1);
+  std::mutex mutex;
+  std::vector<std::string> warnings;
+  consumer_config config = latest();
+  config.log = [&](log_level level, std::string_view line) {
+    const std::lock_guard lock(mutex);
+    if (level == log_level::warning) warnings.emplace_back(line);
+  };
+  const values read = read_to_end(member(config), 4);
+  CHECK(read.count("first") == (are_idle ? 0U : 2U));
+  const std::lock_guard lock(mutex);
+  REQUIRE(warnings.size() == (are_idle ? 1U : 0U));
+  if (!are_idle) return;
+  for (const char* part : {"group g", "for t-1, t-2.", "auto.offset.reset", "commit offset 0"}) {
+    CAPTURE(part, warnings);
+    CHECK(warnings.front().find(part) != std::string::npos);
+  }
 }
 
 TEST_CASE_METHOD(inherited_group_fixture, "a partition that was added to several is read despite old event times") {

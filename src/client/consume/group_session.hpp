@@ -86,7 +86,10 @@ class group_session {
   /// What the leaders of partitions must be asked before it is known where some partitions start; usually empty. The
   /// caller passes the results to on_query_results(), by short_deadline() at the latest.
   [[nodiscard]] std::vector<assignment> take_query() { return history_.take_query(); }
-  void on_query_results(const std::vector<offset_result>& results) { history_.on_query_results(results); }
+  /// Returns the partitions that have turned out to be idle and not added.
+  [[nodiscard]] std::vector<topic_partition> on_query_results(const std::vector<offset_result>& results) {
+    return history_.on_query_results(results, offsets_);
+  }
   /// The deadline of a request that a broker responds to at once.
   [[nodiscard]] steady_time short_deadline(steady_time now) const;
 

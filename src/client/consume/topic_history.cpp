@@ -63,13 +63,19 @@ void topic_history::check_ages(const std::vector<topic_partition>& partitions, c
   if (topic) ages_.emplace(topic->first, uncommitted, topic->second, with);
 }
 
-void topic_history::on_query_results(const std::vector<offset_result>& results) {
-  if (!ages_) return;
+std::vector<topic_partition> topic_history::on_query_results(const std::vector<offset_result>& results,
+                                                             const group::offsets& offsets) {
+  std::vector<topic_partition> idle;
+  if (!ages_) return idle;
   ages_->on_results(results);
-  if (!ages_->is_over()) return;
-  std::int32_t& known = read_before_[ages_->topic()];
-  known = std::max(known, ages_->old_count());
+  if (!ages_->is_over()) return idle;
+  const auto committed = offsets.extent_offsets().find(ages_->topic());
+  for (std::int32_t& known = read_before_[ages_->topic()]; known < ages_->old_count(); ++known) {
+    if (committed == offsets.extent_offsets().end() || !committed->second.contains(known))
+      idle.push_back({ages_->topic(), known});
+  }
   ages_.reset();
+  return idle;
 }
 
 void topic_history::observe(const std::set<std::string>& topics, const cluster_view& view) {

@@ -51,7 +51,9 @@ class topic_history {
   /// While it is true, is_new_to_group() is not final.
   [[nodiscard]] bool checks_ages() const noexcept { return ages_.has_value(); }
   [[nodiscard]] std::vector<assignment> take_query() { return ages_ ? ages_->take_query() : std::vector<assignment>(); }
-  void on_query_results(const std::vector<offset_result>& results);
+  /// Returns the partitions without a committed offset that no longer count as added ones.
+  [[nodiscard]] std::vector<topic_partition> on_query_results(const std::vector<offset_result>& results,
+                                                              const group::offsets& offsets);
 
   /// Notes the sizes of the subscribed topics, because a member's first partition of one may be an added one.
   void observe(const std::set<std::string>& topics, const cluster_view& view);
