@@ -306,6 +306,28 @@ TEST_CASE_METHOD(processing_fixture, "stop ends a processor after its record, an
   CHECK(one.counts().records == 1);
 }
 
+TEST_CASE_METHOD(processing_fixture, "stop from another thread ends a waiting processor, and commits its transaction") {
+  write(0, 9);
+  transactional_processor_config config = settings();
+  config.batch_records_max = 1000;
+  config.batch_time_max = 5min;
+  config.producer.transaction_timeout = 10min;
+  transactional_processor one(config);
+  std::atomic<bool> has_returned = false;
+  const std::jthread runs([&](const std::stop_token& at_end) {
+    one.run(copy, at_end);
+    has_returned = true;
+  });
+  REQUIRE(until(
+      [&] { return cluster.end_offset("out", 0) + cluster.end_offset("out", 1) + cluster.end_offset("out", 2) == 9; }));
+  REQUIRE(stored() == 0);
+  one.stop();
+  REQUIRE(until([&] { return has_returned.load(); }));
+  CHECK(one.counts().records == 9);
+  CHECK(all_stored());
+  CHECK(seen() == expected());
+}
+
 TEST_CASE_METHOD(processing_fixture, "stopping commits what was handled, and another run goes on behind it") {
   write(0, 90);
   transactional_processor one(settings());
