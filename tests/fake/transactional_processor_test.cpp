@@ -242,6 +242,24 @@ TEST_CASE_METHOD(processing_fixture, "nothing is skipped of a topic that was mad
   CHECK(seen().front() == values);
 }
 
+TEST_CASE_METHOD(processing_fixture, "a transaction whose input topic is recreated is aborted without a timeout") {
+  write(0, 1);
+  transactional_processor_config config = settings();
+  config.batch_records_max = 1;  // so that no poll reports the new topic first
+  running one(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    if (record.value().view() != "0") return;
+    cluster.delete_topic("in");
+    cluster.create_topic("in", partition_count);
+    cluster.append("in", 0, {{.value = "new"}});
+  });
+  REQUIRE(all_stored());
+  REQUIRE_FALSE(one.stop());
+  INFO(one.complaints());
+  CHECK(one.complaints().find("in-0 was deleted") != std::string::npos);
+  CHECK(seen().front() == std::vector<std::string>{"new"});
+}
+
 TEST_CASE_METHOD(processing_fixture, "a transaction ends by its time when there are no more records") {
   write(0, 5);
   transactional_processor_config config = settings();

@@ -105,12 +105,15 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   operation_id list_offsets(std::vector<assignment> queries, bool read_committed, steady_time deadline,
                             std::function<void(error, std::vector<offset_result>)> done,
                             const std::stop_token& stop = {});
-  /// Asks a broker for the partitions of a topic. `done` is called on the strand.
+  /// Asks a broker. `done` is called on the strand.
+  operation_id describe_topic(std::string topic, steady_time deadline,
+                              std::function<void(error, topic_description)> done, const std::stop_token& stop = {});
+  /// The same for only its partitions.
   operation_id list_partitions(std::string topic, steady_time deadline,
                                std::function<void(error, std::vector<topic_partition>)> done,
                                const std::stop_token& stop = {});
-  /// Ends one of these two, a commit or a look-up now, with `cancelled`. Its requests that have not left are not sent.
-  /// The core does not even see a call whose `stop` is requested first. Any thread.
+  /// Ends one of these queries, a commit or a look-up now, with `cancelled`. Its requests that have not left are not
+  /// sent. The core does not even see a call whose `stop` is requested first. Any thread.
   void cancel(operation_id id);
 
   // --- committed offsets

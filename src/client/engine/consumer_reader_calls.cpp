@@ -62,22 +62,32 @@ operation_id consumer_reader::list_offsets(std::vector<assignment> queries, bool
   return id;
 }
 
-operation_id consumer_reader::list_partitions(std::string topic, steady_time deadline,
-                                              std::function<void(error, std::vector<topic_partition>)> done,
-                                              const std::stop_token& stop) {
+operation_id consumer_reader::describe_topic(std::string topic, steady_time deadline,
+                                             std::function<void(error, topic_description)> done,
+                                             const std::stop_token& stop) {
   if (is_closed()) return done(end_of_use(), {}), 0;
   if (error bad = check_topics({topic})) return done(std::move(bad), {}), 0;
   const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
-    std::vector<topic_partition> out;
-    for (const topic_description& one : admin_call<std::vector<topic_description>>::take(call.result)) {
-      if (!call.failure) call.failure = one.failure;
-      for (const partition_description& each : one.partitions) out.push_back({one.name, each.partition});
-    }
-    done(std::move(call.failure), std::move(out));
+    std::vector<topic_description> found = admin_call<std::vector<topic_description>>::take(call.result);
+    found.resize(1);  // a call that never ran has no result
+    if (!call.failure) call.failure = found.front().failure;
+    done(std::move(call.failure), std::move(found.front()));
   });
   runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline},
                  stop);
   return id;
+}
+
+operation_id consumer_reader::list_partitions(std::string topic, steady_time deadline,
+                                              std::function<void(error, std::vector<topic_partition>)> done,
+                                              const std::stop_token& stop) {
+  auto list = [done = std::move(done)](error failure, const topic_description& found) {
+    std::vector<topic_partition> out;
+    out.reserve(found.partitions.size());
+    for (const partition_description& one : found.partitions) out.push_back({found.name, one.partition});
+    done(std::move(failure), std::move(out));
+  };
+  return describe_topic(std::move(topic), deadline, std::move(list), stop);
 }
 
 void consumer_reader::cancel(operation_id id) {

@@ -112,6 +112,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     return std::move(found);
   }
 
+  topic_description describe_topic(const std::string& topic, std::chrono::milliseconds timeout) {
+    auto [why, found] = ask<error, topic_description>(
+        {}, [&](auto done) { engine_->describe_topic(topic, after(timeout), std::move(done)); });
+    if (why) throw error(why);
+    return std::move(found);
+  }
+
   std::vector<topic_partition> partitions_of(const std::string& topic, std::chrono::milliseconds timeout,
                                              const std::stop_token& stop) {
     auto [why, found] = ask<error, std::vector<topic_partition>>(

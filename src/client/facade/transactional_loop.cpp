@@ -397,16 +397,19 @@ std::vector<group_offset> transactional_loop::positions() const {
 }
 
 std::set<topic_partition> transactional_loop::deleted_among(const std::vector<group_offset>& offsets) {
-  std::map<std::string, std::set<topic_partition>> by_topic;
-  for (const group_offset& one : offsets) by_topic[one.partition.topic].insert(one.partition);
   std::set<topic_partition> out;
-  for (auto& [topic, missing] : by_topic) {
+  std::map<std::string, topic_description> topics;
+  for (const group_offset& one : offsets) {
+    const auto [known, is_new] = topics.try_emplace(one.partition.topic);
+    topic_description& topic = known->second;
     try {
-      for (const topic_partition& one : consumer_->partitions_of(topic, attempt, {})) missing.erase(one);
+      if (is_new) topic = consumer_->describe_topic(one.partition.topic, attempt);
     } catch (const error& failure) {
       if (failure != broker_errc::unknown_topic_or_partition) break;
     }
-    out.merge(missing);
+    const bool is_recreated = !one.topic_id.is_zero() && !topic.id.is_zero() && one.topic_id != topic.id;
+    if (is_recreated || std::cmp_greater_equal(one.partition.partition, topic.partitions.size()))
+      out.insert(one.partition);
   }
   return out;
 }

@@ -94,7 +94,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   [[nodiscard]] std::vector<group_offset> positions() const;
   /// Removes the offsets of deleted partitions from `stored`, and fails if the transaction has records of these.
   error send_offsets(std::vector<group_offset>& stored);
-  /// Asks a broker. Without its response, a partition does not count as deleted.
+  /// Includes those of recreated topics. Asks a broker; without its response, a partition does not count as deleted.
   [[nodiscard]] std::set<topic_partition> deleted_among(const std::vector<group_offset>& offsets);
   /// Aborts a transaction that failed with `why`; its records are read again.
   void give_up(const error& why);
