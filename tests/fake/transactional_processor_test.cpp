@@ -346,6 +346,21 @@ TEST_CASE_METHOD(processing_fixture, "stop from another thread ends a waiting pr
   CHECK(seen() == expected());
 }
 
+TEST_CASE_METHOD(processing_fixture,
+                 "the metrics of a processor count each transaction as a commit, also a failed one") {
+  write(0, 3);
+  cluster.control(
+      api_key::txn_offset_commit, [](auto& request) { return request.fail(broker_errc::illegal_generation); }, 1);
+  transactional_processor_config config = settings();
+  config.batch_records_max = 1;
+  running one(config);
+  REQUIRE(all_stored());
+  REQUIRE_FALSE(one.stop());
+  const consumer_metrics counted = one.processor().metrics();
+  CHECK(counted.commits == 4);
+  CHECK(counted.commits_failed == 1);
+}
+
 TEST_CASE_METHOD(processing_fixture, "stopping commits what was handled, and another run goes on behind it") {
   write(0, 90);
   transactional_processor one(settings());

@@ -124,6 +124,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
                       const std::stop_token& stop = {});
   operation_id look_up(std::set<topic_partition> partitions, steady_time deadline,
                        std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop = {});
+  /// For offsets that a transaction has committed, or failed to. Any thread.
+  void count_commit(steady_time::duration took, bool failed) { metrics_.count_commit(took, failed); }
 
   // --- the end
 

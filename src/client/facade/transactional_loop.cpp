@@ -439,12 +439,14 @@ bool transactional_loop::end(bool all_handled) {
   if (!open_) return true;
   const bool stores_all = must_store_again();
   std::vector<group_offset> stored = positions();
-  if (const error refused = send_offsets(stored)) {
-    give_up(refused);
-    return false;
-  }
-  if (const error failure = insist(grace, [this](error& reported) { producer_->commit(reported, attempt); })) {
-    if (is_open_outcome(failure)) {
+  const bool has_offsets = !stored.empty();
+  const clock::time_point begun = clock::now();
+  const error refused = send_offsets(stored);
+  const error failure =
+      refused ? refused : insist(grace, [this](error& reported) { producer_->commit(reported, attempt); });
+  if (has_offsets) engine().count_commit(clock::now() - begun, static_cast<bool>(failure));
+  if (failure) {
+    if (!refused && is_open_outcome(failure)) {
       open_ = false;
       fatal_ = failure;  // the next producer with this transactional id will find out
       done_.clear();
