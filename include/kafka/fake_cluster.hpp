@@ -254,6 +254,13 @@ class fake_cluster {
   /// nodes share one link of this bandwidth. Any other node gets a link of its own instead, which its connections
   /// share. Zero removes the limit that was set for the same `node`.
   void set_bandwidth(std::size_t bytes_per_second, std::int32_t node = 0);
+  /// From now on, each response of the node (0: every node) arrives later, by a random time from `least` to `most`,
+  /// but in order. The node handles the next requests meanwhile, so they overlap. Zero turns it off. Throws
+  /// std::invalid_argument unless 0 <= least <= most <= one hour.
+  void set_latency(std::chrono::milliseconds least, std::chrono::milliseconds most, std::int32_t node = 0);
+  /// The same for the responses of one API, in addition. With api_key::produce, this is a broker that works on all
+  /// requests at once and responds after an upload to object storage.
+  void set_latency(api_key key, std::chrono::milliseconds least, std::chrono::milliseconds most, std::int32_t node = 0);
 
  private:
   struct impl;

@@ -85,6 +85,8 @@ struct cluster::connection {
   /// The client has disconnected, but its requests are still handled.
   bool gone = false;
   int unheard_answers = 0;
+  /// When its last action is due.
+  steady_time emits_at = steady_time::min();
 };
 
 cluster::cluster(const fake_cluster_options& options) : options_(options), state_(options) {}
@@ -158,6 +160,22 @@ bool cluster::wants_input(connection_id id) const {
   return found != connections_.end() && found->second->input.waiting_bytes() < waiting_bytes_max;
 }
 
+std::chrono::milliseconds cluster::draw_latency(std::int32_t node, api_key key) {
+  std::chrono::milliseconds sum{};
+  for (const auto& [of, times] : state_.find_node(node)->latencies) {
+    if (of && *of != key) continue;
+    const auto spread = static_cast<std::uint64_t>((times.most - times.least).count());
+    sum += times.least + std::chrono::milliseconds(spread == 0 ? 0 : state_.random().below(spread + 1));
+  }
+  return sum;
+}
+
+void cluster::emit(connection& one, action what, steady_time due) {
+  one.emits_at = std::max(one.emits_at, due);
+  if (one.emits_at <= arrived_until_) return actions_.push_back(std::move(what));
+  travelling_.emplace(one.emits_at, std::move(what));
+}
+
 void cluster::drop(connection& one) {
   if (one.dropped) return;
   one.dropped = true;
@@ -165,7 +183,7 @@ void cluster::drop(connection& one) {
   waiting_.erase(one.id);
   dropped_.push_back(one.id);
   state_.shares().connection_ended(one.id);
-  if (!one.gone) actions_.emplace_back(close{one.id});
+  if (!one.gone) emit(one, close{one.id});
 }
 
 void cluster::hang(connection& one) {
@@ -189,10 +207,14 @@ void cluster::set_timer(connection& one, steady_time at) {
 
 steady_time cluster::deadline() const {
   if (state_.has_signals() || !dropped_.empty()) return steady_time::min();
-  return std::min(state_.deadline(), timers_.empty() ? never : timers_.begin()->first);
+  return std::min({state_.deadline(), timers_.empty() ? never : timers_.begin()->first,
+                   travelling_.empty() ? never : travelling_.begin()->first});
 }
 
 void cluster::advance(instant now) {
+  arrived_until_ = now.steady;
+  while (!travelling_.empty() && travelling_.begin()->first <= now.steady)
+    actions_.push_back(std::move(travelling_.extract(travelling_.begin()).mapped()));
   state_.advance(now);
   wake_waiting(now);
   while (!timers_.empty() && timers_.begin()->first <= now.steady) {
@@ -359,7 +381,7 @@ void cluster::obey(connection& one, const verdict& order, instant now) {
     case kind::swallow:
       return hang(one);
     case kind::drop_then_apply:
-      if (!std::exchange(one.gone, true)) actions_.emplace_back(close{one.id});
+      if (!std::exchange(one.gone, true)) emit(one, close{one.id});
       one.writable = true;
       [[fallthrough]];
     case kind::delay:
@@ -418,7 +440,8 @@ void cluster::send_answer(connection& one, instant now) {
     out.pieces = done.is_bare() ? bare_prefix(body.size)
                                 : response_prefix(header_version, done.header().correlation_id, body.size);
     for (auto& piece : body.pieces) out.pieces.push_back(std::move(piece));
-    actions_.emplace_back(std::move(out));
+    const auto latency = draw_latency(one.node, key);
+    emit(one, std::move(out), latency.count() > 0 ? now.steady + latency : steady_time::min());
   }
   if (done.ends_connection()) return drop(one);
   // Since KIP-219, the throttled response is sent at once. The next request then waits until the throttle time has
@@ -470,6 +493,12 @@ void cluster::drop_connections(std::int32_t node) {
 void cluster::set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node) {
   for (node_state& one : state_.nodes()) {
     if (node == 0 || one.id == node) one.service_times.insert_or_assign(key, time);
+  }
+}
+
+void cluster::set_latency(std::optional<api_key> key, time_range times, std::int32_t node) {
+  for (node_state& one : state_.nodes()) {
+    if (node == 0 || one.id == node) one.latencies.insert_or_assign(key, times);
   }
 }
 

@@ -105,6 +105,8 @@ class cluster {
   void drop_connections(std::int32_t node);
   /// See fake_cluster::set_service_time.
   void set_service_time(api_key key, std::chrono::milliseconds time, std::int32_t node = 0);
+  /// See fake_cluster::set_latency. Without a key: all responses.
+  void set_latency(std::optional<api_key> key, time_range times, std::int32_t node = 0);
   /// Each of two existing nodes gets the address of the other, and loses its connections. If one of them is stopped,
   /// the other one takes its address over. Over TCP, call tcp_server::swap_addresses() instead.
   void swap_addresses(std::int32_t first, std::int32_t second);
@@ -128,6 +130,9 @@ class cluster {
   void run_handler(connection& one, instant now);
   void finish(connection& one, instant now);
   void send_answer(connection& one, instant now);
+  [[nodiscard]] std::chrono::milliseconds draw_latency(std::int32_t node, api_key key);
+  /// Gives an action to the driver at `due`, but not before the connection's earlier ones.
+  void emit(connection& one, action what, steady_time due = steady_time::min());
   void drop(connection& one);
   void hang(connection& one);
   void wake_waiting(instant now);
@@ -146,6 +151,9 @@ class cluster {
   std::set<connection_id> waiting_;
   std::vector<connection_id> dropped_;
   std::vector<action> actions_;
+  /// The actions that a latency holds back, and the time up to which they were released.
+  std::multimap<steady_time, action> travelling_;
+  steady_time arrived_until_ = steady_time::min();
   std::vector<std::shared_ptr<control_entry>> controls_;
   control_id next_control_ = 1;
   std::deque<recorded_request> recorded_;

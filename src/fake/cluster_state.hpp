@@ -48,6 +48,11 @@ struct node_address {
   std::optional<std::string> rack;
 };
 
+struct time_range {
+  std::chrono::milliseconds least{};
+  std::chrono::milliseconds most{};
+};
+
 struct node_state {
   std::int32_t id = 0;
   /// The address in Metadata.
@@ -61,6 +66,8 @@ struct node_state {
   std::map<api_key, std::int16_t> version_caps;
   /// How long the node takes for each request of an API.
   std::map<api_key, std::chrono::milliseconds> service_times;
+  /// How much later its responses arrive: all of them (no key), and in addition those of an API.
+  std::map<std::optional<api_key>, time_range> latencies;
   /// The nodes that served when this one stopped following the metadata; see cluster_state::hold_metadata().
   std::optional<std::vector<node_address>> held_nodes;
   fetch_sessions sessions;

@@ -48,6 +48,12 @@ class shown_request final : public fake_request {
   const fake::call& shown_;
 };
 
+fake::time_range checked_latency(std::chrono::milliseconds least, std::chrono::milliseconds most) {
+  if (least.count() < 0 || most > std::chrono::hours(1)) unknown("the latency must be between zero and one hour");
+  if (least > most) unknown("the least latency must not be above the highest");
+  return {least, most};
+}
+
 }  // namespace
 
 struct fake_cluster::impl {
@@ -406,6 +412,21 @@ void fake_cluster::set_service_time(api_key key, std::chrono::milliseconds time,
   if (time.count() < 0 || time > std::chrono::hours(1)) unknown("the service time must be between zero and one hour");
   impl_->on_thread([&](fake::cluster& core, instant) {
     core.set_service_time(key, time, node == 0 ? 0 : node_or_throw(core, node).id);
+  });
+}
+
+void fake_cluster::set_latency(std::chrono::milliseconds least, std::chrono::milliseconds most, std::int32_t node) {
+  const fake::time_range times = checked_latency(least, most);
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.set_latency(std::nullopt, times, node == 0 ? 0 : node_or_throw(core, node).id);
+  });
+}
+
+void fake_cluster::set_latency(api_key key, std::chrono::milliseconds least, std::chrono::milliseconds most,
+                               std::int32_t node) {
+  const fake::time_range times = checked_latency(least, most);
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.set_latency(key, times, node == 0 ? 0 : node_or_throw(core, node).id);
   });
 }
 
