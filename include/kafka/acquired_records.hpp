@@ -170,6 +170,8 @@ struct share_metrics {
   std::string cluster_id = {};
   /// By node id.
   std::map<std::int32_t, broker_state> broker_states = {};
+  /// By node id: the most bytes that the last completed fetch asked for.
+  std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
 };
 
 }  // namespace kafka

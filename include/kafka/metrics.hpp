@@ -108,6 +108,10 @@ struct producer_metrics {
     /// The throttle time of each request in milliseconds, including those that were not throttled.
     summary throttle_time_ms = {};
     broker_state state = broker_state::fine;
+    /// The limits of flow control after the last response: how many requests may be in flight while their batches
+    /// could still grow, and how many bytes in all requests. They fall if the broker or the link is slow.
+    std::uint64_t small_requests_limit = 0;
+    std::uint64_t in_flight_bytes_limit = 0;
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -162,6 +166,8 @@ struct consumer_metrics {
     /// The throttle time of each request in milliseconds, including those that were not throttled.
     summary throttle_time_ms = {};
     broker_state state = broker_state::fine;
+    /// The most bytes that the last completed fetch asked for. At most fetch_bytes_max.
+    std::uint64_t fetch_bytes_limit = 0;
   };
   /// By node id.
   std::map<std::int32_t, broker> brokers;
@@ -207,6 +213,9 @@ struct consumer_metrics {
   std::uint64_t positions_moved = 0;
   /// While a loop runs: the partitions whose records wait for a handler that has not returned for a second.
   std::vector<stall> slow_handlers = {};
+  /// Fetching stops when prefetch_bytes_used reaches this, and continues at half of it. It grows up to
+  /// prefetch_bytes_max if polls run out of records.
+  std::uint64_t prefetch_bytes_limit = 0;
 };
 
 /// A snapshot of an admin client. Any thread may take it.
