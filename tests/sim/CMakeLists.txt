@@ -69,9 +69,12 @@ kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.
 
 kafka_add_test(sim_link SOURCES thin_link_test.cpp LIBS kafka_test_simulation)
 
+# Flow control on random links, with a fixed rule as the referee.
+kafka_add_test(sim_flow SOURCES flow_producing_test.cpp flow_reading_test.cpp LIBS kafka_test_simulation)
+
 kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
 
 # The exchanges that precede the first request of a connection.
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_link sim_parallel sim_progress sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_flow sim_link sim_parallel sim_progress sim_responses sim_share sim_telemetry)

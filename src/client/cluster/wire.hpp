@@ -156,6 +156,9 @@ struct observed_request {
   bool failed = false;
   /// How long the broker asked to pause.
   std::int32_t throttle_ms = 0;
+  /// The limits of flow control: the bytes that a fetch asked for, or what a producer may have in flight now.
+  std::size_t bytes_limit = 0;
+  std::size_t small_requests_limit = 0;
 };
 
 /// What the metrics tell about a broker besides its requests.

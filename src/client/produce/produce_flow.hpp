@@ -27,12 +27,13 @@ class produce_flow {
   };
 
   explicit produce_flow(std::chrono::milliseconds request_timeout);
+  virtual ~produce_flow() = default;
 
   /// Whether so many more requests that expect a response may be sent now. True for one if none is in flight.
-  [[nodiscard]] bool takes_requests(std::size_t count, steady_time now) const noexcept;
+  [[nodiscard]] virtual bool takes_requests(std::size_t count, steady_time now) const noexcept;
   /// Whether a batch may be sent now, after `planned` bytes that are about to be sent. True for any size if there are
   /// no other bytes.
-  [[nodiscard]] bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
+  [[nodiscard]] virtual bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
     return bytes_ + planned == 0 || bytes_ + planned + batch <= bytes_max_;
   }
   /// The time that a request of this size needs at most if the link has lately proved slow; otherwise zero. A timeout
@@ -43,6 +44,7 @@ class produce_flow {
   /// The same, or how long the next response is overdue.
   [[nodiscard]] duration slowness(steady_time now) const noexcept;
 
+  [[nodiscard]] std::size_t requests() const noexcept { return requests_; }
   void on_sent(std::uint64_t request, std::size_t bytes, bool expects_response, steady_time now);
   /// Call it once for each request that was sent.
   void on_ended(std::uint64_t request, ending how, steady_time now);

@@ -47,7 +47,7 @@ std::vector<request_id> produce_machine::requests_to(std::int32_t node_id) const
 produce_machine::sent_request produce_machine::take_request(
     std::unordered_map<request_id, sent_request>::iterator found, produce_flow::ending how, steady_time now) {
   sent_request request = std::move(found->second);
-  load_of(request.node_id).flow.on_ended(found->first, how, now);
+  load_of(request.node_id).flow->on_ended(found->first, how, now);
   in_flight_.erase(found);
   for (const sent_batch& sent : request.batches) sent.state->rests = false;
   return request;
@@ -386,7 +386,7 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
   std::sort(plan.batches.begin(), plan.batches.end(), [](const sent_batch& left, const sent_batch& right) {
     return left.batch->partition < right.batch->partition;
   });
-  produce_flow& flow = load_of(node_id).flow;
+  produce_flow& flow = *load_of(node_id).flow;
   outgoing sent = make_request(plan, flow, cluster, now);
   sent.from = owner::producer;
   sent.id = id;

@@ -140,7 +140,7 @@ class produce_machine {
   };
   using plans = std::map<std::int32_t, broker_plan>;
   struct broker_load {
-    produce_flow flow;
+    std::unique_ptr<produce_flow> flow;
     /// See accumulator::slowness_of.
     std::atomic<steady_time::duration>* slowness = nullptr;
     /// The partitions with a batch that is due, but that the flow has not allowed yet. Only the first may send.

@@ -11,7 +11,8 @@ namespace kafka::client {
 produce_machine::broker_load& produce_machine::load_of(std::int32_t node_id) {
   const auto found = loads_.find(node_id);
   if (found != loads_.end()) return found->second;
-  broker_load load{produce_flow(config_.connection.request_timeout), &records_.slowness_of(node_id), {}};
+  const auto make_flow = records_.rules().make_flow;
+  broker_load load{make_flow ? make_flow() : std::make_unique<produce_flow>(config_.connection.request_timeout), &records_.slowness_of(node_id), {}};
   return loads_.emplace(node_id, std::move(load)).first->second;
 }
 
@@ -47,10 +48,10 @@ bool produce_machine::broker_takes(const produce_state& state, std::int32_t node
   const broker_plan nothing;
   const auto found = out.find(node_id);
   const broker_plan& planned = found == out.end() ? nothing : found->second;
-  if (!load.flow.takes_bytes(planned.bytes, batch_bytes)) return false;
+  if (!load.flow->takes_bytes(planned.bytes, batch_bytes)) return false;
   const std::size_t at = place_for(state, batch_bytes, planned);
   return at < planned.requests.size() || state.queue.settings().acks == acks::none ||
-         load.flow.takes_requests(at + 1, now);
+         load.flow->takes_requests(at + 1, now);
 }
 
 std::int32_t produce_machine::full_broker(const produce_state& state, const metadata& cluster, const plans& out,
@@ -62,7 +63,7 @@ std::int32_t produce_machine::full_broker(const produce_state& state, const meta
 
 steady_time::duration produce_machine::service_time(std::int32_t node_id) const {
   const auto found = loads_.find(node_id);
-  return found == loads_.end() ? steady_time::duration() : found->second.flow.service_time();
+  return found == loads_.end() ? steady_time::duration() : found->second.flow->service_time();
 }
 
 void produce_machine::wait_for(produce_state& state, std::int32_t node_id, bool has_had_turn) {
@@ -89,7 +90,7 @@ void produce_machine::serve_waiting(metadata& cluster, steady_time now, plans& o
       has_ended = has_ended || !first.active;
       if (!load.waiting.empty() && load.waiting.front() == &first) break;
     }
-    load.slowness->store(load.flow.slowness(now), std::memory_order_relaxed);
+    load.slowness->store(load.flow->slowness(now), std::memory_order_relaxed);
   }
   if (has_ended) std::erase_if(active_, [](const produce_state* state) { return !state->active; });
 }

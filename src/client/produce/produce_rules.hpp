@@ -5,6 +5,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <memory>
 #include <optional>
 
 #include <kafka/config.hpp>
@@ -32,6 +33,8 @@ using record_note = std::array<std::uint64_t, 5>;
   return why != client_errc::cancelled && why != client_errc::closed && why != client_errc::timed_out;
 }
 
+class produce_flow;
+
 /// The defaults are those of kafka::producer.
 struct produce_rules {
   /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits only idle
@@ -48,6 +51,11 @@ struct produce_rules {
   bool librdkafka_retries = false;
   /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
   bool stops_at_gap = false;
+  /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at
+  /// least five.
+  std::optional<std::size_t> small_requests_max = {};
+  /// Replaces each broker's flow control, so that simulations can compare it with another rule.
+  std::unique_ptr<produce_flow> (*make_flow)() = nullptr;
 };
 
 }  // namespace kafka::client

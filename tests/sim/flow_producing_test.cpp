@@ -1,0 +1,177 @@
+// SPDX-License-Identifier: Apache-2.0
+// The producer's flow control on random links, against Java's rule of five requests per connection.
+#include <deque>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "client/produce/produce_flow.hpp"
+#include "sim/random_link.hpp"
+#include "sim/seeds.hpp"
+
+namespace kafka::test {
+namespace {
+
+using namespace std::chrono_literals;
+
+class five_requests final : public client::produce_flow {
+ public:
+  five_requests() : produce_flow(30s) {}
+  [[nodiscard]] bool takes_requests(std::size_t count, steady_time) const noexcept override {
+    return requests() + count <= 5;
+  }
+  [[nodiscard]] bool takes_bytes(std::size_t, std::size_t) const noexcept override { return true; }
+};
+
+/// Either a file, whose records are all due at once, or records that come over time, in bursts and with pauses.
+struct produce_load {
+  struct record {
+    fine_time due;
+    std::int32_t partition;
+  };
+
+  produce_load(dice& draw, random_link& link) : is_file(draw.one_in(4)), partitions(draw.one_of({1, 3, 12, 50})) {
+    config.idempotence = draw.one_in(2) ? idempotence::on : idempotence::off;
+    config.linger = draw.one_of({0ms, 5ms, 5ms, 20ms});
+    config.batch_bytes_max = draw.one_of({16'384U, 100'000U, 1'000'000U});
+    if (draw.one_in(2)) config.request_bytes_max = draw.one_of({200'000, 1 << 20});
+    if (draw.one_in(4)) config.buffer_memory = 4U << 20U;
+    config.delivery_timeout = 1h;  // a load may be more than the link carries
+    const std::vector<fine_time> times = is_file ? draw_file(draw, link) : draw_stream(draw, link);
+    // Records without a key stay with a partition until they have filled a batch.
+    const std::size_t run = draw.one_in(2) ? 1 : std::max<std::size_t>(1, config.batch_bytes_max / value_bytes);
+    std::int32_t partition = 0;
+    for (const fine_time due : times) {
+      if (records.size() % run == 0)
+        partition = static_cast<std::int32_t>(draw.random.below(static_cast<std::uint64_t>(partitions)));
+      records.push_back({due, partition});
+    }
+    round_trip = link.round_trip + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
+  }
+
+  std::vector<fine_time> draw_file(dice& draw, random_link& link) {
+    const auto batch = static_cast<double>(config.batch_bytes_max);
+    const double bytes = std::min({draw.one_in(8) ? 60e6 : draw.between(1e6, 12e6), 20 * link.bandwidth, 300 * batch});
+    value_bytes = static_cast<std::size_t>(std::min(bytes / draw.between(100, 600), 100'000.0));
+    link.phase_time = std::max(link.round_trip * draw.between(3, 12), fine_time(bytes / link.bandwidth / 4));
+    return std::vector<fine_time>(static_cast<std::size_t>(bytes) / value_bytes);
+  }
+  std::vector<fine_time> draw_stream(dice& draw, random_link& link) {
+    const fine_time unit = std::max<fine_time>(link.round_trip, 10ms);
+    link.phase_time = 30 * unit;
+    const fine_time interval = unit / draw.between(1, 25);
+    const double most = std::min(interval.count() * link.bandwidth * 0.8, 4000.0);
+    value_bytes = static_cast<std::size_t>(draw.between(10, std::max(most, 11.0)));
+    const auto burst = draw.one_of<std::size_t>({1, 1, 4, 20});
+    const bool is_even = draw.one_in(2);
+    const bool pauses = draw.one_in(3);
+    std::vector<fine_time> out;
+    for (fine_time due{}; due < link.phase_time * link.phases.size();) {
+      out.insert(out.end(), burst, due);
+      due += interval * burst * (is_even ? 1 : -std::log(1 - draw.random.unit()));
+      if (pauses && draw.random.unit() < interval * burst / link.phase_time) due += unit * draw.between(1, 10);
+    }
+    return out;
+  }
+  [[nodiscard]] std::string describe() const {
+    return std::to_string(records.size()) + (is_file ? " records at once, " : " records over time, ") +
+           std::to_string(value_bytes) + " bytes, " + std::to_string(partitions) + " partitions, batches of " +
+           std::to_string(config.batch_bytes_max) + ", requests of " +
+           std::to_string(config.request_bytes_max.value_or(0)) + ", buffer " + std::to_string(config.buffer_memory) +
+           ", linger " + std::to_string(config.linger.count()) + (config.idempotence == idempotence::on ? ", idempotent" : "");
+  }
+
+  bool is_file;
+  std::int32_t partitions;
+  producer_config config;
+  std::size_t value_bytes = 0;
+  std::vector<record> records;
+  /// The longest time for one record that finds no queue.
+  fine_time round_trip{};
+};
+
+class loaded_producer : public producer_fixture {
+ public:
+  loaded_producer(const produce_load& load, random_link link, const client::produce_rules& rules)
+      : producer_fixture(load.config, link.nodes, "4.4", rules),
+        load_(load),
+        link_(std::move(link)),
+        value_(load.value_bytes, 'v'),
+        pending_(static_cast<std::size_t>(load.partitions)) {
+    create_topic("t", load.partitions);
+    cluster.control(api_key::produce, [this](fake::call&) { return link_.work(); });
+    (void)link_.follow({}, cluster, client, api_key::produce);
+    client.post(client::event::topic_wanted{"t"});
+    client.run_for(whole_ms(5 * link_.round_trip));
+    start_ = client.now().steady;
+  }
+
+  /// The records of the first `adapting` of each phase have no waits in the result.
+  load_result run(fine_time adapting) {
+    adapting_ = adapting;
+    while (done_ < load_.records.size()) {
+      fine_time next = std::min(link_.follow(elapsed(), cluster, client, api_key::produce), elapsed() + 1h);
+      if (append_due() && appended_ < load_.records.size()) next = std::min(next, load_.records[appended_].due);
+      client.post(client::event::tick{});
+      client.run_until([&] { return !client.results().batches.empty(); },
+                       std::max(1ms, std::chrono::ceil<std::chrono::milliseconds>(next - elapsed())));
+      take_results();
+    }
+    return std::move(result_);
+  }
+
+ private:
+  [[nodiscard]] fine_time elapsed() const { return client.now().steady - start_; }
+  /// False if the buffer is full.
+  bool append_due() {
+    for (; appended_ < load_.records.size() && load_.records[appended_].due <= elapsed(); ++appended_) {
+      const auto [due, partition] = load_.records[appended_];
+      const message record{.topic = "t", .value = value_, .timestamp = client.now().wall.time_since_epoch().count()};
+      if (records.append(records.queue_of("t", partition), {&record, 1}, record.timestamp, nullptr, false).count == 0)
+        return false;
+      pending_[static_cast<std::size_t>(partition)].push_back(due);
+    }
+    return true;
+  }
+  void take_results() {
+    for (const client::completed_batch& one : client.take(&client::actions::batches)) {
+      if (one.failure) FAIL(one.failure.message());
+      std::deque<fine_time>& pending = pending_[static_cast<std::size_t>(one.batch->partition.partition)];
+      for (std::int32_t left = one.batch->record_count(); left > 0; --left, ++done_, pending.pop_front()) {
+        const fine_time into_phase(std::fmod(pending.front().count(), link_.phase_time.count()));
+        if (into_phase >= adapting_) result_.waits.push_back(elapsed() - pending.front());
+      }
+      result_.time = elapsed();
+    }
+  }
+
+  const produce_load& load_;
+  random_link link_;
+  std::string value_;
+  std::vector<std::deque<fine_time>> pending_;
+  steady_time start_;
+  fine_time adapting_{};
+  std::size_t appended_ = 0;
+  std::size_t done_ = 0;
+  load_result result_;
+};
+
+TEST_CASE("a producer on a random link is at most 20 percent worse than with five requests in flight") {
+  client::produce_rules fixed;
+  fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
+  referee_record record;
+  for (const std::uint64_t seed : seeds(100)) {
+    dice draw{random_source(seed)};
+    random_link link(draw);
+    const produce_load load(draw, link);
+    INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+    const fine_time adapting = load.is_file ? fine_time() : 8 * load.round_trip;
+    const fine_time lost = 3 * load.round_trip * link.phases.size();
+    record.compare(loaded_producer(load, link, {}).run(adapting), loaded_producer(load, link, fixed).run(adapting),
+                   lost, load.is_file ? lost : 2ms);
+  }
+  record.print();
+}
+
+}  // namespace
+}  // namespace kafka::test

@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: Apache-2.0
+// The sizes of fetches on random links, against Java's rule of asking for as much as the settings allow.
+#include <deque>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "protocol/messages/share_records.hpp"
+#include "sim/random_link.hpp"
+#include "sim/seeds.hpp"
+#include "sim/share_world.hpp"
+
+namespace kafka::test {
+namespace {
+
+/// The request of a call, to be changed before the broker handles it.
+template <class Request>
+Request& to_change(fake::call& call) {
+  return *const_cast<Request*>(call.as<Request>());  // NOLINT(cppcoreguidelines-pro-type-const-cast)
+}
+
+/// A backlog, which may appear after the consumer has read at the end of the log for a while.
+struct read_load {
+  read_load(dice& draw, random_link& link, double bytes_max)
+      : partitions(draw.one_of({1, 3, 12, 50})),
+        recent_records(draw.one_of({0, 5})),
+        counted_size(draw.one_in(6) ? draw.one_of({3, 20}) : 1) {
+    const double bytes = std::min({draw.one_in(8) ? bytes_max : draw.between(1e6, 16e6), 25 * link.bandwidth,
+                                   40e6 * partitions / counted_size});
+    value_bytes = static_cast<std::size_t>(std::min(bytes / draw.between(20, 300), 900'000.0));
+    records = static_cast<std::size_t>(bytes) / value_bytes;
+    const fine_time reading = std::max(fine_time(bytes / link.bandwidth), 4 * link.round_trip);
+    link.phase_time = reading * draw.between(0.2, 1);
+    if (draw.one_in(2)) handling = reading * draw.between(0.2, 2) / records;
+    if (draw.one_in(3)) {
+      pause_after = records / draw.one_of({3U, 10U});
+      pause = reading * draw.between(0.03, 0.5);
+    }
+    round_trip = link.round_trip + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
+  }
+  /// How long the application needs for its record of this number, counted from 1.
+  [[nodiscard]] fine_time time_for(std::size_t number) const {
+    return number % pause_after == 0 && number < records ? handling + pause : handling;
+  }
+  [[nodiscard]] std::string describe() const {
+    return std::to_string(records) + " records of " + std::to_string(value_bytes) + " bytes, " +
+           std::to_string(partitions) + " partitions, " + std::to_string(recent_records) + " before, sizes count " +
+           std::to_string(counted_size) + " times, handling " + std::to_string(handling.count()) + " s, pauses of " +
+           std::to_string(pause.count()) + " s after " + std::to_string(pause_after);
+  }
+
+  std::int32_t partitions;
+  /// So many small records arrive one by one before the backlog, and the broker needs no time for them.
+  int recent_records;
+  /// The broker counts the decompressed size of records against the limits, which is so many times their size.
+  int counted_size;
+  std::size_t value_bytes = 0;
+  std::size_t records = 0;
+  fine_time handling{};
+  std::size_t pause_after = SIZE_MAX;
+  fine_time pause{};
+  /// The longest time for one record that finds no queue.
+  fine_time round_trip{};
+};
+
+/// Writes `count` batches of one record, to each partition in turn.
+void write_records(cluster_fixture& to, std::size_t count, std::size_t value_bytes, instant now) {
+  const std::vector<fake_record> record{{-1, 1000, std::nullopt, std::string(value_bytes, 'v'), {}}};
+  const shared_bytes batch = fake::make_batch(record, now.wall, to.pool);
+  fake::topic_state& topic = *to.cluster.state().find_topic("t");
+  for (std::size_t index = 0; index < count; ++index) {
+    fake::partition_state& one = *topic.find_partition(static_cast<std::int32_t>(index % topic.partitions.size()));
+    one.log.append(batch.span(), one.leader_epoch, std::nullopt);
+    one.log.set_high_watermark(one.log.end_offset());
+    to.cluster.state().signal(one.changed);
+  }
+}
+
+class loaded_consumer : public consumer_fixture {
+ public:
+  loaded_consumer(const read_load& load, random_link link, bool is_fixed)
+      : consumer_fixture({}, nodes(link.nodes, "4.4"), {.checks_crcs = false}), load_(load), link_(std::move(link)) {
+    create_topic("t", load.partitions);
+    if (is_fixed) open_budget();
+    cluster.control(api_key::fetch, [this, is_fixed](fake::call& call) {
+      auto& request = to_change<protocol::fetch_request>(call);
+      if (is_fixed) ask_for_most(request);
+      request.max_bytes = std::max(1, request.max_bytes / load_.counted_size);
+      return has_backlog_ ? link_.work() : fake::verdict();
+    });
+    for (link_phase& one : link_.phases) one.overlaps = false;  // there is only one fetch at a time
+    (void)link_.follow({}, cluster, client, api_key::fetch);
+  }
+
+  load_result run() {
+    if (load_.recent_records > 0) read_recent();
+    has_backlog_ = true;
+    write_records(*this, load_.records, load_.value_bytes, client.now());
+    if (load_.recent_records == 0) assign_all();
+    const steady_time start = client.now().steady;
+    load_result out;
+    for (fine_time elapsed{}; out.waits.size() < load_.records; elapsed = client.now().steady - start) {
+      fine_time next = std::min(link_.follow(elapsed, cluster, client, api_key::fetch), elapsed + 1min);
+      for (const client::fetched& one : client.take(&client::actions::fetches)) {
+        if (one.failure) FAIL(one.failure.message());
+        if (waiting_.empty()) busy_until_ = std::max(busy_until_, elapsed);
+        waiting_.insert(waiting_.end(), one.batches.size(), one.charge);
+      }
+      for (; !waiting_.empty() && busy_until_ <= elapsed; waiting_.pop_front()) {
+        busy_until_ += load_.time_for(out.waits.size() + 1);
+        out.waits.push_back(out.time = busy_until_);
+      }
+      if (out.waits.size() == load_.records) break;
+      if (busy_until_ > elapsed) next = std::min(next, busy_until_);
+      if (busy_until_ <= elapsed) (void)budget->run_out();
+      client.post(client::event::tick{});
+      client.run_until([&] { return !client.results().fetches.empty(); },
+                       std::max(1ms, std::chrono::ceil<std::chrono::milliseconds>(next - elapsed)));
+      if (elapsed > 1h) FAIL("the backlog is not read");
+    }
+    return out;
+  }
+
+ private:
+  void open_budget() {
+    while (budget->may_widen()) {
+      const client::fetch_charge all(budget, config.prefetch_bytes_max);
+      (void)budget->exhausted(true);
+      (void)budget->run_out();
+    }
+    (void)budget->exhausted(true);
+  }
+  void ask_for_most(protocol::fetch_request& request) const {
+    const auto room = static_cast<std::int32_t>(budget->room()) / std::min(link_.nodes, load_.partitions);
+    request.max_bytes = std::clamp(room, config.partition_fetch_bytes_max, config.fetch_bytes_max);
+    for (auto& topic : request.topics) {
+      for (auto& one : topic.partitions) one.partition_max_bytes = config.partition_fetch_bytes_max;
+    }
+  }
+  void assign_all() {
+    client::event::partitions_assigned all;
+    for (std::int32_t index = 0; index < load_.partitions; ++index)
+      all.partitions.push_back({{"t", index}, position::at(0), 0});
+    client.post(std::move(all));
+  }
+  void read_recent() {
+    assign_all();
+    for (int count = 1; count <= load_.recent_records; ++count) {
+      write_records(*this, 1, 100, client.now());
+      REQUIRE(run_until_received(static_cast<std::size_t>(count)));
+    }
+  }
+
+  const read_load& load_;
+  random_link link_;
+  bool has_backlog_ = false;
+  /// One for each record that waits for the application.
+  std::deque<std::shared_ptr<client::fetch_charge>> waiting_;
+  fine_time busy_until_{};
+};
+
+load_result read_shared(const read_load& load, random_link link, bool is_fixed) {
+  share_world world(link.nodes, 0);
+  world.create_topic("t", load.partitions);
+  write_records(world, load.records, load.value_bytes, world.network.now());
+  const consumer_config config;
+  share_user user(world, config);
+  const steady_time start = world.now();
+  const auto follow = [&] { (void)link.follow(world.now() - start, world.cluster, user.client, api_key::share_fetch); };
+  world.cluster.control(api_key::share_fetch, [&](fake::call& call) {
+    auto& request = to_change<protocol::share_fetch_request>(call);
+    if (is_fixed && request.max_bytes > 0 && request.max_records > 0) {
+      request.max_bytes = config.fetch_bytes_max;
+      request.max_records = static_cast<std::int32_t>(config.poll_records_max);
+    }
+    return link.work();
+  });
+  load_result out;
+  std::set<std::pair<std::int32_t, std::int64_t>> seen;
+  for (follow(); seen.size() < load.records && world.now() < start + 10min; follow()) {
+    acquired_records found;
+    user.until([&] { return follow(), !(found = user.poll_now()).empty(); }, 10s);
+    for (const acquired_record& one : found) {
+      if (seen.emplace(one.partition(), one.offset()).second) out.waits.emplace_back(world.now() - start);
+    }
+    found.accept_all();
+  }
+  out.time = world.now() - start;
+  out.waits.resize(load.records, out.time);
+  return out;
+}
+
+TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches") {
+  referee_record record;
+  for (const std::uint64_t seed : seeds(100)) {
+    dice draw{random_source(seed)};
+    random_link link(draw);
+    const read_load load(draw, link, 120e6);
+    INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+    const fine_time lost = load.round_trip * (2 + link.phases.size());
+    record.compare(loaded_consumer(load, link, false).run(), loaded_consumer(load, link, true).run(), lost, lost);
+  }
+  record.print();
+}
+
+TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches") {
+  referee_record record;
+  for (const std::uint64_t seed : seeds(50)) {
+    dice draw{random_source(seed)};
+    random_link link(draw);
+    const read_load load(draw, link, 30e6);
+    INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+    const fine_time lost = load.round_trip * (2 + link.phases.size());
+    record.compare(read_shared(load, link, false), read_shared(load, link, true), lost, lost);
+  }
+  record.print();
+}
+
+}  // namespace
+}  // namespace kafka::test
