@@ -4,7 +4,6 @@
 import argparse
 import json
 import os
-import socket
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -17,7 +16,7 @@ from typing import Any, NamedTuple
 from .programs import embedded_cluster, java_program, peers_folder, run_cli
 from .results import JAVA, OURS, PEERS, Figures, Summary, Target, summary
 from .service import at_once, count, duration
-from .slow_proxy import slow_proxy
+from .slow_proxy import PRODUCE, Link, only, slow_proxy
 from .traces import SIZE, run_for, share_percent, trace, transfer, transfer_of, waits
 
 TOPIC = "bad-day"
@@ -47,19 +46,23 @@ class Settings(NamedTuple):
 def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("bad days")
     options: tuple[tuple[str, Callable[[str], object], str, str], ...] = (
-        ("--slow-seconds", duration, "30", "how long slow-broker and slow-share send"),
+        ("--slow-seconds", duration, "30", "how long slow-broker, slow-share, jitter and turns-slow send"),
         ("--link", count, "125000", "bytes per second of thin-link and of the quota"),
         ("--link-records", count, "30000", f"records of {SIZE} bytes that are read and loaded"))
     for name, kind, default, about in options:
         group.add_argument(name, type=kind, default=default, help=f"{about} (default: {default})")
 
 
-def settings_of(arguments: argparse.Namespace, real_cluster: Any) -> Settings:
-    """Also builds the programs, which must not happen while others are measured."""
-    if JAVA in arguments.clients:
+def build_programs(clients: Sequence[str]) -> None:
+    """This must not happen while others are measured."""
+    if JAVA in clients:
         java_program("TraceBench")
-    if set(arguments.clients) - {OURS, JAVA}:
+    if set(clients) - {OURS, JAVA}:
         peers_folder()
+
+
+def settings_of(arguments: argparse.Namespace, real_cluster: Any) -> Settings:
+    build_programs(arguments.clients)
     return Settings(arguments.bin, arguments.clients, arguments.slow_seconds, arguments.link, arguments.link_records, real_cluster)
 
 
@@ -172,32 +175,23 @@ def thin_link(settings: Settings) -> Iterator[Summary]:
 # --- a real broker
 
 
-def unused_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return int(listener.getsockname()[1])
-
-
 def real_broker(settings: Settings) -> Iterator[Summary]:
-    """The broker has a second listener, for which it advertises the proxy."""
-    port, cluster = unused_port(), settings.real_cluster
-    with slow_proxy(port, SERVICE_MS / 1000) as proxy:
-        cluster.start(os.getpid(), settings=(
-            f"listeners=PLAINTEXT://127.0.0.1:{{port}},CONTROLLER://127.0.0.1:{{controller_port}},SLOW://127.0.0.1:{port}",
-            f"advertised.listeners=PLAINTEXT://127.0.0.1:{{port}},SLOW://127.0.0.1:{proxy}",
-            "listener.security.protocol.map=CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SLOW:PLAINTEXT"))
-        try:
-            name, brokers = f"Kafka {cluster.version}", cluster.brokers()
+    cluster = settings.real_cluster
+    cluster.start(os.getpid())
+    try:
+        name, brokers = f"Kafka {cluster.version}", cluster.brokers()
+        with slow_proxy(brokers, Link(service=only(PRODUCE, SERVICE_MS / 1000))) as proxy:
             yield queue_summary("real-slow-broker", f"{name} behind a proxy", settings.clients,
-                                lambda client: queue_on(settings, f"127.0.0.1:{proxy}", f"slow-{client}", client))
-            # Each client id gets a quota of its own. Our librdkafka.so.1 would share librdkafka's.
-            run_cli(settings.folder, brokers, "quotas", "set", "client-id:", f"producer_byte_rate={settings.link}")
-            apart = settings._replace(clients=[client for client in settings.clients if client in (OURS, *OTHERS)])
-            if apart.clients:
-                with lines_file(settings) as lines:
-                    yield transfer_summary(apart, "real-quota", f"loading {{}} into {name} under a quota of {{}}",
-                                           lambda client: load_on(settings, lines, brokers, f"quota-{client}", client))
-        finally:
-            cluster.stop()
+                                lambda client: queue_on(settings, proxy, f"slow-{client}", client))
+        # Each client id gets a quota of its own. Our librdkafka.so.1 would share librdkafka's.
+        run_cli(settings.folder, brokers, "quotas", "set", "client-id:", f"producer_byte_rate={settings.link}")
+        apart = settings._replace(clients=[client for client in settings.clients if client in (OURS, *OTHERS)])
+        if apart.clients:
+            with lines_file(settings) as lines:
+                yield transfer_summary(apart, "real-quota", f"loading {{}} into {name} under a quota of {{}}",
+                                       lambda client: load_on(settings, lines, brokers, f"quota-{client}", client))
+    finally:
+        cluster.stop()
 
 
 EMBEDDED_JOBS: dict[str, Callable[[Settings], Iterator[Summary]]] = {"slow-broker": slow_broker, "slow-share": slow_share, "thin-link": thin_link}

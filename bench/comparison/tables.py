@@ -42,6 +42,10 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("real-slow-broker", "{}: median wait, s", ["median_wait_s"]),
         ("real-quota", "{}: use of the quota / records missing, %", ["link_percent", "missing_percent"]),
     ],
+    "Links": [
+        *((job, "{}: s", ["seconds"]) for job in ("jitter-load", "rising-delay", "object-storage", "cold-data")),
+        *((job, "{}: p90 of the wait, ms", ["p90_wait_ms"]) for job in ("jitter-steady", "turns-slow")),
+    ],
     "Memory": [
         ("memory", "before the burst, producer / consumer, MiB", each_role("before_mib")),
         ("memory", "peak, MiB", each_role("peak_mib")),
@@ -68,6 +72,8 @@ def conditions(run: dict[str, Any]) -> str:
              ((run["broker"], run["runs"]), ("service jobs on embedded clusters", run["service_runs"])) if runs]
     if run.get("bad_days"):
         parts.append("bad days: one round; ")
+    if links := run.get("links"):
+        parts.append(f"links to {links['broker']}: medians of {links['runs']} rounds for loads, otherwise one round; ")
     return (f"{''.join(parts)}{machine['cores']} cores of {machine['cpu']}; "
             f"load average {load['before']:.1f} before, {load['after']:.1f} after")
 

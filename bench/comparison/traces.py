@@ -48,13 +48,15 @@ def run_for(limit: float, command: Sequence[str], environment: dict[str, str] | 
         return out.read(), errors.read(), code
 
 
-def trace(folder: Path, client: str, limit: float, records: int, **options: object) -> Trace:
+def trace(folder: Path, client: str, limit: float, records: int, *flags: str, **options: object) -> Trace:
     """Records that fail or are late are results. Only a program that ends without any record ends the comparison."""
     environment = dict(os.environ)
     if client == OURS:
         command = [str(folder / "kafka-bench"), "trace"]
     elif client == JAVA:
-        command = [*java_program("TraceBench")]
+        java, *rest = java_program("TraceBench")
+        # These runs wait for the broker. The optimizing compiler would only take the CPU from the other clients.
+        command = [java, "-XX:TieredStopAtLevel=1", *rest]
     elif client == "franz-go":
         command = [str(peers_folder() / "franz_bench"), "trace"]
     else:
@@ -62,7 +64,7 @@ def trace(folder: Path, client: str, limit: float, records: int, **options: obje
         environment["LD_LIBRARY_PATH"] = str(our_library(folder).parent if client == LIBRARY else peers_folder() / "shared")
     for name, value in {"records": records, "size": SIZE, **options}.items():
         command += [f"--{name}", str(value)]
-    out, errors, code = run_for(limit, command, environment)
+    out, errors, code = run_for(limit, [*command, *flags], environment)
     # The last line of a program that was stopped may be incomplete.
     lines = [line.split() for line in out.split("\n")[:-1] if line[:1].isdigit()]
     if code is not None and not lines:
@@ -74,12 +76,36 @@ def measured(run: Trace) -> range:
     return range(run.records // WARM_UP_FRACTION, run.records)
 
 
-def waits(run: Trace, rate: int) -> Figures:
+def missing(run: Trace) -> Figures:
+    return {"missing_percent": 100 * (1 - len(run.passed) / run.records)}
+
+
+def each_wait(run: Trace, rate: int) -> list[float]:
     """A record without an acknowledgement counts as having waited until the limit."""
     ends = {each.number: each.seconds for each in run.passed}
-    each = [ends.get(number, run.limit) - number * 1000 // rate // TICK_MS * TICK_MS / 1000 for number in measured(run)]
-    return {"median_wait_s": statistics.median(each), "longest_wait_s": max(each),
-            "missing_percent": 100 * (1 - len(ends) / run.records)}
+    return [ends.get(number, run.limit) - number * 1000 // rate // TICK_MS * TICK_MS / 1000 for number in measured(run)]
+
+
+def waits(run: Trace, rate: int) -> Figures:
+    each = each_wait(run, rate)
+    return {"median_wait_s": statistics.median(each), "longest_wait_s": max(each)} | missing(run)
+
+
+def p90_wait(run: Trace, rate: int) -> Figures:
+    each = sorted(each_wait(run, rate))
+    return {"p90_wait_ms": 1000 * each[len(each) * 9 // 10]} | missing(run)
+
+
+def bulk_seconds(run: Trace, first_wait: float, skipped: int = 0) -> Figures:
+    """From the first request to the last record. The time is extrapolated if records are missing.
+
+    The first `skipped` records do not belong to the bulk. The next one passed `first_wait` seconds after its request.
+    """
+    times = sorted(each.seconds for each in run.passed)[skipped:]
+    if not times:
+        return {"seconds": run.limit} | missing(run)
+    end = run.limit if run.was_stopped and len(run.passed) < run.records else times[-1]
+    return {"seconds": (first_wait + end - times[0]) * (run.records - skipped) / len(times)} | missing(run)
 
 
 def share_percent(run: Trace, slow: Collection[int]) -> float:

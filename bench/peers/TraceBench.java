@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `kafka-bench trace` with Java's clients, with the same options and output. The start of the JVM is not counted.
+// --batch-bytes sets batch.size.
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -63,7 +64,8 @@ public class TraceBench {
 
   public static void main(String[] words) throws Exception {
     for (int at = 0; at + 1 < words.length; at += 2) options.put(words[at], words[at + 1]);
-    Map<String, Object> settings = Map.of("bootstrap.servers", options.get("--brokers"));
+    var settings = new HashMap<String, Object>(Map.of("bootstrap.servers", options.get("--brokers")));
+    if (options.containsKey("--batch-bytes")) settings.put("batch.size", number("--batch-bytes"));
     if (options.get("--role").equals("producer")) produce(settings, options.get("--topic"));
     else consume(settings, options.get("--topic"));
   }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * `kafka-bench trace` through librdkafka's interface, with the same options and output. It runs on the librdkafka.so.1
- * that the loader finds.
+ * that the loader finds. `--idempotence on` sets enable.idempotence.
  */
 #define _GNU_SOURCE
 #include <errno.h>
@@ -16,10 +16,10 @@
 enum { tick_ms = 5 };
 
 static struct {
-  const char *role, *brokers, *topic, *keys;
+  const char *role, *brokers, *topic, *keys, *idempotence;
   long long records, rate;
   int size, partitions;
-} options = {.role = "producer", .keys = "off", .records = 1000, .size = 1000, .partitions = 1};
+} options = {.role = "producer", .keys = "off", .idempotence = "off", .records = 1000, .size = 1000, .partitions = 1};
 
 static int64_t start_us;
 /* Only the thread that polls uses these, until it has ended. */
@@ -76,6 +76,7 @@ static void* poll_reports(void* producer) {
 
 static void produce(rd_kafka_conf_t* conf) {
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
+  if (strcmp(options.idempotence, "on") == 0) set(conf, "enable.idempotence", "true");
   rd_kafka_t* producer = make_client(RD_KAFKA_PRODUCER, conf);
   rd_kafka_topic_t* topic = rd_kafka_topic_new(producer, options.topic, NULL);
   if (!topic) die("rd_kafka_topic_new", rd_kafka_err2str(rd_kafka_last_error()));
@@ -132,6 +133,7 @@ int main(int argc, char** argv) {
     else if (strcmp(name, "--brokers") == 0) options.brokers = text;
     else if (strcmp(name, "--topic") == 0) options.topic = text;
     else if (strcmp(name, "--keys") == 0) options.keys = text;
+    else if (strcmp(name, "--idempotence") == 0) options.idempotence = text;
     else if (strcmp(name, "--records") == 0) options.records = atoll(text);
     else if (strcmp(name, "--rate") == 0) options.rate = atoll(text);
     else if (strcmp(name, "--size") == 0) options.size = atoi(text);

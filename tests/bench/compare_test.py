@@ -7,6 +7,7 @@ Usage: compare_test.py FOLDER_OF_KAFKA_BENCH [unittest's own arguments]
 import json
 import math
 import socket
+import struct
 import subprocess
 import sys
 import tempfile
@@ -17,11 +18,11 @@ from xml.etree import ElementTree
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
-from comparison import tables  # noqa: E402
+from comparison import links, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
-from comparison.slow_proxy import slow_proxy  # noqa: E402
-from comparison.traces import Passed, Trace, share_percent, transfer_of, waits  # noqa: E402
+from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
+from comparison.traces import Passed, Trace, bulk_seconds, p90_wait, share_percent, transfer_of, waits  # noqa: E402
 
 FOLDER = "."
 SVG = "{http://www.w3.org/2000/svg}"
@@ -128,17 +129,6 @@ class BadDays(unittest.TestCase):
         self.assertEqual(transfer_of(Trace(passed, 4, 10, False), 1000), {"link_percent": 100, "missing_percent": 50})
         self.assertEqual(transfer_of(Trace(passed, 4, 10, True), 1000), {"link_percent": 20, "missing_percent": 50})
 
-    def test_the_proxy_holds_the_produce_requests_of_a_connection_one_after_the_other(self):
-        produce = b"\0\0\0\3\0\0x"
-        with socket.create_server(("127.0.0.1", 0)) as broker, slow_proxy(broker.getsockname()[1], 0.1) as port, \
-                socket.create_connection(("127.0.0.1", port), 30) as client, broker.accept()[0] as served:
-            began = time.monotonic()
-            client.sendall(3 * produce)
-            self.assertEqual(served.recv(3 * len(produce), socket.MSG_WAITALL), 3 * produce)
-            self.assertGreaterEqual(time.monotonic() - began, 0.3)
-            served.sendall(produce)
-            self.assertEqual(client.recv(100), produce)
-
     def test_a_short_run_meets_the_slow_broker_and_the_link_and_gives_a_table(self):
         done = compare("--clients", OURS, "--jobs", "bad-days", "--slow-seconds", "0.5", "--link", "500000", "--link-records", "500", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
@@ -149,6 +139,79 @@ class BadDays(unittest.TestCase):
         for job in ("thin-link-read", "thin-link-load"):
             self.assertEqual(ours[job]["missing_percent"]["median"], 0)
             self.assertLess(ours[job]["link_percent"]["median"], 110)
+        self.assertEqual(sum(line.startswith("| ") for line in tables.markdown(run).splitlines()), 1 + len(ours))
+
+
+class Proxy(unittest.TestCase):
+    def test_transfer_and_service_occupy_the_connection_and_the_delay_does_not(self):
+        link = Link(service=only(PRODUCE, 2), delay=lambda _: 10, bytes_per_second=100)
+        self.assertEqual([link.times(api, 100, start=50) for api in (PRODUCE, FETCH)], [(53, 63), (51, 61)])
+        link.times(PRODUCE, 500, start=53)
+        self.assertEqual(link.first_waits, {PRODUCE: 13, FETCH: 11})
+
+    def test_a_timing_sees_the_seconds_and_bytes_since_the_first_request_of_the_link(self):
+        seen = []
+        link = Link(delay=lambda request: seen.append(request) or 0)
+        link.times(METADATA, 30, start=50)
+        link.times(PRODUCE, 100, start=52)
+        self.assertEqual(seen, [Request(METADATA, 0, 0), Request(PRODUCE, 2, 30)])
+
+    def test_requests_are_served_one_after_the_other_and_only_metadata_gets_the_address_of_the_proxy(self):
+        def frame(body):
+            return len(body).to_bytes(4, "big") + body
+
+        def responses(*ports):
+            return b"".join(frame(number.to_bytes(4, "big") + address_of(port)) for number, port in enumerate(ports))
+
+        requests = b"".join(frame(struct.pack(">hhi", api, 0, number)) for number, api in enumerate((PRODUCE, FETCH, PRODUCE, METADATA)))
+        with socket.create_server(("127.0.0.1", 0)) as broker:
+            port = broker.getsockname()[1]
+            with slow_proxy(f"127.0.0.1:{port}", Link(service=only(PRODUCE, 0.1))) as proxy, \
+                    socket.create_connection(tuple(proxy.split(":"))) as client, broker.accept()[0] as served:
+                began = time.monotonic()
+                client.sendall(requests)
+                self.assertEqual(served.recv(len(requests), socket.MSG_WAITALL), requests)
+                served.sendall(responses(port, port, port, port))
+                expected = responses(port, port, port, client.getpeername()[1])
+                self.assertEqual(client.recv(len(expected), socket.MSG_WAITALL), expected)
+                self.assertGreaterEqual(time.monotonic() - began, 0.2)
+
+
+class Links(unittest.TestCase):
+    def test_jitter_covers_its_range_and_does_not_depend_on_earlier_requests(self):
+        requests = [Request(PRODUCE, tenth / 10, 0) for tenth in range(300)]
+        delays = [links.jitter(1, each) for each in requests]
+        self.assertTrue(0.08 <= min(delays) < 0.09 and 0.31 < max(delays) <= 0.32)
+        self.assertEqual([links.jitter(1, each) for each in requests[::7]], delays[::7])
+
+    def test_object_storage_responds_to_all_produce_requests_of_a_flush_after_its_upload(self):
+        first, second, later = (seconds + links.object_storage(1, Request(PRODUCE, seconds, 0)) for seconds in (1.01, 1.24, 1.26))
+        self.assertAlmostEqual(first, second)
+        self.assertTrue(1.35 <= first <= 1.5 and 1.6 <= later <= 1.75)
+        self.assertEqual(links.object_storage(1, Request(METADATA, 1, 0)), 0)
+
+    def test_the_time_of_a_load_begins_with_its_first_request_and_is_extrapolated_if_records_are_missing(self):
+        passed = [Passed(0, 0, 5), Passed(2, 0, 7), Passed(1, 0, 6)]
+        self.assertEqual(bulk_seconds(Trace(passed, 3, 10, False), 0.5), {"seconds": 2.5, "missing_percent": 0})
+        self.assertEqual(bulk_seconds(Trace(passed, 3, 10, False), 0.5, skipped=1)["seconds"], 1.5)
+        self.assertEqual(bulk_seconds(Trace(passed, 6, 10, True), 0.5), {"seconds": 11, "missing_percent": 50})
+        self.assertEqual(bulk_seconds(Trace([], 6, 10, True), 0), {"seconds": 10, "missing_percent": 100})
+
+    def test_the_p90_of_the_wait_leaves_out_the_warm_up_and_the_longest_tenth(self):
+        passed = [Passed(number, 0, number + (100 if number < 4 else number)) for number in range(24)]
+        self.assertEqual(p90_wait(Trace(passed, 24, 200, False), rate=1)["p90_wait_ms"], 22_000)
+
+    def test_a_short_run_meets_each_link_and_gives_a_table(self):
+        done = compare("--clients", OURS, "--fake", "--jobs", "links", "--runs", "1", "--slow-seconds", "0.5", "--bulk-records", "700", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        ours = {each["job"]: each["clients"][OURS] for each in run["results"]}
+        least = {"jitter-load": 0.08, "jitter-steady": 80, "rising-delay": 0.3, "object-storage-1": 0.1, "object-storage-24": 0.1,
+                 "turns-slow": 500, "cold-data": 0.8}
+        self.assertEqual(list(ours), list(least))
+        for job, (figure, missing) in ((job, figures.values()) for job, figures in ours.items()):
+            self.assertGreaterEqual(figure["median"], least[job], job)
+            self.assertEqual(missing["median"], 0, job)
         self.assertEqual(sum(line.startswith("| ") for line in tables.markdown(run).splitlines()), 1 + len(ours))
 
 
@@ -192,7 +255,7 @@ class Runs(unittest.TestCase):
     def test_invalid_options_exit_with_two(self):
         for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
                         ("--jobs", "bad-days", "--tls"), ("--jobs", "steady", "--clients", "java"),
-                        ("--baseline", str(BENCH / "peers"))):
+                        ("--jobs", "links", "--tls"), ("--jobs", "links", "--bulk-records", "1"), ("--baseline", str(BENCH / "peers"))):
             self.assertEqual(compare(*options).returncode, 2, options)
 
 
