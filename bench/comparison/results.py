@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 OURS = "asio-kafka"
 LIBRARY = "librdkafka.so.1"  # asio-kafka behind librdkafka's interface
 BASELINE = "baseline"  # another build of asio-kafka
+BASELINE_LIBRARY = "baseline.so.1"  # the librdkafka.so.1 of that build
 PEERS = ("librdkafka", "franz-go")
 JAVA = "java"
 MORE_IS_BETTER = {"records_per_second", "link_percent"}
@@ -86,7 +87,7 @@ def summary(job: str, about: str, results: Results, targets: Iterable[Target]) -
                           "most": max(each[figure] for each in rounds)} for figure in figures}
         for client, rounds in results.items()}}
     subject = OURS if OURS in results else LIBRARY
-    peers = [client for client in results if client not in (OURS, LIBRARY, BASELINE)]
+    peers = [client for client in results if client not in (OURS, LIBRARY, BASELINE, BASELINE_LIBRARY)]
     if subject in results and peers:
         ratios = {figure: compared(results, figure, peers, subject) for figure in figures}
         out["ratios"] = {figure: {"to": peer, "ratio": ratio} for figure, (peer, ratio) in ratios.items() if ratio is not None}

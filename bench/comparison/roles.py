@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from .programs import embedded_cluster, peers_folder, run_cli
-from .results import BASELINE, LIBRARY, OURS
+from .results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS
 
 TOPIC = "steady"
 PARTITIONS = 12
@@ -65,7 +65,8 @@ class Stage:
 
     def __init__(self, folder: Path, client: str, brokers: str, cleanup: ExitStack, baseline: Path | None) -> None:
         self.folder, self.client, self.brokers, self.cleanup = folder, client, brokers, cleanup
-        self.bench = (baseline if baseline and client == BASELINE else folder) / "kafka-bench"
+        self.build = baseline if baseline and client in (BASELINE, BASELINE_LIBRARY) else folder
+        self.bench = self.build / "kafka-bench"
 
     def cli(self, *arguments: str) -> str:
         return run_cli(self.folder, self.brokers, *arguments)
@@ -84,7 +85,7 @@ class Stage:
             command = [str(peers_folder() / "franz_bench"), "steady"]
         else:
             command = [str(peers_folder() / "rdkafka_steady")]
-            library = our_library(self.folder) if self.client == LIBRARY else peers_folder() / "shared" / "librdkafka.so.1"
+            library = our_library(self.build) if self.client in (LIBRARY, BASELINE_LIBRARY) else peers_folder() / "shared" / "librdkafka.so.1"
             environment["LD_LIBRARY_PATH"] = str(library.parent)
         for name, value in {"role": role, "brokers": self.brokers, "topic": TOPIC, **options}.items():
             command += [f"--{name.replace('_', '-')}", str(value)]

@@ -14,14 +14,14 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .programs import PATIENCE
-from .results import BASELINE, JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
-from .roles import PARTITIONS, TOPIC, Stage, stage
+from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
+from .roles import PARTITIONS, TOPIC, Stage, our_library, stage
 
 LINGER_MS = 5
 FAR_RATE = 2000
 WARM_UP = 1.0
 FETCH_WAITS_MS = (500, 5000)
-C_CLIENTS = (LIBRARY, "librdkafka")
+C_CLIENTS = (LIBRARY, BASELINE_LIBRARY, "librdkafka")
 
 
 class Settings(NamedTuple):
@@ -73,6 +73,8 @@ def add_options(parser: argparse.ArgumentParser) -> None:
 
 def settings_of(arguments: argparse.Namespace, runs: int) -> Settings:
     clients = [client for client in arguments.clients if client != JAVA] + ([BASELINE] if arguments.baseline else [])
+    if arguments.baseline and LIBRARY in clients and our_library(arguments.baseline).exists():
+        clients.append(BASELINE_LIBRARY)
     return Settings(arguments.bin, clients, runs, arguments.seconds, arguments.rates, arguments.delays,
                     arguments.start_delay, arguments.burst, arguments.rest_seconds, arguments.idle_seconds, arguments.baseline)
 
@@ -92,9 +94,10 @@ def limits(job: str, figure: str, bound: float) -> list[Target]:
     return [Target(figure, job, "<=", bound), Target(figure, job, "<=", 1.0, PEERS)]
 
 
-def like_baseline(job: str, *figures: str) -> list[Target]:
-    """At most 5% worse than the other build, if one runs."""
-    return [Target(figure, job, "<=", 1.05, (BASELINE,)) for figure in figures]
+def like_baseline(job: str, *figures: str, bound: float = 1.05) -> list[Target]:
+    """No worse than the other build, if one runs, apart from noise."""
+    return [Target(figure, job, "<=", bound, (other,), client) for client, other in ((OURS, BASELINE), (LIBRARY, BASELINE_LIBRARY))
+            for figure in figures]
 
 
 def both_roles(settings: Settings, client: str, rate: int, delay: int, seconds: float,
@@ -216,6 +219,7 @@ def memory(settings: Settings) -> Iterator[Summary]:
     results = at_once("memory", settings.clients, 1, partial(measure_memory, settings))
     targets = [target for role in ("producer", "consumer") for target in
                (Target(f"{role}_growth_mib", "memory", "<=", 8), Target(f"{role}_after_mib", "memory", "<=", 1.0, PEERS))]
+    targets += like_baseline("memory", "producer_peak_mib", "consumer_peak_mib", bound=1.1)  # of a single round
     yield summary("memory", f"a burst of {settings.burst:,} records, then {settings.rest_seconds:g} s at 100 per second", results, targets)
 
 

@@ -4,10 +4,10 @@
 from collections.abc import Iterable, Sequence
 from typing import Any
 
-from .results import BASELINE, JAVA, LIBRARY, OURS, PEERS, Summary
+from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, PEERS, Summary
 
 CPU, THROUGHPUT = "cpu_seconds_per_million_records", "records_per_second"
-COLUMNS = (OURS, LIBRARY, BASELINE, *PEERS, JAVA)
+COLUMNS = (OURS, LIBRARY, BASELINE, BASELINE_LIBRARY, *PEERS, JAVA)
 HEADINGS = {LIBRARY: "our `librdkafka.so.1`", JAVA: "Java"}
 
 

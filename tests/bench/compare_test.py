@@ -20,7 +20,7 @@ BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
 from comparison import links, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
-from comparison.results import BASELINE, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
+from comparison.results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
 from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
 from comparison.traces import Passed, Trace, bulk_seconds, p90_wait, share_percent, transfer_of, waits  # noqa: E402
 
@@ -65,7 +65,7 @@ class Results(unittest.TestCase):
 
     def test_the_ratio_is_the_median_of_the_rounds_to_the_better_peer_and_never_to_our_other_builds(self):
         results = rounds_of("cpu", {OURS: [1, 4, 9], "librdkafka": [2, 20, 10], "franz-go": [1, 30, 30], LIBRARY: [1, 1, 1],
-                                    BASELINE: [1, 1, 1]})
+                                    BASELINE: [1, 1, 1], BASELINE_LIBRARY: [1, 1, 1]})
         self.assertEqual(summary("job", "", results, [])["ratios"], {"cpu": {"to": "librdkafka", "ratio": 0.5}})
 
     def test_for_throughput_the_faster_peer_is_the_better_one(self):
