@@ -46,6 +46,8 @@ struct fake_options {
   std::vector<std::string> service_times;
   /// [NODE:]BYTES.
   std::vector<std::string> bandwidths;
+  /// [NODE:][API=]LEAST[..MOST].
+  std::vector<std::string> latencies;
 };
 
 /// Splits NAME=VALUE. `complaint` is the error if there is no name. It must not repeat a value that may be secret.
@@ -89,12 +91,33 @@ std::pair<std::int32_t, std::string> split_node(const std::string& text, const s
   return {*node, text.substr(colon + 1)};
 }
 
-std::optional<api_key> api_named(const std::string& name) {
+api_key api_named(const std::string& name, const std::string& option) {
   for (int number = 0; number <= INT8_MAX; ++number) {
     const auto key = static_cast<api_key>(number);
     if (to_string(key) != "Unknown" && lower(to_string(key)) == lower(name)) return key;
   }
-  return std::nullopt;
+  throw usage_error(option + ": \"" + name + "\" is not an API name such as Produce or OffsetCommit");
+}
+
+/// Zero needs no unit.
+std::chrono::milliseconds duration_of(const std::string& text, const std::string& complaint) {
+  const auto time = parse_duration(text == "0" ? "0ms" : text);
+  if (!time) throw usage_error(complaint);
+  return *time;
+}
+
+/// The range has dots, because with the colon of other ranges, 2:300ms could be a range or name a node.
+void set_latency(fake_cluster& cluster, const std::string& text) {
+  const std::string complaint =
+      "--latency: \"" + text + "\" is not [NODE:][API=]DURATION[..DURATION], such as 80ms..320ms or 2:Produce=250ms";
+  const auto [node, rest] = split_node(text, complaint);
+  const bool has_api = rest.find('=') != std::string::npos;
+  const auto [name, range] = has_api ? split(rest, complaint) : std::pair(std::string(), rest);
+  const std::size_t dots = range.find("..");
+  const auto least = duration_of(range.substr(0, dots), complaint);
+  const auto most = dots == std::string::npos ? least : duration_of(range.substr(dots + 2), complaint);
+  if (has_api) return cluster.set_latency(api_named(name, "--latency"), least, most, node);
+  cluster.set_latency(least, most, node);
 }
 
 /// Later options override earlier ones.
@@ -104,12 +127,10 @@ void slow_down(fake_cluster& cluster, const fake_options& options) {
         "--service-time: \"" + each + "\" is not [NODE:]API=DURATION, such as Produce=200ms or 2:Fetch=1s";
     const auto [node, rest] = split_node(each, complaint);
     const auto [name, text] = split(rest, complaint);
-    const auto key = api_named(name);
-    if (!key) throw usage_error("--service-time: \"" + name + "\" is not an API name such as Produce or OffsetCommit");
-    const auto time = parse_duration(text == "0" ? "0ms" : text);
-    if (!time) throw usage_error(complaint);
-    cluster.set_service_time(*key, *time, node);
+    const api_key key = api_named(name, "--service-time");
+    cluster.set_service_time(key, duration_of(text, complaint), node);
   }
+  for (const std::string& each : options.latencies) set_latency(cluster, each);
   for (const std::string& each : options.bandwidths) {
     const std::string complaint =
         "--bandwidth: \"" + each + "\" is not [NODE:]BYTES per second, such as 125000 or 2:125000";
@@ -125,9 +146,7 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
   // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
   wanted.cluster_id = "wVwCiewtSpGn7I5loY3rvg";
   wanted.seed = std::random_device()();
-  const auto delay = parse_duration(options.delay == "0" ? "0ms" : options.delay);
-  if (!delay) throw usage_error("--delay: \"" + options.delay + "\" is not a duration such as 30ms");
-  wanted.delay = *delay;
+  wanted.delay = duration_of(options.delay, "--delay: \"" + options.delay + "\" is not a duration such as 30ms");
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");
     wanted.broker_configs.insert_or_assign(std::move(key), std::move(value));
@@ -207,6 +226,10 @@ void declare_fake(command_set& program) {
   fake.repeatable("--service-time", options->service_times,
                   "Make all nodes, or one, take this long for each request of an API, as [NODE:]API=DURATION, such as "
                   "Produce=200ms (repeatable)");
+  fake.repeatable("--latency", options->latencies,
+                  "Delay the responses of all nodes or one, for all APIs or one, by a fixed or random time while the "
+                  "next requests are handled, as [NODE:][API=]DURATION[..DURATION], such as 80ms..320ms or "
+                  "Produce=250ms (repeatable)");
   fake.repeatable("--bandwidth", options->bandwidths,
                   "Limit the link that all nodes share, or the link of one node, to this many bytes per second in each "
                   "direction, as [NODE:]BYTES (repeatable)");

@@ -812,6 +812,17 @@ class FakeAndDemo(unittest.TestCase):
             self.assertTrue(client.recv(1))
             self.assertGreaterEqual(time.monotonic() - began, 0.3)
 
+    def test_fake_with_a_latency_adds_that_of_the_api_and_delays_the_named_node_only(self):
+        fake = Fake("--nodes", "2", "--latency", "150ms..200ms", "--latency", "1:metadata=150ms", "--latency", "2:1h",
+                    "--latency", "Produce=0..1h")
+        self.addCleanup(fake.end)
+        first = fake.brokers.split(",")[0]
+        with socket.create_connection(("127.0.0.1", int(first.split(":")[1])), timeout=PATIENCE) as client:
+            began = time.monotonic()
+            client.sendall(bytes.fromhex("0000000e 0003 0001 00000007 ffff 00000000"))  # Metadata v1 without topics
+            self.assertTrue(client.recv(1))
+            self.assertGreaterEqual(time.monotonic() - began, 0.3)
+
     def test_fake_with_a_bandwidth_takes_records_no_faster(self):
         for bandwidth in ("200000", "1:200000"):
             fake = Fake("--bandwidth", bandwidth)
@@ -821,12 +832,16 @@ class FakeAndDemo(unittest.TestCase):
                            timeout=PATIENCE, check=True)
             self.assertGreaterEqual(time.monotonic() - began, 0.5)
 
-    def test_fake_rejects_an_invalid_service_time_or_bandwidth(self):
+    def test_fake_rejects_an_invalid_service_time_bandwidth_or_latency(self):
         for option, value, complaint in (
                 ("--service-time", "200ms", "API=DURATION"), ("--service-time", "Produce=200", "API=DURATION"),
                 ("--service-time", "Unknown=1s", "not an API name"), ("--service-time", "Produce=2h", "one hour"),
                 ("--service-time", "2:Produce=1s", "no node 2"), ("--bandwidth", "1Mbit", "BYTES per second"),
-                ("--bandwidth", "x:1000", "BYTES per second"), ("--bandwidth", "2:1000", "no node 2")):
+                ("--bandwidth", "x:1000", "BYTES per second"), ("--bandwidth", "2:1000", "no node 2"),
+                ("--latency", "80..320ms", "such as 80ms..320ms"), ("--latency", "80ms:320ms", "such as 80ms..320ms"),
+                ("--latency", "80ms..", "such as 80ms..320ms"), ("--latency", "=1s", "such as 80ms..320ms"),
+                ("--latency", "Unknown=1s", "not an API name"), ("--latency", "2s..1s", "must not be above"),
+                ("--latency", "1s..2h", "one hour"), ("--latency", "2:Produce=1s", "no node 2")):
             done = subprocess.run([CLI, "fake", "--port", "0", option, value], capture_output=True, text=True,
                                   timeout=PATIENCE, check=False)
             self.assertEqual(done.returncode, 2, value)

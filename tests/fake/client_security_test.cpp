@@ -93,6 +93,17 @@ TEST_CASE("an authentication failure is reported with the user name and the reas
   check_refusal(cluster, login("SCRAM-SHA-512", "nobody", "open-sesame"), {"nobody", "SCRAM-SHA-512"});
 }
 
+TEST_CASE("with a latency, a login over TLS succeeds, and a rejection arrives before the connection closes") {
+  fake_cluster cluster = start({.protocol = security_protocol::sasl_ssl});
+  cluster.set_latency(20ms, 30ms);
+  security_config security = login("PLAIN");
+  security.protocol = security_protocol::sasl_ssl;
+  security.ca_pem = cluster.ca_pem();
+  CHECK_FALSE(try_it(cluster, security));
+  security.password = "open-sesame";
+  check_refusal(cluster, security, {"Invalid username or password"});
+}
+
 TEST_CASE("an authentication failure promptly fails a transactional producer's first call and its next one") {
   const fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext});
   producer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "t"};

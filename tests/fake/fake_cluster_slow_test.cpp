@@ -61,6 +61,34 @@ TEST_CASE("a service time delays neither other nodes, other APIs nor other conne
   CHECK(wire_connection(cluster.port(2)).ask(protocol::metadata_request{}).brokers.size() == 2);
 }
 
+TEST_CASE("with a latency, requests are applied while their responses wait, and zero removes it") {
+  fake_cluster cluster;
+  const uuid topic = cluster.create_topic("t");
+  cluster.set_latency(api_key::produce, 1h, 1h);
+  wire_connection held(cluster.port(1));
+  for (int count = 0; count < 5; ++count) held.send(producing(topic, "value"));
+  while (cluster.records("t", 0).size() < 5) {
+  }
+  cluster.set_latency(api_key::produce, 0ms, 0ms);
+  CHECK(code_of(wire_connection(cluster.port(1)).ask(producing(topic, "value"))) == broker_errc::none);
+}
+
+TEST_CASE("a delayed response arrives before the node closes, and one for a client that has left is dropped") {
+  fake_cluster cluster({.delay = GENERATE(0ms, 2ms)});
+  cluster.set_latency(30ms, 40ms);
+  wire_connection(cluster.port(1)).send(protocol::metadata_request{});
+  wire_connection client(cluster.port(1));
+  const auto before = steady_clock::now();
+  client.send(protocol::metadata_request{});
+  while (cluster.requests().size() < 2) {
+  }
+  cluster.drop_connections(1);
+  CHECK(client.take<protocol::metadata_response>().brokers.size() == 1);
+  CHECK(steady_clock::now() - before >= 30ms);
+  CHECK(client.is_closed_now());
+  CHECK(wire_connection(cluster.port(1)).ask(protocol::metadata_request{}).brokers.size() == 1);
+}
+
 TEST_CASE("a bandwidth limits both directions, also of a connection that was open before") {
   const auto delay = GENERATE(0ms, 2ms);
   fake_cluster cluster({.delay = delay});
@@ -131,12 +159,16 @@ TEST_CASE("a response on a slow link begins to arrive at once, spares other node
   }
 }
 
-TEST_CASE("a service time out of range and an unknown node are rejected") {
+TEST_CASE("a service time or latency out of range and an unknown node are rejected") {
   fake_cluster cluster;
   CHECK_THROWS_AS(cluster.set_service_time(api_key::produce, -1ms), std::invalid_argument);
   CHECK_THROWS_AS(cluster.set_service_time(api_key::produce, 61min), std::invalid_argument);
   CHECK_THROWS_AS(cluster.set_service_time(api_key::produce, 1ms, 2), std::invalid_argument);
   CHECK_THROWS_AS(cluster.set_bandwidth(1000, 2), std::invalid_argument);
+  CHECK_THROWS_AS(cluster.set_latency(-1ms, 1ms), std::invalid_argument);
+  CHECK_THROWS_AS(cluster.set_latency(2ms, 1ms), std::invalid_argument);
+  CHECK_THROWS_AS(cluster.set_latency(api_key::produce, 1ms, 61min), std::invalid_argument);
+  CHECK_THROWS_AS(cluster.set_latency(api_key::produce, 1ms, 1ms, 2), std::invalid_argument);
 }
 
 TEST_CASE("after nodes swap addresses, the port of a stopped node leads to the other node") {

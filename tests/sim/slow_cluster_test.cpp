@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Service times, bandwidths, lagging metadata and addresses that change hands, in virtual time.
+// Service times, latencies, bandwidths, lagging metadata and addresses that change hands, in virtual time.
 #include "support/client_fixtures.hpp"
 #include "unit/fake/script.hpp"
 
@@ -49,6 +49,84 @@ TEST_CASE("a fetch begins to wait for records after its service time") {
   CHECK(cluster.answers(client) == 0);
   cluster.pass(1ms);
   CHECK(cluster.answers(client) == 1);
+}
+
+TEST_CASE("with a latency, pipelined requests are applied at once and take one latency together") {
+  script cluster;
+  const uuid id = cluster.create_topic("t");
+  cluster.core.set_latency(api_key::produce, {200ms, 200ms});
+  const auto client = cluster.connect();
+  for (int count = 0; count < 5; ++count) cluster.send(client, produce_of("t", id, batch_of(1)));
+  CHECK(cluster.partition("t").log.end_offset() == 5);
+  cluster.pass(199ms);
+  CHECK(cluster.answers(client) == 0);
+  cluster.pass(1ms);
+  CHECK(cluster.answers(client) == 5);
+}
+
+TEST_CASE("the latency of an API is added to that of its node, and spares other APIs and nodes") {
+  script cluster({.nodes = 2});
+  cluster.core.set_latency(std::nullopt, {100ms, 100ms}, 1);
+  cluster.core.set_latency(api_key::metadata, {50ms, 50ms}, 1);
+  const auto with_both = cluster.connect(1);
+  const auto other_api = cluster.connect(1);
+  const auto other_node = cluster.connect(2);
+  for (const auto client : {with_both, other_node}) cluster.send(client, protocol::metadata_request{});
+  cluster.send(other_api, protocol::api_versions_request{}, 0);
+  CHECK(cluster.answers(other_node) == 1);
+  cluster.pass(100ms);
+  CHECK(cluster.answers(other_api) == 1);
+  cluster.pass(49ms);
+  CHECK(cluster.answers(with_both) == 0);
+  cluster.pass(1ms);
+  CHECK(cluster.answers(with_both) == 1);
+}
+
+TEST_CASE("random latencies cover their range, including both ends") {
+  script cluster;
+  cluster.core.set_latency(std::nullopt, {3ms, 6ms});
+  const auto client = cluster.connect();
+  std::set<int> seen;
+  for (std::size_t count = 0; count < 100; ++count) {
+    cluster.send(client, protocol::metadata_request{});
+    int waited = 0;
+    for (; cluster.answers(client) == count && waited < 10; ++waited) cluster.pass(1ms);
+    seen.insert(waited);
+  }
+  CHECK(seen == std::set{3, 4, 5, 6});
+}
+
+TEST_CASE("responses stay in order if latencies vary or are removed") {
+  script cluster;
+  constexpr std::int16_t version = protocol::metadata_request::api.stable_max;
+  cluster.core.set_latency(std::nullopt, {0ms, 1s});
+  const auto client = cluster.connect();
+  for (std::int32_t number = 0; number < 50; ++number) {
+    if (number == 40) cluster.core.set_latency(std::nullopt, {});
+    cluster.send(client, protocol::metadata_request{}, version, number);
+    cluster.pass(10ms);
+  }
+  CHECK(cluster.answers(client) < 40);
+  cluster.pass(1s);
+  for (std::int32_t number = 0; number < 50; ++number)
+    (void)cluster.take<protocol::metadata_response>(client, version, number);
+  cluster.send(client, protocol::metadata_request{});
+  CHECK(cluster.answers(client) == 1);
+}
+
+TEST_CASE("the connection of a stopped node closes after the responses that a latency holds back") {
+  script cluster;
+  cluster.core.set_latency(std::nullopt, {100ms, 100ms});
+  const auto waiting = cluster.connect();
+  const auto idle = cluster.connect();
+  cluster.send(waiting, protocol::metadata_request{});
+  cluster.core.stop_node(1);
+  cluster.pass(99ms);
+  CHECK(cluster.is_closed(idle));
+  CHECK_FALSE(cluster.is_closed(waiting));
+  cluster.pass(1ms);
+  CHECK(cluster.answers(waiting) == 1);
+  CHECK(cluster.is_closed(waiting));
 }
 
 TEST_CASE("a node whose metadata is held reports the earlier nodes, leaders and topics until it is released") {
