@@ -26,7 +26,9 @@ void for_every_metric(const metric_visitor& visit) {
   }
   for_each_metric(written, visit);
   for_each_metric(read, visit);
-  for_each_metric(share_metrics{.broker_states = {{1, broker_state::fine}, {2, broker_state::slow}}}, visit);
+  for_each_metric(share_metrics{.broker_states = {{1, broker_state::fine}, {2, broker_state::slow}},
+                                .fetch_bytes_limits = {{1, 1}, {2, 1}}},
+                  visit);
   for_each_metric(admin_metrics(), visit);
 }
 
@@ -56,7 +58,7 @@ TEST_CASE("every metric has a name that fits its kind and unit and its values ar
     CHECK(one.help.ends_with('.'));
     CHECK(one.labels.front().name == "client_id");
   });
-  CHECK(names.size() == 71);
+  CHECK(names.size() == 76);
 }
 
 TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
@@ -90,6 +92,23 @@ TEST_CASE("the Prometheus text has broker states as numbers, moved positions and
                                         Contains("kafka_consumer_slow_handlers 2\n"));
   CHECK_THAT(prometheus_text(share_metrics{.broker_states = {{7, broker_state::throttled}}}),
              Contains("kafka_share_consumer_broker_state{node_id=\"7\"} 2\n"));
+}
+
+TEST_CASE("the Prometheus text has the current limits of flow control beside the configured ones") {
+  producer_metrics written;
+  written.brokers[1].small_requests_limit = 5;
+  written.brokers[1].in_flight_bytes_limit = 1000;
+  CHECK_THAT(prometheus_text(written), Contains("kafka_producer_small_requests_limit{node_id=\"1\"} 5\n") &&
+                                           Contains("kafka_producer_in_flight_limit_bytes{node_id=\"1\"} 1000\n"));
+  consumer_metrics read;
+  read.brokers[2].fetch_bytes_limit = 2000;
+  read.prefetch_bytes_limit = 3000;
+  read.prefetch_bytes_max = 4000;
+  CHECK_THAT(prometheus_text(read), Contains("kafka_consumer_fetch_limit_bytes{node_id=\"2\"} 2000\n") &&
+                                        Contains("kafka_consumer_prefetch_current_limit_bytes 3000\n") &&
+                                        Contains("kafka_consumer_prefetch_limit_bytes 4000\n"));
+  CHECK_THAT(prometheus_text(share_metrics{.fetch_bytes_limits = {{3, 5000}}}),
+             Contains("kafka_share_consumer_fetch_limit_bytes{node_id=\"3\"} 5000\n"));
 }
 
 TEST_CASE("label values with quotes and newlines and invalid UTF-8 are escaped") {

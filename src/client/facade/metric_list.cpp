@@ -94,6 +94,7 @@ constexpr std::string_view throttle_help = "The throttle time that the broker re
 constexpr std::string_view connected_help = "Whether there is a connection to the broker.";
 constexpr std::string_view throttled_help = "Whether the broker is throttling the client.";
 constexpr std::string_view state_help = "The state of the broker: 0 fine, 1 slow, 2 throttled, 3 unreachable.";
+constexpr std::string_view fetch_limit_help = "The most bytes that the last completed fetch asked for.";
 
 }  // namespace
 
@@ -147,6 +148,11 @@ void for_each_metric(const producer_metrics& snapshot, const metric_visitor& vis
   list.per_broker({"kafka_producer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_producer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
   list.per_broker({"kafka_producer_broker_state", "", state_help}, brokers, &broker::state);
+  list.per_broker({"kafka_producer_small_requests_limit", in_requests,
+                   "How many requests may now be in flight while their batches could still grow."},
+                  brokers, &broker::small_requests_limit);
+  list.per_broker({"kafka_producer_in_flight_limit_bytes", in_bytes, "How many bytes may now be in flight."}, brokers,
+                  &broker::in_flight_bytes_limit);
 }
 
 void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit) {
@@ -176,6 +182,9 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
            snapshot.prefetch_bytes_used);
   list.add({"kafka_consumer_prefetch_limit_bytes", in_bytes, "The limit for fetched data that waits to be polled."},
            snapshot.prefetch_bytes_max);
+  list.add({"kafka_consumer_prefetch_current_limit_bytes", in_bytes,
+            "The size of waiting data at which fetching now stops. It continues at half of it."},
+           snapshot.prefetch_bytes_limit);
   list.add({"kafka_consumer_records_waiting", in_records, "Fetched records that wait to be polled."},
            snapshot.records_waiting);
   list.add({"kafka_consumer_stalls", "{stall}", "Partitions and groups that make no progress."},
@@ -218,6 +227,8 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
   list.per_broker({"kafka_consumer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_consumer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
   list.per_broker({"kafka_consumer_broker_state", "", state_help}, brokers, &broker::state);
+  list.per_broker({"kafka_consumer_fetch_limit_bytes", in_bytes, fetch_limit_help}, brokers,
+                  &broker::fetch_bytes_limit);
 }
 
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit) {
@@ -239,6 +250,9 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
                     "kafka_share_consumer_connections_failed_total", "kafka_share_consumer_logins_failed_total"});
   for (const auto& [id, state] : snapshot.broker_states)
     list.add({"kafka_share_consumer_broker_state", "", state_help}, state, {"node_id", std::to_string(id)});
+  for (const auto& [id, bytes] : snapshot.fetch_bytes_limits)
+    list.add({"kafka_share_consumer_fetch_limit_bytes", in_bytes, fetch_limit_help}, bytes,
+             {"node_id", std::to_string(id)});
 }
 
 void for_each_metric(const admin_metrics& snapshot, const metric_visitor& visit) {
