@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <memory>
 #include <stdexcept>
+#include <utility>
 
 #include <kafka/producer.hpp>
 
@@ -128,12 +129,19 @@ std::uint64_t batch_bytes_of(const message& record) {
   return bytes;
 }
 
+/// Gives a batch the time to fill from a file. A slow broker needs as long for a part of a batch as for a full one.
+/// This adds no idle time, because the command flushes whenever it stops reading.
+void linger_for_files(producer_config& config) {
+  if (config.linger == producer_config().linger && config.delivery_timeout >= 1s) config.linger = 50ms;
+}
+
 /// `lost_bytes` counts what was not delivered.
-producer_config config_of(const produce_options& options, delivery_count& count, std::atomic<std::uint64_t>& lost_bytes,
-                          warning_log& warnings, interrupts& interrupted) {
+producer_config config_of(const produce_options& options, bool reads_files, delivery_count& count,
+                          std::atomic<std::uint64_t>& lost_bytes, warning_log& warnings, interrupts& interrupted) {
   producer_config config = make_producer_config(options.cluster);
   if (options.compression) config.compression = *options.compression;
   lift_size_limit(config);
+  if (reads_files && !options.rate && !options.encoder) linger_for_files(config);
   config.on_delivery = [&](const delivery_batch& batch) {
     count.note(batch);
     if (batch) return;
@@ -155,11 +163,12 @@ std::unique_ptr<value_program> encoder_of(const produce_options& options, const 
 /// One run of the command. Sends everything; with a transactional id, in one transaction.
 class production {
  public:
-  production(const produce_options& options, context& work)
+  /// `reads_files`: the input never makes the command wait, as a pipe or a terminal can.
+  production(const produce_options& options, context& work, bool reads_files = false)
       : options_(options),
         work_(work),
         encoder_(encoder_of(options, work)),
-        config_(config_of(options, count_, lost_bytes_, warnings_, work.interrupted)),
+        config_(config_of(options, reads_files, count_, lost_bytes_, warnings_, work.interrupted)),
         to_(config_),
         window_(config_.delivery_timeout),
         watch_(options.cluster, warnings_, watched()) {
@@ -353,11 +362,21 @@ class production {
     }
   }
 
+  /// The producer counts a response's throttle time before it reports the outcomes, so `finished` is read first.
+  bool has_room(std::uint64_t finished, std::chrono::steady_clock::time_point now) {
+    if (std::exchange(finished_before_, finished) != finished) {
+      std::uint64_t throttle_ms = 0;
+      for (const auto& [id, broker] : to_.metrics().brokers) throttle_ms += broker.throttle_ms;
+      window_.note_throttling(std::chrono::milliseconds(throttle_ms), now);
+    }
+    return window_.has_room(finished, now);
+  }
+
   /// Waits until brokers have taken enough of the earlier records. Returns false if the command ends before that.
   bool wait_for_room(const record_input& input, progress_meter& meter) {
     const auto began = std::chrono::steady_clock::now();
     std::uint64_t finished = count_.finished();
-    if (window_.has_room(finished, began)) return true;
+    if (has_room(finished, began)) return true;
     // Open batches get no more records for now, so they need not linger.
     (void)to_.flush(0ms);
     bool had_outage = false;
@@ -367,7 +386,7 @@ class production {
       if (!goes_on()) return false;
       had_outage = had_outage || watch_.sees_outage();
       finished = count_.finished();
-    } while (!window_.has_room(finished, std::chrono::steady_clock::now()));
+    } while (!has_room(finished, std::chrono::steady_clock::now()));
     if (!had_outage) held_up_ += std::chrono::steady_clock::now() - began;
     is_slow_ = held_up_ >= 3s;
     return true;
@@ -544,6 +563,7 @@ class production {
   const producer_config config_;
   producer to_;
   send_window window_;
+  std::uint64_t finished_before_ = 0;
   /// How long the input has waited for brokers, apart from outages. The watch reads whether that is long.
   std::chrono::steady_clock::duration held_up_{};
   std::atomic<bool> is_slow_{false};
@@ -581,7 +601,7 @@ void produce(const produce_options& options, context& work) {
     return;
   }
   record_input input(options, work.interrupted);
-  production(options, work).run(input);
+  production(options, work, input.bytes_total().has_value()).run(input);
 }
 
 }  // namespace kafka::cli
