@@ -89,8 +89,8 @@ class random_link {
       client.set_round_trip(whole_ms(now.distance));
       client.set_bandwidth(static_cast<std::size_t>(now.bandwidth));
       cluster.set_latency(std::nullopt, {{}, whole_ms(now.jitter)});
-      cluster.set_latency(worked_on,
-                          now.overlaps ? fake::time_range{whole_ms(now.work), whole_ms(now.work_most)} : fake::time_range());
+      cluster.set_latency(
+          worked_on, now.overlaps ? fake::time_range{whole_ms(now.work), whole_ms(now.work_most)} : fake::time_range());
     }
     return index + 1 == phases.size() ? fine_time::max() : phase_time * (index + 1);
   }

@@ -10,22 +10,19 @@ namespace kafka::client {
 
 namespace {
 
-/// One request that the broker handles, and the next, so that it never waits for the client.
-constexpr std::size_t flow_requests_min = 2;
-/// The limit at first, and while a response is overdue.
-constexpr std::size_t flow_requests_cautious = 5;
 /// A queue this short hides the pauses of threads on both sides.
 constexpr auto harmless_queue = std::chrono::milliseconds(20);
 /// Stands for usual_time() until the first response, which also waits for the connection.
 constexpr auto first_response_time = std::chrono::seconds(1);
-/// After late responses for this long, the broker may have moved, or the fastest response may have queued as well.
-constexpr auto fastest_lifetime = std::chrono::seconds(30);
+/// After so many late responses within the limit, one request is sent alone, to measure the round trip anew.
+constexpr int unexplained_max = 16;
 /// A longer wait for a response counts as the service time at once. Until a second one confirmed it, batches would be
 /// closed faster than the broker takes them.
 constexpr auto long_gap = std::chrono::seconds(2);
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
 constexpr std::size_t flow_bytes_first = 1U << 20U;
+/// The limit may grow to this, or to three quarters of a larger buffer. In the rest, the next batches fill.
 constexpr std::size_t flow_bytes_max = 24U << 20U;
 /// If fewer bytes take long, the link is not the reason.
 constexpr std::size_t large_flight = 64U << 10U;
@@ -36,29 +33,47 @@ double seconds_of(steady_time::duration time) noexcept {
 
 }  // namespace
 
-produce_flow::produce_flow(std::chrono::milliseconds request_timeout)
-    : horizon_(std::clamp<std::chrono::milliseconds>(request_timeout / 3, std::chrono::seconds(1),
+produce_flow::produce_flow(const settings& allowed)
+    : allowed_(allowed),
+      horizon_(std::clamp<std::chrono::milliseconds>(allowed.request_timeout / 3, std::chrono::seconds(1),
                                                      std::chrono::seconds(10))),
-      requests_max_(flow_requests_cautious),
-      bytes_max_(flow_bytes_first) {}
+      bytes_limit_(flow_bytes_first) {}
 
 produce_flow::duration produce_flow::usual_time() const noexcept {
-  if (!fastest_) return first_response_time;
-  const duration distance = *fastest_ - std::min(service_, *fastest_);
-  return *fastest_ + distance / 2 + harmless_queue;
+  if (!round_trip_) return first_response_time;
+  const duration distance = *round_trip_ - std::min(service_, *round_trip_);
+  return *round_trip_ + distance / 2 + harmless_queue;
 }
 
-bool produce_flow::takes_requests(std::size_t count, steady_time now) const noexcept {
-  const bool is_overdue = !flights_.empty() && now - flights_.front().sent_at > usual_time();
-  const std::size_t limit = is_overdue ? std::min(requests_max_, flow_requests_cautious) : requests_max_;
-  return requests_ + count <= (measures_again_ ? 1 : limit);
+produce_flow::duration produce_flow::shortest(duration response::* what) const noexcept {
+  return std::ranges::min(recent_, {}, what).*what;
+}
+
+std::size_t produce_flow::small_requests_limit() const noexcept {
+  return std::min(requests_limit_, allowed_.small_requests_max);
+}
+
+steady_time produce_flow::next_request(const amount& planned, bool is_small, steady_time now) const noexcept {
+  // Otherwise each response would make room for one more request of its own size, however small that is.
+  if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
+  std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, usual_requests);
+  const bool is_overdue = !flights_.empty() && now - flights_.front().sent_at > 2 * unqueued_time_ + harmless_queue;
+  if (is_overdue) limit = std::min(limit, usual_requests);
+  // A slow broker needs as long for the next request, which may not be full, as for a full one.
+  const auto counted = requests_limit_ < usual_requests ? &amount::requests : &amount::unfilled;
+  const std::size_t before = in_flight_.*counted + planned.*counted;
+  if (before >= limit) return never;
+  if (!is_small || before == 0 || !round_trip_) return now;
+  // The last request that is allowed waits for its whole part of the round trip, and the first ones hardly at all.
+  const double part = static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit);
+  return unfilled_sent_at_ + std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
 }
 
 produce_flow::duration produce_flow::transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept {
-  if (repeats && bytes_ + bytes >= large_flight && timed_out_after_ > duration()) return 2 * timed_out_after_;
+  if (repeats && in_flight_.bytes + bytes >= large_flight && timed_out_after_ > duration()) return 2 * timed_out_after_;
   if (now >= slow_until_) return {};
   constexpr double seconds_max = 3600;
-  const double seconds = std::min(2 * static_cast<double>(bytes_ + bytes) / slow_rate_, seconds_max);
+  const double seconds = std::min(2 * static_cast<double>(in_flight_.bytes + bytes) / slow_rate_, seconds_max);
   return std::chrono::duration_cast<duration>(std::chrono::duration<double>(seconds));
 }
 
@@ -67,9 +82,10 @@ produce_flow::duration produce_flow::slowness(steady_time now) const noexcept {
   return std::max(service_, now - std::max(flights_.front().sent_at, responded_at_) - usual_time());
 }
 
-void produce_flow::on_sent(std::uint64_t request, std::size_t bytes, bool expects_response, steady_time now) {
-  bytes_ += bytes;
-  flights_.push_back({request, bytes, now, expects_response ? ++requests_ : 0, bytes_});
+void produce_flow::on_sent(std::uint64_t request, const amount& what, steady_time now) {
+  in_flight_ += what;
+  flights_.push_back({request, now, what, in_flight_});
+  if (what.unfilled > 0) unfilled_sent_at_ = now;
 }
 
 void produce_flow::on_ended(std::uint64_t request, ending how, steady_time now) {
@@ -77,46 +93,51 @@ void produce_flow::on_ended(std::uint64_t request, ending how, steady_time now) 
   KAFKA_ASSERT(found != flights_.end(), "a request ends once");
   const flight done = *found;
   flights_.erase(found);
-  bytes_ -= done.bytes;
-  if (done.all_requests > 0) --requests_;
+  in_flight_ -= done.own;
   if (how != ending::other) fit_bytes(done, how, now);
-  if (how == ending::completed && done.all_requests > 0) fit_requests(done, now);
+  if (how == ending::completed && done.own.requests > 0) fit_requests(done, now);
 }
 
 void produce_flow::fit_requests(const flight& done, steady_time now) {
   const duration took = now - done.sent_at;
-  if (done.all_requests == 1 && std::exchange(measures_again_, false)) fastest_.reset();
-  fastest_ = std::min(fastest_.value_or(took), took);
-  // At the rate of these responses, so many requests are in flight if each takes the usual time.
-  const double fitting = static_cast<double>(done.all_requests) * seconds_of(usual_time()) / seconds_of(took);
-  const auto wanted = static_cast<std::size_t>(std::min(fitting + 1, 2 * static_cast<double>(done.all_requests)));
+  const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
+  const bool was_alone = done.all.requests == 1;
+  const bool is_late = round_trip_ && took > usual_time();
   // The broker has needed no more than the gap, and all of it if the request was waiting. One short pause proves
   // nothing.
-  const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
-  const duration gap_before = std::exchange(last_gap_, gap);
-  if (took > usual_time()) {
-    requests_max_ = std::max(flow_requests_min, std::min(requests_max_, wanted));
-    service_ = gap > long_gap ? gap : std::min(gap, gap_before);
-    late_since_ = std::min(late_since_, now);
-    measures_again_ = now - late_since_ >= fastest_lifetime;
-  } else {
-    requests_max_ = std::max(requests_max_, wanted);
-    service_ = std::min(service_, gap);
-    late_since_ = never;
-    measures_again_ = false;
+  service_ = !is_late ? std::min(service_, gap) : gap > long_gap ? gap : std::min(gap, recent_.front().gap);
+  std::shift_right(recent_.begin(), recent_.end(), 1);
+  recent_.front() = {took, gap};
+  round_trip_ = was_alone ? took : std::min(round_trip_.value_or(took), took);
+  if (gap * static_cast<duration::rep>(done.all.requests) <= took) unqueued_time_ = took;
+
+  auto fitting = 1 + static_cast<std::size_t>(seconds_of(*round_trip_) / seconds_of(shortest(&response::gap)));
+  if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // the short gaps may be old
+  const bool is_queued = is_late && !was_alone;
+  if (!is_queued || fitting >= usual_requests) {
+    unexplained_ = 0;
+  } else if (done.all.requests <= fitting) {
+    ++unexplained_;
   }
+  if (is_queued) {
+    requests_limit_ = unexplained_ >= unexplained_max ? 1 : fitting;
+  } else {
+    requests_limit_ = std::max({requests_limit_, 2 * done.all.requests, fitting});
+    if (is_late) requests_limit_ = std::min(requests_limit_, usual_requests);
+  }
+  requests_limit_ = std::min(requests_limit_, allowed_.requests_max);
 }
 
 void produce_flow::fit_bytes(const flight& done, ending how, steady_time now) {
-  if (done.all_bytes < large_flight) return;
+  if (done.all.bytes < large_flight) return;
   const duration took = now - done.sent_at;
-  const double rate = static_cast<double>(done.all_bytes) / seconds_of(took);
-  const auto fitting =
-      static_cast<std::size_t>(std::clamp(rate * seconds_of(horizon_), double{flow_bytes_min}, double{flow_bytes_max}));
+  const double rate = static_cast<double>(done.all.bytes) / seconds_of(took);
+  const auto most = static_cast<double>(std::max(flow_bytes_max, allowed_.buffer_bytes / 4 * 3));
+  const auto fitting = static_cast<std::size_t>(std::clamp(rate * seconds_of(horizon_), double{flow_bytes_min}, most));
   const bool is_slow = took > horizon_;
   const bool is_completed = how == ending::completed;
-  if (is_slow) bytes_max_ = std::min(bytes_max_, fitting);
-  if (!is_slow && is_completed) bytes_max_ = std::max(bytes_max_, fitting);
+  if (is_slow) bytes_limit_ = std::min(bytes_limit_, fitting);
+  if (!is_slow && is_completed) bytes_limit_ = std::max(bytes_limit_, fitting);
   slow_rate_ = rate;
   slow_until_ = is_slow && is_completed ? now + took : steady_time();
   timed_out_after_ = is_completed ? duration() : took;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -13,10 +14,21 @@ namespace kafka::client {
 
 /// Flow control for the Produce requests to one broker. Pure.
 ///
-/// A broker handles the requests of a connection one at a time. So requests overlap on their way to a distant broker,
-/// and each takes as long as the fastest, but they queue at a slow broker, and each takes longer than the one before.
-/// The limit for requests in flight grows in the first case and shrinks in the second, where larger batches are worth
-/// more than another request. The bytes in flight are limited to what the link carries well within the request timeout.
+/// Holding a request back is useful only if it can still grow. So full requests are limited by bytes alone: to what the
+/// link carries well within the request timeout. Of the others, five may be in flight, as with Java's client, because
+/// they are the queue in front of all later records if the broker turns slow. Those whose batches are still open are
+/// spread over the round trip, so that no record waits for long.
+///
+/// The responses change that number for open batches. A broker that handles one request at a time never responds twice
+/// within its service time, so it needs only round trip / service time requests, and one that waits. Jitter and
+/// overlapping requests make responses late as well, but bring some of them close together. The shortest recent gap
+/// between responses therefore stands for the service time. A late response sets the limit to what the broker needs by
+/// that measure, and a timely one allows twice as many requests as were in flight.
+///
+/// For example, a broker responds in 100 ms, and gets a request every 20 ms. It begins to need 500 ms for each. After
+/// eight responses no gap is shorter than that, and the limit falls to 100 / 500 + 1 = 1. The next request travels
+/// alone, and so measures the round trip anew: 600 ms. That makes the limit 2, and records wait 1.5 s instead of 3. If
+/// the broker had only moved further away, both responses would be timely, and the limit would return to 5.
 class produce_flow {
  public:
   using duration = steady_time::duration;
@@ -25,16 +37,43 @@ class produce_flow {
     timed_out,
     other,  ///< Its time says nothing about the broker or the link.
   };
+  /// The limit for requests, unless the user allows more and the responses show that the broker keeps up.
+  static constexpr std::size_t usual_requests = 5;
+  struct settings {
+    std::chrono::milliseconds request_timeout{};
+    std::size_t request_bytes_max = 0;
+    std::size_t buffer_bytes = 0;
+    /// At least usual_requests; the second is for requests that an open batch begins.
+    std::size_t requests_max = usual_requests;
+    std::size_t small_requests_max = usual_requests;
+  };
+  /// Requests that are in flight, or about to be sent.
+  struct amount {
+    /// Those that expect a response, and those of them that are not full.
+    std::size_t requests = 0;
+    std::size_t unfilled = 0;
+    std::size_t bytes = 0;
 
-  explicit produce_flow(std::chrono::milliseconds request_timeout);
+    void operator+=(const amount& more) noexcept {
+      *this = {requests + more.requests, unfilled + more.unfilled, bytes + more.bytes};
+    }
+    void operator-=(const amount& less) noexcept {
+      *this = {requests - less.requests, unfilled - less.unfilled, bytes - less.bytes};
+    }
+  };
+
+  explicit produce_flow(const settings& allowed);
+  produce_flow(const produce_flow&) = delete;
+  produce_flow& operator=(const produce_flow&) = delete;
   virtual ~produce_flow() = default;
 
-  /// Whether so many more requests that expect a response may be sent now. True for one if none is in flight.
-  [[nodiscard]] virtual bool takes_requests(std::size_t count, steady_time now) const noexcept;
+  /// From when on a further request that expects a response may follow the `planned` ones; `never`: not before a
+  /// response. `is_small`: only open batches wait for it. Not after `now` if nothing is in flight or planned.
+  [[nodiscard]] virtual steady_time next_request(const amount& planned, bool is_small, steady_time now) const noexcept;
   /// Whether a batch may be sent now, after `planned` bytes that are about to be sent. True for any size if there are
   /// no other bytes.
   [[nodiscard]] virtual bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
-    return bytes_ + planned == 0 || bytes_ + planned + batch <= bytes_max_;
+    return in_flight_.bytes + planned == 0 || in_flight_.bytes + planned + batch <= bytes_limit_;
   }
   /// The time that a request of this size needs at most if the link has lately proved slow; otherwise zero. A timeout
   /// may also mean a hung broker, so it counts only for a request that `repeats` a batch.
@@ -44,46 +83,59 @@ class produce_flow {
   /// The same, or how long the next response is overdue.
   [[nodiscard]] duration slowness(steady_time now) const noexcept;
 
-  [[nodiscard]] std::size_t requests() const noexcept { return requests_; }
-  void on_sent(std::uint64_t request, std::size_t bytes, bool expects_response, steady_time now);
+  [[nodiscard]] const amount& in_flight() const noexcept { return in_flight_; }
+  [[nodiscard]] std::size_t small_requests_limit() const noexcept;
+  [[nodiscard]] std::size_t bytes_limit() const noexcept { return bytes_limit_; }
+
+  /// The next request need not keep its distance from the last one.
+  void hurry() noexcept { unfilled_sent_at_ = {}; }
+  /// `what` is one request.
+  void on_sent(std::uint64_t request, const amount& what, steady_time now);
   /// Call it once for each request that was sent.
   void on_ended(std::uint64_t request, ending how, steady_time now);
 
  private:
   struct flight {
     std::uint64_t request = 0;
-    std::size_t bytes = 0;
     steady_time sent_at{};
-    /// What was in flight then, including this request. No requests if it expects no response.
-    std::size_t all_requests = 0;
-    std::size_t all_bytes = 0;
+    amount own;
+    /// What was in flight then, including this request.
+    amount all;
+  };
+  struct response {
+    duration took = duration::max();
+    /// Since its request or the response before it, whichever was later.
+    duration gap = duration::max();
   };
 
-  /// A request that takes longer has waited in a queue.
+  /// A request that takes longer may have waited in a queue.
   [[nodiscard]] duration usual_time() const noexcept;
+  [[nodiscard]] duration shortest(duration response::* what) const noexcept;
   void fit_requests(const flight& done, steady_time now);
   void fit_bytes(const flight& done, ending how, steady_time now);
 
+  settings allowed_;
   /// The bytes in flight should arrive within this time.
   duration horizon_;
   std::vector<flight> flights_;  // oldest first
-  std::size_t requests_ = 0;
-  std::size_t bytes_ = 0;
-  std::size_t requests_max_;
-  std::size_t bytes_max_;
+  amount in_flight_;
+  std::size_t requests_limit_ = usual_requests;
+  std::size_t bytes_limit_;
   /// The bytes per second of the last large request, if it took longer than the horizon, and until when that holds.
   double slow_rate_ = 0;
   steady_time slow_until_{};
   /// How long the last large request had taken, if it timed out.
   duration timed_out_after_{};
-  std::optional<duration> fastest_;
-  /// Since when all responses have taken longer than usual_time().
-  steady_time late_since_ = never;
-  /// The next request is sent alone, and its time replaces fastest_.
-  bool measures_again_ = false;
+  /// Newest first.
+  std::array<response, 8> recent_{};
+  /// The shortest time of a request, since the last one that was sent alone.
+  std::optional<duration> round_trip_;
+  /// The time of the last request that cannot have waited for all the ones before it.
+  duration unqueued_time_{};
+  /// Late responses in a row, although no more requests were in flight than fit into the round trip.
+  int unexplained_ = 0;
+  steady_time unfilled_sent_at_{};
   steady_time responded_at_{};
-  /// The last response came this long after its request or the response before it, whichever was later.
-  duration last_gap_{};
   duration service_{};
 };
 

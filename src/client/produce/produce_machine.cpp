@@ -66,11 +66,11 @@ bool produce_machine::recall(request_id id, steady_time now) {
 }
 
 void produce_machine::recall(const producer_batch& batch, steady_time now) {
-  if (!batch.under_way) return;
   const request_id first = batch.request;
+  if (!batch.under_way || !recall(first, now)) return;
   // Those behind it have not left either. If they stayed, they would overtake the batches that go back.
   for (const request_id id : requests_to(batch.node_id)) {
-    if (id >= first && !recall(id, now)) return;
+    if (id > first && !recall(id, now)) return;
   }
 }
 
@@ -265,7 +265,9 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
     if (leader && state.line.is_stuck()) continue;  // the topic was recreated
     if (!leader || !state.line.may_send(config_.in_flight_max)) break;
     if (state.line.under_way() > 0 && leader->leader != state.node_id) break;  // batches could overtake each other
-    if (!broker_takes(state, leader->leader, batch->sealed_bytes.size(), out, now)) {
+    // One batch per turn: the other partitions fill a request before this one begins the next.
+    if (state.next_request > planned_before ||
+        !broker_takes(state, leader->leader, batch->sealed_bytes.size(), out, now)) {
       waits_for = leader->leader;
       break;
     }
@@ -298,10 +300,13 @@ void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::in
   const std::size_t at = place_for(state, bytes, out);
   if (at == out.requests.size()) out.requests.emplace_back().whole_bytes = request_framing;
   request_plan& plan = out.requests[at];
-  out.bytes += bytes;
+  const produce_flow::amount before = amount_of(plan);
   plan.bytes += bytes;
   plan.whole_bytes += framed_size(state, bytes);
+  plan.largest_bytes = std::max(plan.largest_bytes, framed_size(state, bytes));
   plan.batches.push_back({&state, std::move(batch)});
+  out.all -= before;
+  out.all += amount_of(plan);
   state.next_request = at + 1;
 }
 
@@ -339,6 +344,7 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
   for (auto& [node_id, planned] : requests) {
     for (request_plan& plan : planned.requests) send(node_id, std::move(plan), cluster, next_id++, now, out);
   }
+  schedule_waiting(now);
 }
 
 outgoing produce_machine::make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster,
@@ -396,8 +402,8 @@ void produce_machine::send(std::int32_t node_id, request_plan&& plan, const meta
     one.batch->request = id;
     one.state->next_request = 0;
   }
+  flow.on_sent(id, amount_of(plan), now);
   in_flight_[id] = {std::move(plan.batches), node_id, plan.bytes, now};
-  flow.on_sent(id, plan.bytes, sent.expects_response, now);
   out.push_back(std::move(sent));
 }
 
@@ -442,6 +448,7 @@ void produce_machine::fail_all(const error& why, steady_time now) {
 steady_time produce_machine::deadline() const {
   steady_time first = given_up_ ? never : identity_.deadline();
   for (const produce_state* state : active_) first = std::min(first, state->wake_at);
+  for (const auto& [node_id, load] : loads_) first = std::min(first, load.wake_at);
   return first;
 }
 

@@ -59,10 +59,7 @@ class produce_machine {
   std::vector<node> on_reply(reply& answer, metadata& cluster, steady_time now);
 
   /// Batches with ids below `before` do not linger.
-  void flush_before(std::uint64_t before) noexcept {
-    flush_before_ = std::max(flush_before_, before);
-    disturb_all_ = true;
-  }
+  void flush_before(std::uint64_t before) noexcept;
   /// Fails batches with `why`: those that were not sent, those in flight, or both. A request that waits for a
   /// connection was not sent. A batch that another thread is sealing fails in a later step.
   void purge(kafka::purge what, const error& why, steady_time now);
@@ -101,6 +98,8 @@ class produce_machine {
     bool rests = false;
     /// The broker in whose broker_load::waiting it is; -1: none.
     std::int32_t waits_for = -1;
+    /// It counts in that broker_load::closed_waiting.
+    bool waits_closed = false;
     /// It has an open batch that could be sent now, and goes with the next request to its broker.
     bool lingers = false;
     /// The version of the view that proved wrong. The partition waits for a newer one, not for a time; 0: not waiting.
@@ -124,6 +123,8 @@ class produce_machine {
     std::size_t bytes = 0;
     /// The size of the whole request, at most.
     std::size_t whole_bytes = 0;
+    /// What its largest batch adds to that.
+    std::size_t largest_bytes = 0;
   };
   struct sent_request {
     std::vector<sent_batch> batches;
@@ -134,7 +135,7 @@ class produce_machine {
   /// What a step sends to one broker.
   struct broker_plan {
     std::vector<request_plan> requests;
-    std::size_t bytes = 0;
+    produce_flow::amount all;
     /// One of the batches is sent because its linger time is over.
     bool has_lingered = false;
   };
@@ -145,6 +146,10 @@ class produce_machine {
     std::atomic<steady_time::duration>* slowness = nullptr;
     /// The partitions with a batch that is due, but that the flow has not allowed yet. Only the first may send.
     std::deque<produce_state*> waiting;
+    /// Those of them whose batch is closed. Open batches in front of these do not hold them up.
+    std::size_t closed_waiting = 0;
+    /// When the flow allows them a request, if no response comes before.
+    steady_time wake_at = never;
   };
   /// What a partition has to send next.
   struct next_step {
@@ -190,7 +195,8 @@ class produce_machine {
   /// The index of the request for the partition's next batch; the number of requests if it needs a new one.
   [[nodiscard]] std::size_t place_for(const produce_state& state, std::size_t batch_bytes,
                                       const broker_plan& planned) const;
-  /// Whether it is the partition's turn, and the flow allows such a batch in addition to `out`.
+  [[nodiscard]] produce_flow::amount amount_of(const request_plan& plan) const noexcept;
+  /// Whether it is the partition's turn, and the flow allows such a batch in addition to `out`. No bytes: its open one.
   [[nodiscard]] bool broker_takes(const produce_state& state, std::int32_t node_id, std::size_t batch_bytes,
                                   const plans& out, steady_time now);
   /// The partition's leader if it takes no batch of any size now; otherwise -1.
@@ -200,6 +206,8 @@ class produce_machine {
   /// Sets the broker that the partition waits for, or -1. It keeps its place unless it `has_had_turn`.
   void wait_for(produce_state& state, std::int32_t node_id, bool has_had_turn);
   void serve_waiting(metadata& cluster, steady_time now, plans& out);
+  /// Call it after the step's requests were sent.
+  void schedule_waiting(steady_time now);
 
   /// Puts the batches of the request back in line if nothing of it has left this client; otherwise returns false.
   bool recall(request_id id, steady_time now);

@@ -222,8 +222,9 @@ std::vector<node> produce_machine::on_reply(reply& answer, metadata& cluster, st
   if (found == in_flight_.end()) return {};
   sent_request request = take_request(found, ending_of(answer), now);
   const auto* written = get_if<protocol::produce_response>(&answer.response);
+  const produce_flow& flow = *load_of(request.node_id).flow;
   observed_.push_back({request.node_id, request.bytes, now - request.sent_at, static_cast<bool>(answer.failure),
-                       written ? written->throttle_time_ms : 0});
+                       written ? written->throttle_time_ms : 0, flow.bytes_limit(), flow.small_requests_limit()});
   if (written && written->throttle_time_ms > 0) {
     paused_until_[request.node_id] = now + std::chrono::milliseconds(written->throttle_time_ms);
   }

@@ -11,9 +11,20 @@ namespace kafka::client {
 produce_machine::broker_load& produce_machine::load_of(std::int32_t node_id) {
   const auto found = loads_.find(node_id);
   if (found != loads_.end()) return found->second;
-  const auto make_flow = records_.rules().make_flow;
-  broker_load load{make_flow ? make_flow() : std::make_unique<produce_flow>(config_.connection.request_timeout), &records_.slowness_of(node_id), {}};
-  return loads_.emplace(node_id, std::move(load)).first->second;
+  const produce_rules& rules = records_.rules();
+  const std::size_t most = std::max(static_cast<std::size_t>(config_.in_flight_max), produce_flow::usual_requests);
+  const produce_flow::settings allowed{config_.connection.request_timeout, request_bytes_max_, config_.buffer_memory,
+                                       most, rules.small_requests_max.value_or(most)};
+  broker_load& load = loads_[node_id];
+  load.flow = rules.make_flow ? rules.make_flow() : std::make_unique<produce_flow>(allowed);
+  load.slowness = &records_.slowness_of(node_id);
+  return load;
+}
+
+void produce_machine::flush_before(std::uint64_t before) noexcept {
+  flush_before_ = std::max(flush_before_, before);
+  disturb_all_ = true;
+  for (auto& [node_id, load] : loads_) load.flow->hurry();
 }
 
 std::int32_t produce_machine::known_leader(const produce_state& state, const metadata& cluster) {
@@ -40,6 +51,12 @@ std::size_t produce_machine::place_for(const produce_state& state, std::size_t b
   return at;
 }
 
+produce_flow::amount produce_machine::amount_of(const request_plan& plan) const noexcept {
+  if (plan.batches.empty() || plan.batches.front().state->queue.settings().acks == acks::none)
+    return {0, 0, plan.bytes};
+  return {1, plan.whole_bytes + plan.largest_bytes <= request_bytes_max_ ? 1U : 0U, plan.bytes};
+}
+
 bool produce_machine::broker_takes(const produce_state& state, std::int32_t node_id, std::size_t batch_bytes,
                                    const plans& out, steady_time now) {
   if (node_id < 0) return true;
@@ -48,10 +65,11 @@ bool produce_machine::broker_takes(const produce_state& state, std::int32_t node
   const broker_plan nothing;
   const auto found = out.find(node_id);
   const broker_plan& planned = found == out.end() ? nothing : found->second;
-  if (!load.flow->takes_bytes(planned.bytes, batch_bytes)) return false;
+  if (!load.flow->takes_bytes(planned.all.bytes, batch_bytes)) return false;
   const std::size_t at = place_for(state, batch_bytes, planned);
   return at < planned.requests.size() || state.queue.settings().acks == acks::none ||
-         load.flow->takes_requests(at + 1, now);
+         load.flow->next_request(planned.all, batch_bytes == 0 && !state.line.next() && load.closed_waiting == 0,
+                                 now) <= now;
 }
 
 std::int32_t produce_machine::full_broker(const produce_state& state, const metadata& cluster, const plans& out,
@@ -67,6 +85,9 @@ steady_time::duration produce_machine::service_time(std::int32_t node_id) const 
 }
 
 void produce_machine::wait_for(produce_state& state, std::int32_t node_id, bool has_had_turn) {
+  if (state.waits_closed) --load_of(state.waits_for).closed_waiting;
+  state.waits_closed = node_id >= 0 && state.line.next();
+  if (state.waits_closed) ++load_of(node_id).closed_waiting;
   if (state.waits_for == node_id && !has_had_turn) return;
   if (state.waits_for >= 0) {
     std::deque<produce_state*>& waiting = load_of(state.waits_for).waiting;
@@ -86,13 +107,21 @@ void produce_machine::serve_waiting(metadata& cluster, steady_time now, plans& o
   for (auto& [node_id, load] : loads_) {
     while (!load.waiting.empty() && broker_takes(*load.waiting.front(), node_id, 0, out, now)) {
       produce_state& first = *load.waiting.front();
+      const std::size_t planned_before = first.next_request;
       first.active = advance(first, cluster, now, out);
       has_ended = has_ended || !first.active;
-      if (!load.waiting.empty() && load.waiting.front() == &first) break;
+      if (!load.waiting.empty() && load.waiting.front() == &first && first.next_request == planned_before) break;
     }
     load.slowness->store(load.flow->slowness(now), std::memory_order_relaxed);
   }
   if (has_ended) std::erase_if(active_, [](const produce_state* state) { return !state->active; });
+}
+
+void produce_machine::schedule_waiting(steady_time now) {
+  for (auto& [node_id, load] : loads_) {
+    const steady_time next = load.waiting.empty() ? never : load.flow->next_request({}, load.closed_waiting == 0, now);
+    load.wake_at = next > now ? next : never;  // if a request is allowed now, the first batch waits for bytes
+  }
 }
 
 }  // namespace kafka::client

@@ -46,6 +46,8 @@ void produce_metrics::count(const observed_request& seen) {
   ++broker.requests;
   if (seen.failed) ++broker.requests_failed;
   broker.bytes_sent += seen.bytes;
+  broker.small_requests_limit = seen.small_requests_limit;
+  broker.in_flight_bytes_limit = seen.bytes_limit;
   broker.request_latency_us.add(
       static_cast<std::uint64_t>(std::chrono::duration_cast<std::chrono::microseconds>(seen.latency).count()));
   broker.throttle_time_ms.add(static_cast<std::uint64_t>(std::max(seen.throttle_ms, 0)));
