@@ -225,6 +225,21 @@ TEST_CASE_METHOD(request_fixture, "the throttle time has a sample for each reque
   CHECK(counted.throttle_ms == 7);
 }
 
+TEST_CASE_METHOD(request_fixture, "metrics show the limits of flow control after the first responses") {
+  producer writer(writing());
+  writer.send("t", nullptr, "value");
+  CHECK(writer.metrics().brokers.at(1).small_requests_limit == 5);
+  CHECK(writer.metrics().brokers.at(1).in_flight_bytes_limit == 1U << 20U);
+  consumer_config config = reading();
+  config.fetch_bytes_max = 100'000;
+  config.prefetch_bytes_max = 1'000'000;
+  consumer reader(config);
+  reader.assign_topics({"t"}, position::oldest());
+  REQUIRE_FALSE(reader.poll(60s).empty());
+  CHECK(reader.metrics().brokers.at(1).fetch_bytes_limit == 100'000);
+  CHECK(reader.metrics().prefetch_bytes_limit == 1'000'000);
+}
+
 TEST_CASE_METHOD(request_fixture, "the time of a rebalance includes joining and giving up partitions") {
   consumer_config config = reading();
   config.group_protocol = GENERATE(group_protocol::classic, group_protocol::consumer);

@@ -173,6 +173,16 @@ TEST_CASE("a poll in the handler of a share consumer's run makes the loop skip n
   REQUIRE(worker.metrics().accepted == 40);
 }
 
+TEST_CASE("a share consumer's metrics show the limit of its last fetch") {
+  const job_queue jobs(1);
+  consumer_config config = jobs.config();
+  config.fetch_bytes_max = 100'000;
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  REQUIRE_FALSE(worker.poll(60s).empty());
+  CHECK(worker.metrics().fetch_bytes_limits.at(1) == 100'000);
+}
+
 TEST_CASE("run_parallel in on_decided fails with would_deadlock, and the running loop continues") {
   job_queue jobs(1);
   error ran;

@@ -25,13 +25,15 @@ struct read_load {
       : partitions(draw.one_of({1, 3, 12, 50})),
         recent_records(draw.one_of({0, 5})),
         counted_size(draw.one_in(6) ? draw.one_of({3, 20}) : 1) {
-    const double bytes = std::min({draw.one_in(8) ? bytes_max : draw.between(1e6, 16e6), 25 * link.bandwidth,
-                                   40e6 * partitions / counted_size});
+    const double bytes = std::min(
+        {draw.one_in(8) ? bytes_max : draw.between(1e6, 16e6), 25 * link.bandwidth, 40e6 * partitions / counted_size});
     value_bytes = static_cast<std::size_t>(std::min(bytes / draw.between(20, 300), 900'000.0));
     records = static_cast<std::size_t>(bytes) / value_bytes;
     const fine_time reading = std::max(fine_time(bytes / link.bandwidth), 4 * link.round_trip);
     link.phase_time = reading * draw.between(0.2, 1);
-    if (draw.one_in(2)) handling = reading * draw.between(0.2, 2) / records;
+    // No application is faster than 500 MB/s. For such a one, nearby brokers get small fetches to save memory.
+    handling = fine_time(static_cast<double>(value_bytes) / 500e6);
+    if (draw.one_in(2)) handling += reading * draw.between(0.2, 2) / records;
     if (draw.one_in(3)) {
       pause_after = records / draw.one_of({3U, 10U});
       pause = reading * draw.between(0.03, 0.5);
@@ -81,7 +83,10 @@ class loaded_consumer : public consumer_fixture {
   loaded_consumer(const read_load& load, random_link link, bool is_fixed)
       : consumer_fixture({}, nodes(link.nodes, "4.4"), {.checks_crcs = false}), load_(load), link_(std::move(link)) {
     create_topic("t", load.partitions);
-    if (is_fixed) open_budget();
+    // Java's client buffers one response for each partition at most, and has the next ones in flight.
+    const auto all_partitions =
+        static_cast<std::size_t>(load.partitions) * static_cast<std::size_t>(config.partition_fetch_bytes_max);
+    if (is_fixed) budget->widen_to(2 * all_partitions);
     cluster.control(api_key::fetch, [this, is_fixed](fake::call& call) {
       auto& request = to_change<protocol::fetch_request>(call);
       if (is_fixed) ask_for_most(request);
@@ -122,14 +127,6 @@ class loaded_consumer : public consumer_fixture {
   }
 
  private:
-  void open_budget() {
-    while (budget->may_widen()) {
-      const client::fetch_charge all(budget, config.prefetch_bytes_max);
-      (void)budget->exhausted(true);
-      (void)budget->run_out();
-    }
-    (void)budget->exhausted(true);
-  }
   void ask_for_most(protocol::fetch_request& request) const {
     const auto room = static_cast<std::int32_t>(budget->room()) / std::min(link_.nodes, load_.partitions);
     request.max_bytes = std::clamp(room, config.partition_fetch_bytes_max, config.fetch_bytes_max);
@@ -197,10 +194,44 @@ TEST_CASE("a consumer on a random link is at most 20 percent worse than with the
     random_link link(draw);
     const read_load load(draw, link, 120e6);
     INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
-    const fine_time lost = load.round_trip * (2 + link.phases.size());
+    // The first fetches grow in three steps, and each change of the link may cost one more.
+    const fine_time lost = load.round_trip * (3 + link.phases.size());
     record.compare(loaded_consumer(load, link, false).run(), loaded_consumer(load, link, true).run(), lost, lost);
   }
   record.print();
+}
+
+TEST_CASE_METHOD(consumer_fixture, "a topic whose remote reads time out does not starve the others") {
+  const std::int32_t cold_partitions = GENERATE(1, 3, 20);
+  create_topic("t", cold_partitions);
+  write_records(*this, 3 * static_cast<std::size_t>(cold_partitions), 100, client.now());
+  create_topic("warm", 1);
+  const uuid cold = cluster.state().find_topic("t")->id;
+  cluster.set_latency(api_key::fetch, {500ms, 500ms});
+  cluster.control(api_key::fetch, [&](fake::call& call) {
+    // Kafka reserves a partition's whole limit for each remote read, and a session does not repeat an unchanged end.
+    const auto& request = *call.as<protocol::fetch_request>();
+    const bool has_room = request.max_bytes > cold_partitions * config.partition_fetch_bytes_max;
+    const bool is_first = request.session_epoch <= 0;
+    return fake::verdict::edited<protocol::fetch_response>([=](protocol::fetch_response& response) {
+      if (!is_first) std::erase_if(response.responses, [&](const auto& topic) { return topic.topic_id == cold; });
+      for (auto& topic : response.responses) {
+        if (topic.topic_id != cold && has_room) continue;
+        for (auto& one : topic.partitions) one.records = shared_bytes();
+      }
+    });
+  });
+  client::event::partitions_assigned all{{{{"warm", 0}, position::at(0), version}}};
+  for (std::int32_t index = 0; index < cold_partitions; ++index)
+    all.partitions.push_back({{"t", index}, position::at(0), version});
+  client.post(std::move(all));
+  client.run_for(2s);
+  for (int count = 0; count < 25; ++count) {
+    write("warm", {"v"});
+    client.run_for(200ms);
+  }
+  client.run_for(1s);
+  CHECK(values_received().size() == 25);
 }
 
 TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches") {

@@ -2,6 +2,7 @@
 #include "client/cluster/fetch_size.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "protocol/records/record_batch_reader.hpp"
 
@@ -12,6 +13,10 @@ namespace {
 constexpr std::chrono::seconds usual_transfer{2};
 /// The link is idle for one round trip per response.
 constexpr int round_trips_per_transfer = 24;
+/// The same for the last wait in a backlog. It may be an exception, so it counts less than the shortest.
+constexpr int waits_per_transfer = 8;
+/// A single long wait may be a pause of a thread, and counts only with this part.
+constexpr int single_wait_parts = 5;
 /// A burst may pass a slow link at once, so a small response proves little.
 constexpr double fetch_growth_max = 16;
 constexpr std::size_t fetch_bytes_least = 4U << 10U;
@@ -34,8 +39,9 @@ void batch_sizes::add(const shared_bytes& set) {
 
 std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
   // A limit below the size of the first batch returns that batch whole, and nothing else. It may be a smaller one.
-  const std::size_t wanted = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
-  if (wanted >= static_cast<std::size_t>(most)) return most;
+  const std::size_t sent = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
+  const double wanted = static_cast<double>(sent) * inflation_;
+  if (wanted >= most) return most;
   return std::min(std::max({static_cast<std::int32_t>(wanted), least, std::int32_t{1}}), most);
 }
 
@@ -44,15 +50,28 @@ std::int32_t fetch_size::in_whole_batches(std::int32_t bytes) const noexcept {
   return batch_bytes_ == 0 || all < batch_bytes_ ? bytes : static_cast<std::int32_t>(all - all % batch_bytes_);
 }
 
-void fetch_size::on_response(const response_timing& timing, std::size_t largest_batch,
-                             steady_time::duration time_max) noexcept {
+steady_time::duration fetch_size::idle_time() const noexcept {
+  if (round_trip_ == steady_time::duration::max()) return {};
+  return std::max({round_trip_, std::min(last_wait_, wait_before_), last_wait_ / single_wait_parts});
+}
+
+void fetch_size::on_response(const response& seen, steady_time::duration time_max) noexcept {
   using span = std::chrono::duration<double>;
+  const auto& [timing, largest_batch, backlog_wait, asked, is_cut_short] = seen;
   round_trip_ = std::min(round_trip_, timing.wait);
-  const span target = std::min<span>(std::max<span>(usual_transfer, round_trips_per_transfer * round_trip_), time_max);
+  if (backlog_wait) wait_before_ = std::exchange(last_wait_, *backlog_wait);
+  const span target = std::min<span>(
+      std::max<span>({usual_transfer, round_trips_per_transfer * round_trip_, waits_per_transfer * last_wait_}),
+      time_max);
   const double growth = timing.transfer * fetch_growth_max <= target ? fetch_growth_max : target / timing.transfer;
   const double fits = static_cast<double>(timing.bytes) * growth;
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
+  const double counted = static_cast<double>(asked) / static_cast<double>(std::max<std::size_t>(timing.bytes, 1));
+  // A single short response may have ended at a segment, or before a large batch.
+  const double step = !is_cut_short ? 1 : was_cut_short_ ? fetch_growth_max : 2;
+  inflation_ = std::clamp(counted, 1.0, inflation_ * step);
+  was_cut_short_ = is_cut_short;
 
   const bool was_single = takes_single_batches();
   batch_bytes_ = batches_ = 0;
@@ -64,7 +83,7 @@ void fetch_size::on_response(const response_timing& timing, std::size_t largest_
   double count = target / per_batch;
   if (count < parts_per_loss) {
     // One smaller batch is no reason to request several, because the next ones may be large again.
-    const bool fills_link = per_batch >= (was_single ? parts_per_loss * 2 / 3 : parts_per_loss) * round_trip_;
+    const bool fills_link = per_batch >= (was_single ? parts_per_loss * 2 / 3 : parts_per_loss) * idle_time();
     count = fills_link ? 1 : std::clamp<double>(time_max / per_batch, 1, parts_per_loss);
   }
   batches_ = static_cast<std::size_t>(count);
@@ -77,6 +96,8 @@ void fetch_size::divide_first(std::size_t parts) noexcept {
 void fetch_size::on_failure() noexcept {
   bytes_ = std::min(bytes_, first_bytes);
   round_trip_ = steady_time::duration::max();
+  last_wait_ = wait_before_ = {};
+  inflation_ = 1;
   batch_bytes_ = batches_ = 0;
 }
 

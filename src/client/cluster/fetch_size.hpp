@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "base/shared_bytes.hpp"
 #include "base/time.hpp"
@@ -22,15 +23,30 @@ struct batch_sizes {
 };
 
 /// Fits the fetches from one broker to the link, so that a response takes about two seconds to arrive. Larger ones
-/// would delay records and other traffic. Smaller ones would leave the link idle between them, so a distant broker gets
-/// more time. Only the time from the first byte to the last counts: a broker that is slow to respond is no reason to
-/// request less. Brokers behind one link share it, and each then measures its own part. Pure.
+/// would delay records and other traffic. Smaller ones would leave the link idle between them, so a broker that is
+/// distant, or slow to find its records, gets more time. Only the time from the first byte to the last counts: a long
+/// wait is no reason to request less. Brokers behind one link share it, and each then measures its own part. Pure.
+///
+/// For example, the first 256 KiB arrive within a second, so the next fetch asks for 512 KiB. If the broker needs half
+/// a second to read each response from object storage, it asks for 1 MiB instead.
 class fetch_size {
  public:
   /// Responses that take longer would be reported as stalls.
   static constexpr std::chrono::seconds transfer_max{7};
   /// If a batch arrives faster than this, it costs little to receive a part of it twice.
   static constexpr std::chrono::milliseconds slow_batch{50};
+
+  struct response {
+    response_timing timing;
+    /// In bytes; may be 0 if the transfer took less than `slow_batch`.
+    std::size_t largest_batch = 0;
+    /// Set if the broker is known to have had records: the part of the wait in which no other response arrived.
+    std::optional<steady_time::duration> backlog_wait = {};
+    /// What the request asked for, if the broker has more records now; otherwise 0.
+    std::size_t limit = 0;
+    /// That limit has cut the response short, although the response is much smaller.
+    bool is_cut_short = false;
+  };
 
   /// The limit for the next response, within these bounds. `most` has precedence.
   [[nodiscard]] std::int32_t limit(std::int32_t least, std::int32_t most) const noexcept;
@@ -39,12 +55,13 @@ class fetch_size {
 
   /// Whether limit() asks for just one batch.
   [[nodiscard]] bool takes_single_batches() const noexcept { return batches_ == 1; }
-  /// The maximum until the first response.
-  [[nodiscard]] steady_time::duration round_trip() const noexcept { return round_trip_; }
+  /// How many bytes the broker counts against the limit for each that it sends. It may count decompressed bytes, or
+  /// reserve a part of the limit for remote reads that then time out.
+  [[nodiscard]] double inflation() const noexcept { return inflation_; }
+  /// How long the link is idle between two responses of a backlog. Zero until the first response.
+  [[nodiscard]] steady_time::duration idle_time() const noexcept;
 
-  /// `largest_batch`: its size in bytes; may be 0 if the transfer took less than `slow_batch`.
-  void on_response(const response_timing& timing, std::size_t largest_batch,
-                   steady_time::duration time_max = transfer_max) noexcept;
+  void on_response(const response& seen, steady_time::duration time_max = transfer_max) noexcept;
   /// Until a response has changed the limit, it is only one of this many parts of the usual first one.
   void divide_first(std::size_t parts) noexcept;
   /// The next connection may take another path.
@@ -54,8 +71,13 @@ class fetch_size {
   static constexpr std::size_t first_bytes = 256U << 10U;
 
   std::size_t bytes_ = first_bytes;
+  double inflation_ = 1;
+  bool was_cut_short_ = false;
   /// The shortest wait for a first byte. Longer ones include waits for records, or behind other brokers' responses.
   steady_time::duration round_trip_ = steady_time::duration::max();
+  /// The last two of response::backlog_wait.
+  steady_time::duration last_wait_{};
+  steady_time::duration wait_before_{};
   /// The size of a batch and how many to request; both 0 unless a batch takes long to arrive.
   std::size_t batch_bytes_ = 0;
   std::size_t batches_ = 0;

@@ -77,6 +77,7 @@ void consume_metrics::count(const observed_request& fetch) {
   ++broker.requests;
   if (fetch.failed) ++broker.requests_failed;
   broker.bytes_received += fetch.bytes;
+  broker.fetch_bytes_limit = fetch.bytes_limit;
   broker.request_latency_us.add(microseconds(fetch.latency));
   broker.throttle_time_ms.add(static_cast<std::uint64_t>(std::max(fetch.throttle_ms, 0)));
   broker.throttle_ms = broker.throttle_time_ms.sum;

@@ -53,6 +53,8 @@ class fetch_budget {
     }
     return is_full();
   }
+  /// Only for the strand, before exhausted().
+  void widen_to(std::size_t bytes) noexcept { window_.store(std::clamp(bytes, window_.load(), limit_)); }
   /// Whether more may wait than now, because the window is below the limit.
   [[nodiscard]] bool may_widen() const noexcept { return window_.load() < limit_; }
   /// Whether fetching was stopped below the limit since the last run_out().
@@ -67,6 +69,7 @@ class fetch_budget {
   /// What exhausted() last decided; callable from any thread.
   [[nodiscard]] bool is_full() const noexcept { return full_.load(std::memory_order_relaxed); }
   [[nodiscard]] std::size_t used() const noexcept { return used_.load(std::memory_order_relaxed); }
+  [[nodiscard]] std::size_t window() const noexcept { return window_.load(std::memory_order_relaxed); }
   [[nodiscard]] std::size_t room() const noexcept {
     const std::size_t now = used();
     return now >= limit_ ? 0 : limit_ - now;

@@ -15,10 +15,6 @@ namespace {
 
 /// How long closing a session may take when the consumer ends. It only saves the broker some memory.
 constexpr auto farewell = std::chrono::milliseconds(200);
-/// A stop of this length means that the application works in bursts, not that its thread had to wait for a processor.
-constexpr auto long_stop = std::chrono::milliseconds(100);
-/// In this time, a very fast application polls what is left when fetching resumes.
-constexpr auto long_round_trip = std::chrono::milliseconds(5);
 
 }  // namespace
 
@@ -185,19 +181,6 @@ outage_reporter::findings fetch_machine::missing(const cluster_view& view) const
   return out;
 }
 
-std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) const {
-  const auto whole = static_cast<std::size_t>(config_.fetch_bytes_max);
-  // Many small responses near the limit would cost more than exceeding it by one response per broker.
-  const auto least = std::min(whole, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
-  // Responses that are larger than the broker's distance requires would only take memory.
-  const double distance = std::max(1.0, std::chrono::duration<double>(from.size.round_trip()) / long_round_trip);
-  const double useful = std::max(distance * static_cast<double>(budget_->refill_bytes()) / static_cast<double>(brokers),
-                                 2.0 * config_.fetch_bytes_min);
-  const std::size_t room = budget_->room() / brokers;
-  const std::size_t share = useful < static_cast<double>(room) ? static_cast<std::size_t>(useful) : room;
-  return static_cast<std::int32_t>(std::clamp(share, least, whole));
-}
-
 bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks,
                          by_node& fetches) {
   fetch_state& state = partition.second.state;
@@ -244,12 +227,6 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
       return false;
   }
   return false;
-}
-
-void fetch_machine::check_budget(steady_time now) {
-  const bool was_full = budget_->is_full();
-  if (was_full) stopped_for_ = now - stopped_at_;
-  if (budget_->exhausted(stopped_for_ >= long_stop || round_trip_ >= long_round_trip) && !was_full) stopped_at_ = now;
 }
 
 void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
@@ -405,6 +382,7 @@ void fetch_machine::ask_fetch(std::int32_t node_id, protocol::fetch_request&& re
   source& from = sources_[node_id];
   from.busy = true;
   from.asked_at = now;
+  from.receiving_time_before = receiving_time_;
   from.bytes_max = request.max_bytes;
   from.named.clear();
   outgoing& sent = ask(purpose::fetch, node_id, std::move(request), now,

@@ -181,6 +181,8 @@ class fetch_machine {
     std::optional<deferred_response> deferred;
     /// The end of the partition was reported since the position was set.
     bool reported_end = false;
+    /// It counts in source::backlogs.
+    bool has_backlog = false;
     /// For check_stalls(): the ends as last reported, for all and for committed records; -1: unknown. How often the
     /// position moved. The last error, until a good response.
     std::int64_t end = -1;
@@ -232,6 +234,10 @@ class fetch_machine {
     bool busy = false;
     /// The request in flight has partitions whose end was not reported yet.
     bool awaits_ends = false;
+    /// For how many partitions the broker had more records after its last response.
+    std::size_t backlogs = 0;
+    /// The value of receiving_time_ when the request in flight was sent.
+    steady_time::duration receiving_time_before{};
     /// When the request in flight was sent, and how many bytes its response may have.
     steady_time asked_at{};
     std::int32_t bytes_max = 0;
@@ -275,8 +281,6 @@ class fetch_machine {
   };
   using by_node = std::map<std::int32_t, std::vector<entry*>>;
 
-  /// Lets the budget decide whether to stop fetching.
-  void check_budget(steady_time now);
   void start(read_partition& partition, const assigned& from);
   /// Reads what metadata says of the partition, and notices a recreated topic.
   void look(entry& partition, metadata& cluster);
@@ -304,8 +308,17 @@ class fetch_machine {
   /// The lane for a quick request that a fetch will follow.
   [[nodiscard]] lane lane_before_fetch(std::int32_t node_id) const;
   void send_last(std::int32_t node_id, source& from, request_id id, steady_time now, std::vector<outgoing>& out);
+
+  // --- how much is fetched (fetch_machine_flow.cpp)
+
+  /// Lets the budget decide whether to stop fetching.
+  void check_budget(steady_time now);
   /// How many bytes a response of this broker may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(const source& from, std::size_t brokers) const;
+  void count_backlogs(const sent_request& sent, source& from);
+  /// Call it after the partitions of a response with so many `bytes` of records were handled.
+  void fit_size(const sent_request& sent, source& from, fetch_size::response seen, std::size_t bytes,
+                bool is_throttled);
 
   // --- what follows a response without a look at every partition (fetch_machine_renewal.cpp)
 
@@ -415,8 +428,10 @@ class fetch_machine {
   /// When the budget last stopped fetching, and for how long.
   steady_time stopped_at_{};
   steady_time::duration stopped_for_{};
-  /// To the broker that last returned records.
-  steady_time::duration round_trip_{};
+  /// The fetch_size::idle_time() of the broker that last returned records.
+  steady_time::duration idle_time_{};
+  /// The sum of the transfer times of all responses.
+  steady_time::duration receiving_time_{};
   bool letting_go_ = false;
   bool ending_ = false;
   /// Requests in flight that close sessions.

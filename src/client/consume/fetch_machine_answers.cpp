@@ -129,6 +129,7 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
 void fetch_machine::observe(const sent_request& sent, const reply& answer, steady_time now) {
   const auto* response = get_if<protocol::fetch_response>(&answer.response);
   observed_request seen{sent.node_id, 0, now - sent.at, !response || response->error_code != 0};
+  seen.bytes_limit = static_cast<std::size_t>(sources_[sent.node_id].bytes_max);
   if (response) {
     seen.bytes = bytes_of(*response);
     seen.throttle_ms = response->throttle_time_ms;
@@ -205,8 +206,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   const answer_origin origin{std::move(answer.broker),
                              bytes > 0 ? std::make_shared<fetch_charge>(budget_, bytes) : nullptr};
   is_idle_ = is_idle_ && response.responses.empty();
-  from.size.on_response(answer.timing, largest_batch_of(response, answer.timing));
-  if (bytes > 0) round_trip_ = from.size.round_trip();
+  const fetch_size::response seen{answer.timing, largest_batch_of(response, answer.timing)};
   for (auto& topic : response.responses) {
     const std::string_view name = from.session.name_of(topic);
     for (auto& reported : topic.partitions) {
@@ -220,6 +220,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
       on_partition(*partition, reported, origin, cluster, now);
     }
   }
+  fit_size(sent, from, seen, bytes, response.throttle_time_ms > 0);
   if (!from.awaits_ends) return;
   for (entry& partition : states_) {
     fetch_state& state = partition.second.state;

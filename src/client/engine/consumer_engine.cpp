@@ -142,6 +142,7 @@ void consumer_engine::unsubscribe() {
 consumer_metrics consumer_engine::metrics() const {
   consumer_metrics out = common_metrics();
   out.prefetch_bytes_used = budget_->used();
+  out.prefetch_bytes_limit = budget_->window();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
   const std::lock_guard attached(loop_mutex_);
   if (loop_) out.slow_handlers = loop_->slow_handlers(std::chrono::steady_clock::now());

@@ -318,6 +318,8 @@ void share_engine::keep(share_results& results) {
   for (error& one : results.problems) {
     if (problems_.size() < problems_max) problems_.push_back(std::move(one));
   }
+  for (const auto& [node_id, bytes] : results.fetch_limits)
+    metrics_.fetch_bytes_limits[node_id] = static_cast<std::uint64_t>(bytes);
   if (results.refusal) refusal_ = results.refusal;
   if (!given_up_) given_up_ = results.given_up;
   if (results.has_withdrawn) pace_.on_withdrawn();

@@ -32,6 +32,8 @@ struct share_results {
   std::vector<std::pair<operation_id, error>> flushes;
   /// The result of closing, once it is complete.
   std::optional<error> end;
+  /// The node id and max_bytes of each fetch that has completed.
+  std::vector<std::pair<std::int32_t, std::int32_t>> fetch_limits;
 };
 
 /// The state that the member, sessions and ledgers of one share consumer have in common.

@@ -153,6 +153,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
   request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
   fit_to_link(request, demand.records);
+  asked_bytes_ = request.max_bytes;
   asked_records_ = static_cast<std::int32_t>(std::min<std::int64_t>(
       demand.records + skipped_.offsets / skipped_per_extra_record, std::max(demand.records, demand.records_max)));
   request.max_records = request.batch_size = asked_records_;
@@ -289,8 +290,9 @@ void share_session::measure(const share_fetch_response& response, const response
   for (const auto& topic : response.responses) {
     for (const auto& one : topic.partitions) sizes.add(one.records);
   }
+  if (asked_ == asking::records) context_.out.fetch_limits.emplace_back(node_, asked_bytes_);
   // Locks run while the response is in transit.
-  size_.on_response(timing, sizes.largest,
+  size_.on_response({timing, sizes.largest},
                     std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4));
   if (sizes.records == 0) return;
   last_batches_ = sizes;

@@ -112,6 +112,7 @@ class share_session {
 
   request_id last_fetch_ = 0;
   std::int32_t asked_records_ = 0;
+  std::int32_t asked_bytes_ = 0;
   fetch_size size_;
   /// Of the last response with records.
   batch_sizes last_batches_;

@@ -42,7 +42,7 @@ struct cutting_broker {
       }
       const auto transfer = std::chrono::round<steady_time::duration>(
           std::chrono::duration<double>(static_cast<double>(sent) / bytes_per_second));
-      size.on_response({sent, round_trip, transfer}, largest);
+      size.on_response({{sent, round_trip, transfer}, largest, round_trip, limit});
       time += round_trip + transfer;
     }
     return static_cast<double>(useful) / bytes_per_second / time.count();
@@ -72,7 +72,7 @@ TEST_CASE("fetches reach their limit after two responses on a fast link, even if
   cutting_broker broker{1e9, GENERATE(1ms, 300ms, 10'000ms), 16'000, 16'000};
   broker.read(2);
   CHECK(broker.size.limit(1, response_limit) == response_limit);
-  broker.size.on_response({100, 500ms, 0ms}, 0);
+  broker.size.on_response({{100, 500ms, 0ms}});
   CHECK(broker.size.limit(1, response_limit) == response_limit);
 }
 
@@ -84,6 +84,26 @@ TEST_CASE("fetches shrink to two seconds when the link slows down, but stay with
   CHECK(broker.size.limit(1, response_limit) == Approx(200'000).margin(10));
   CHECK(broker.size.limit(500'000, response_limit) == 500'000);
   CHECK(broker.size.limit(500'000, 1000) == 1000);
+}
+
+TEST_CASE("fetches grow with the time that a broker needs for its backlog, but not with its waits for new records") {
+  const bool has_backlog = GENERATE(false, true);
+  fetch_size size;
+  size.on_response({{100, 1ms, 0ms}});
+  for (int count = 0; count < 2; ++count)
+    size.on_response({{256'000, 500ms, 1s}, 0, has_backlog ? std::optional(500ms) : std::nullopt});
+  CHECK(size.limit(1, response_limit) == (has_backlog ? 1'024'000 : 512'000));
+  CHECK(size.idle_time() == (has_backlog ? 500ms : 1ms));
+}
+
+TEST_CASE("one response that is cut short only doubles the limit, and a full or last one restores it") {
+  fetch_size size;
+  const auto first = static_cast<std::size_t>(size.limit(1, response_limit));
+  size.on_response({{100, 1ms, 0ms}, 0, 1ms, first, true});
+  CHECK(size.inflation() == 2);
+  size.on_response(GENERATE(false, true) ? fetch_size::response{{2 * first, 1ms, 4s}, 0, 1ms, 2 * first}
+                                         : fetch_size::response{{100, 1ms, 0ms}, 0, 1ms});
+  CHECK(static_cast<std::size_t>(size.limit(1, response_limit)) == first);
 }
 
 }  // namespace

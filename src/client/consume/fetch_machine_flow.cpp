@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+// Decides how much is fetched: tells each broker's fetch_size and the fetch_budget what the responses show.
+#include <algorithm>
+#include <utility>
+
+#include "client/consume/fetch_machine.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// A stop of this length means that the application works in bursts, not that its thread had to wait for a processor.
+constexpr auto long_stop = std::chrono::milliseconds(100);
+/// In this time, a very fast application polls what is left when fetching resumes.
+constexpr auto long_round_trip = std::chrono::milliseconds(5);
+
+}  // namespace
+
+void fetch_machine::check_budget(steady_time now) {
+  const bool was_full = budget_->is_full();
+  if (was_full) stopped_for_ = now - stopped_at_;
+  if (budget_->exhausted(stopped_for_ >= long_stop || idle_time_ >= long_round_trip) && !was_full) stopped_at_ = now;
+}
+
+std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) const {
+  const auto whole = static_cast<std::size_t>(config_.fetch_bytes_max);
+  // Many small responses near the limit would cost more than exceeding it by one response per broker.
+  const auto least = std::min(whole, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
+  // Responses that are larger than the wait for them requires would only take memory.
+  const double distance = std::max(1.0, std::chrono::duration<double>(from.size.idle_time()) / long_round_trip);
+  const double refill = static_cast<double>(budget_->refill_bytes()) / static_cast<double>(brokers);
+  const double useful = std::max(distance * refill * from.size.inflation(), 2.0 * config_.fetch_bytes_min);
+  const std::size_t room = budget_->room() / brokers;
+  const std::size_t share = useful < static_cast<double>(room) ? static_cast<std::size_t>(useful) : room;
+  return static_cast<std::int32_t>(std::clamp(share, least, whole));
+}
+
+void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
+  std::size_t left_out = std::exchange(from.backlogs, 0);
+  const auto count = [&](fetch_state& state) {
+    const bool is_served = state.now == phase::fetching && !state.deferred && !state.last_error &&
+                           (state.preferred < 0 || state.preferred == sent.node_id);
+    if (state.has_backlog && left_out > 0) --left_out;
+    state.has_backlog = is_served && state.offset < (config_.read_committed ? state.stable_end : state.end);
+    if (state.has_backlog) ++from.backlogs;
+  };
+  for (entry* one : from.named) count(one->second.state);
+  // A session leaves out partitions without news. These have a backlog only if they had one before.
+  if (left_out == 0) return;
+  looks_ += states_.size();
+  for (entry& one : states_) {
+    if (one.second.state.asked_by == sent.asker) count(one.second.state);
+  }
+}
+
+void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size::response seen, std::size_t bytes,
+                             bool is_throttled) {
+  const bool had_backlog = from.backlogs > 0;
+  count_backlogs(sent, from);
+  const steady_time::duration others = receiving_time_ - from.receiving_time_before;
+  receiving_time_ += seen.timing.transfer;
+  if (had_backlog) seen.backlog_wait = seen.timing.wait - std::min(others, seen.timing.wait);
+  if (from.backlogs > 0) seen.limit = static_cast<std::size_t>(from.bytes_max);
+  const auto per_partition = static_cast<std::size_t>(config_.partition_fetch_bytes_max);
+  seen.is_cut_short = 2 * bytes < std::min(seen.limit, from.backlogs * per_partition) && !is_throttled;
+  from.size.on_response(seen);
+  if (bytes > 0) idle_time_ = from.size.idle_time();
+  // An application that has waited for this response needs records to work on while the next one takes as long.
+  const bool is_slow = had_backlog && seen.timing.wait + seen.timing.transfer >= long_stop;
+  if (is_slow && budget_->used() <= bytes) budget_->widen_to(2 * bytes);
+}
+
+}  // namespace kafka::client
