@@ -131,9 +131,7 @@ std::uint64_t batch_bytes_of(const message& record) {
 
 /// Gives a batch the time to fill from a file. A slow broker needs as long for a part of a batch as for a full one.
 /// This adds no idle time, because the command flushes whenever it stops reading.
-void linger_for_files(producer_config& config) {
-  if (config.linger == producer_config().linger && config.delivery_timeout >= 1s) config.linger = 50ms;
-}
+constexpr auto file_linger = 50ms;
 
 /// `lost_bytes` counts what was not delivered.
 producer_config config_of(const produce_options& options, bool reads_files, delivery_count& count,
@@ -141,7 +139,8 @@ producer_config config_of(const produce_options& options, bool reads_files, deli
   producer_config config = make_producer_config(options.cluster);
   if (options.compression) config.compression = *options.compression;
   lift_size_limit(config);
-  if (reads_files && !options.rate && !options.encoder) linger_for_files(config);
+  if (reads_files && !options.rate && !options.encoder && config.delivery_timeout >= 1s)
+    config.linger = make_producer_config(options.cluster, file_linger).linger;
   config.on_delivery = [&](const delivery_batch& batch) {
     count.note(batch);
     if (batch) return;

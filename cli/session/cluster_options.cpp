@@ -200,8 +200,9 @@ bool is_known_key(std::string_view key) {
   return has_property(producer, key) || has_property(consumer, key) || has_property(admin, key);
 }
 
-producer_config make_producer_config(const cluster_options& options) {
-  return make(options, producer_config{.client_id = options.program, .max_block = options.timeout});
+producer_config make_producer_config(const cluster_options& options, std::chrono::milliseconds default_linger) {
+  return make(options,
+              producer_config{.client_id = options.program, .linger = default_linger, .max_block = options.timeout});
 }
 
 consumer_config make_consumer_config(const cluster_options& options) {

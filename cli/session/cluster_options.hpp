@@ -80,7 +80,8 @@ void apply_last(const cluster_options& options, consumer_config& config);
 [[nodiscard]] bool is_known_key(std::string_view key);
 
 /// The configuration for a client of that kind. Throws usage_error for an invalid value or an unreadable file.
-[[nodiscard]] producer_config make_producer_config(const cluster_options& options);
+[[nodiscard]] producer_config make_producer_config(const cluster_options& options,
+                                                   std::chrono::milliseconds default_linger = producer_config().linger);
 [[nodiscard]] consumer_config make_consumer_config(const cluster_options& options);
 [[nodiscard]] admin_config make_admin_config(const cluster_options& options);
 /// The same with other defaults, which the file and the command line override.

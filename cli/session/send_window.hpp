@@ -15,8 +15,9 @@ namespace kafka::cli {
 /// producer sends ahead, whatever the reason for the wait. If 2 MB were pending and took 4 s, 5 MB and the reserve may
 /// be pending now. If they took 20 s, it is 1 MB and the reserve.
 ///
-/// Quotas allow a burst first, so a short wait proves little: the window grows at most eightfold in one step, and the
-/// pause that a quota demands counts as waiting. Pure: the time is an argument.
+/// Quotas and traffic shapers allow a burst first, so a short wait proves little: the window grows at most eightfold in
+/// one step, or twofold where a further step costs little, and the pause that a quota demands counts as waiting. Pure:
+/// the time is an argument.
 class send_window {
  public:
   using clock = std::chrono::steady_clock;
@@ -69,7 +70,8 @@ class send_window {
     for (; !marks_.empty() && marks_.front().records <= finished; marks_.pop_front()) {
       const mark& done = marks_.front();
       const seconds wait = std::max<seconds>(std::max(now, throttled_until_) - done.at, wait_min_);
-      proven_ = static_cast<std::uint64_t>(static_cast<double>(done.pending_bytes) * (horizon_ / wait));
+      const double growth = now - done.at < short_wait ? std::min(horizon_ / wait, 2.0) : horizon_ / wait;
+      proven_ = static_cast<std::uint64_t>(static_cast<double>(done.pending_bytes) * growth);
       finished_bytes_ = done.bytes;
     }
     // The input has paused, and the link may have changed.
@@ -83,6 +85,7 @@ class send_window {
   static constexpr std::chrono::milliseconds timeout_max{120'000};
   static constexpr std::chrono::milliseconds horizon_min{250};
   static constexpr std::chrono::milliseconds horizon_max{10'000};
+  static constexpr std::chrono::milliseconds short_wait{50};
   /// Brokers let a client use up ten seconds of its quota at once. Half as much again is a margin.
   static constexpr seconds quota_burst{15};
 

@@ -162,7 +162,7 @@ TEST_CASE("after a pause of the input, the window has its first size again") {
   };
   const std::uint64_t first = fill();
   now += 1ms;
-  CHECK(fill() == 9 * first);
+  CHECK(fill() == 3 * first);
   now += 1min;
   CHECK(fill() == first);
 }
