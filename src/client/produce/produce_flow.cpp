@@ -49,13 +49,19 @@ produce_flow::duration produce_flow::shortest(duration response::* what) const n
   return std::ranges::min(recent_, {}, what).*what;
 }
 
+std::size_t produce_flow::requests_in_time() const noexcept {
+  const double count = seconds_of(horizon_) / seconds_of(service_);
+  return std::max<std::size_t>(2, static_cast<std::size_t>(count));
+}
+
 std::size_t produce_flow::small_requests_limit() const noexcept {
-  return std::min(requests_limit_, allowed_.small_requests_max);
+  return std::min({requests_limit_, allowed_.small_requests_max, requests_in_time()});
 }
 
 steady_time produce_flow::next_request(const amount& planned, bool is_small, steady_time now) const noexcept {
   // Otherwise each response would make room for one more request of its own size, however small that is.
   if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
+  if (in_flight_.requests + planned.requests >= requests_in_time()) return never;
   std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, usual_requests);
   const bool is_overdue = !flights_.empty() && now - flights_.front().sent_at > 2 * unqueued_time_ + harmless_queue;
   if (is_overdue) limit = std::min(limit, usual_requests);

@@ -111,6 +111,8 @@ class produce_flow {
   /// A request that takes longer may have waited in a queue.
   [[nodiscard]] duration usual_time() const noexcept;
   [[nodiscard]] duration shortest(duration response::* what) const noexcept;
+  /// How many requests of any size may queue at the broker without risking a timeout; at least two.
+  [[nodiscard]] std::size_t requests_in_time() const noexcept;
   void fit_requests(const flight& done, steady_time now);
   void fit_bytes(const flight& done, ending how, steady_time now);
 
