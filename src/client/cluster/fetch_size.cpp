@@ -57,7 +57,7 @@ steady_time::duration fetch_size::idle_time() const noexcept {
 
 void fetch_size::on_response(const response& seen, steady_time::duration time_max) noexcept {
   using span = std::chrono::duration<double>;
-  const auto& [timing, largest_batch, backlog_wait, asked, is_cut_short] = seen;
+  const auto& [timing, largest_batch, backlog_wait, asked, is_cut_short, starves] = seen;
   round_trip_ = std::min(round_trip_, timing.wait);
   if (backlog_wait) wait_before_ = std::exchange(last_wait_, *backlog_wait);
   const span target = std::min<span>(
@@ -68,10 +68,12 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
   const double counted = static_cast<double>(asked) / static_cast<double>(std::max<std::size_t>(timing.bytes, 1));
-  // A single short response may have ended at a segment, or before a large batch.
-  const double step = !is_cut_short ? 1 : was_cut_short_ ? fetch_growth_max : 2;
+  // Responses also end at the end of a segment, or before a large batch. So one proves little, and a slow one that has
+  // served all partitions is no reason to risk a much slower one.
+  const bool inflates = is_cut_short && (starves || 2 * growth >= fetch_growth_max);
+  const double step = !inflates ? 1 : has_inflated_ ? fetch_growth_max : 2;
   inflation_ = std::clamp(counted, 1.0, inflation_ * step);
-  was_cut_short_ = is_cut_short;
+  has_inflated_ = inflates;
 
   const bool was_single = takes_single_batches();
   batch_bytes_ = batches_ = 0;

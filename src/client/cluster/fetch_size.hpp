@@ -44,8 +44,10 @@ class fetch_size {
     std::optional<steady_time::duration> backlog_wait = {};
     /// What the request asked for, if the broker has more records now; otherwise 0.
     std::size_t limit = 0;
-    /// That limit has cut the response short, although the response is much smaller.
+    /// The response has less than half of what the limits allow.
     bool is_cut_short = false;
+    /// A partition for which the broker has records got none.
+    bool starves = false;
   };
 
   /// The limit for the next response, within these bounds. `most` has precedence.
@@ -72,7 +74,7 @@ class fetch_size {
 
   std::size_t bytes_ = first_bytes;
   double inflation_ = 1;
-  bool was_cut_short_ = false;
+  bool has_inflated_ = false;
   /// The shortest wait for a first byte. Longer ones include waits for records, or behind other brokers' responses.
   steady_time::duration round_trip_ = steady_time::duration::max();
   /// The last two of response::backlog_wait.

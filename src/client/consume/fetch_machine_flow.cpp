@@ -63,6 +63,10 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   if (from.backlogs > 0) seen.limit = static_cast<std::size_t>(from.bytes_max);
   const auto per_partition = static_cast<std::size_t>(config_.partition_fetch_bytes_max);
   seen.is_cut_short = 2 * bytes < std::min(seen.limit, from.backlogs * per_partition) && !is_throttled;
+  const auto served = std::ranges::count_if(from.named, [this](const entry* one) {
+    return one->second.state.has_backlog && one->second.state.served == turn_;
+  });
+  seen.starves = std::cmp_less(served, from.backlogs);
   from.size.on_response(seen);
   if (bytes > 0) idle_time_ = from.size.idle_time();
   // An application that has waited for this response needs records to work on while the next one takes as long.
