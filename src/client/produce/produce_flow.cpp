@@ -69,7 +69,10 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   const auto counted = requests_limit_ < usual_requests ? &amount::requests : &amount::unfilled;
   const std::size_t before = in_flight_.*counted + planned.*counted;
   if (before >= limit) return never;
-  if (!is_small || before == 0 || !round_trip_) return now;
+  if (before == 0 || !round_trip_) return now;
+  // The broker is busy for long, and the few requests that it takes should not go to the first batches that are due.
+  if (requests_in_time() < usual_requests) return unfilled_sent_at_ + service_ / 4;
+  if (!is_small) return now;
   // The last request that is allowed waits for its whole part of the round trip, and the first ones hardly at all.
   const double part = static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit);
   return unfilled_sent_at_ + std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
