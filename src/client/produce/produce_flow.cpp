@@ -118,11 +118,11 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   std::shift_right(recent_.begin(), recent_.end(), 1);
   recent_.front() = {took, gap};
   round_trip_ = was_alone ? took : std::min(round_trip_.value_or(took), took);
-  if (gap * static_cast<duration::rep>(done.all.requests) <= took) unqueued_time_ = took;
+  const bool is_queued = is_late && !was_alone;
+  if (!is_queued || 2 * gap * static_cast<duration::rep>(done.all.requests) <= took) unqueued_time_ = took;
 
   auto fitting = 1 + static_cast<std::size_t>(seconds_of(*round_trip_) / seconds_of(shortest(&response::gap)));
   if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // the short gaps may be old
-  const bool is_queued = is_late && !was_alone;
   if (!is_queued || fitting >= usual_requests) {
     unexplained_ = 0;
   } else if (done.all.requests <= fitting) {

@@ -116,7 +116,7 @@ TEST_CASE_METHOD(modelled_broker, "a broker that has moved further away gets fiv
   round_trip = GENERATE(0ms, 20ms, 100ms, 150ms, 180ms);
   run_for(10s);
   round_trip = 300ms;
-  run_for(15 * round_trip);
+  run_for(25 * round_trip);
   run_for(10 * round_trip);
   CHECK(sent == 50);
 }
