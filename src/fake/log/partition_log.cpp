@@ -100,16 +100,26 @@ shared_bytes partition_log::read(std::int64_t offset, std::int64_t limit, std::s
   const auto first = find(offset);
   if (!first) return {};
   const segment& from = segments_[first->segment];
-  const std::size_t begin = from.batches[first->batch].position;
-  std::size_t end = begin;
-  for (std::size_t index = first->batch; index < from.batches.size(); ++index) {
-    const stored_batch& batch = from.batches[index];
-    if (batch.last_offset >= limit) break;
-    const bool fits = batch.position + batch.size - begin <= bytes_max;
-    if (!fits && !(at_least_one && index == first->batch)) break;
-    end = batch.position + batch.size;
+  // Kafka's reads end at its segments, but these are far larger than the first ones here.
+  const bool may_span = from.bytes.size() < segment_bytes_max;
+  std::size_t bytes = 0;
+  batch_position where = *first;
+  do {
+    const stored_batch& batch = at(where);
+    if (batch.last_offset >= limit || (where.segment != first->segment && !may_span)) break;
+    if (bytes + batch.size > bytes_max && !(at_least_one && bytes == 0)) break;
+    bytes += batch.size;
+  } while (step(where));
+  const std::size_t begin = at(*first).position;
+  if (begin + bytes <= from.batches.back().position + from.batches.back().size) return from.bytes.slice(begin, bytes);
+  unique_buffer joined(bytes);
+  where = *first;
+  for (std::size_t used = 0; used < bytes; (void)step(where)) {
+    const stored_batch& batch = at(where);
+    std::memcpy(joined.data() + used, segments_[where.segment].bytes.data() + batch.position, batch.size);
+    used += batch.size;
   }
-  return from.bytes.slice(begin, end - begin);
+  return std::move(joined).freeze(bytes);
 }
 
 std::size_t partition_log::available(std::int64_t offset, std::int64_t limit, std::size_t enough) const {

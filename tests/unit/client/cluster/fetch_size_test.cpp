@@ -106,5 +106,15 @@ TEST_CASE("one response that is cut short only doubles the limit, and a full or 
   CHECK(static_cast<std::size_t>(size.limit(1, response_limit)) == first);
 }
 
+TEST_CASE("slow responses that end at segments raise the limit only if a partition got nothing") {
+  const bool starves = GENERATE(false, true);
+  fetch_size size;
+  for (int count = 0; count < 3; ++count) {
+    const auto limit = static_cast<std::size_t>(size.limit(1, response_limit));
+    size.on_response({{64'000, 1ms, 1500ms}, 0, 1ms, limit, true, starves});
+  }
+  CHECK((size.inflation() > 1) == starves);
+}
+
 }  // namespace
 }  // namespace kafka::client

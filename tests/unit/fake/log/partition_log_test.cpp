@@ -87,16 +87,22 @@ TEST_CASE("what is available is counted over all segments") {
   CHECK(log.available(log.end_offset(), log.end_offset(), SIZE_MAX) == 0);
   // It stops counting early.
   CHECK(log.available(0, log.end_offset(), 1) == batch.size());
-  // A segment ends somewhere before the end, the next read goes on there.
+}
+
+TEST_CASE("a read joins the small first segments, and ends with a segment of full size") {
+  partition_log log;
+  const shared_bytes batch = batch_of(500);
+  while (log.size_bytes() < 16U << 20U) append(log, batch);
+  CHECK(log.read(0, log.end_offset(), 100 * batch.size(), true).size() == 100 * batch.size());
   std::int64_t offset = 0;
   std::size_t reads = 0;
   for (; offset < log.end_offset(); ++reads) {
-    const auto offsets = base_offsets(log.read(offset, log.end_offset(), SIZE_MAX, true));
+    const auto offsets = base_offsets(log.read(offset, log.end_offset(), 6U << 20U, true));
     REQUIRE_FALSE(offsets.empty());
     CHECK(offsets.front() == offset);
     offset = offsets.back() + 500;
   }
-  CHECK(reads > 1);
+  CHECK(reads > 3);
 }
 
 TEST_CASE("offsets are found by time, also inside compressed batches") {
