@@ -58,13 +58,18 @@ std::size_t produce_flow::small_requests_limit() const noexcept {
   return std::min({requests_limit_, allowed_.small_requests_max, requests_in_time()});
 }
 
+bool produce_flow::is_overdue(bool is_small, steady_time now) const noexcept {
+  // A false alarm costs an open batch little, because it grows meanwhile. For closed ones, it leaves the link idle.
+  const duration patience = is_small ? std::min(shortest(&response::took), unqueued_time_) * 5 / 4 : 2 * unqueued_time_;
+  return !flights_.empty() && now - flights_.front().sent_at > patience + harmless_queue;
+}
+
 steady_time produce_flow::next_request(const amount& planned, bool is_small, steady_time now) const noexcept {
   // Otherwise each response would make room for one more request of its own size, however small that is.
   if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
   if (in_flight_.requests + planned.requests >= requests_in_time()) return never;
   std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, usual_requests);
-  const bool is_overdue = !flights_.empty() && now - flights_.front().sent_at > 2 * unqueued_time_ + harmless_queue;
-  if (is_overdue) limit = std::min(limit, usual_requests);
+  if (is_overdue(is_small, now)) limit = std::min(limit, usual_requests);
   // A slow broker needs as long for the next request, which may not be full, as for a full one.
   const auto counted = requests_limit_ < usual_requests ? &amount::requests : &amount::unfilled;
   const std::size_t before = in_flight_.*counted + planned.*counted;

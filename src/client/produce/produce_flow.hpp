@@ -14,10 +14,10 @@ namespace kafka::client {
 
 /// Flow control for the Produce requests to one broker. Pure.
 ///
-/// Holding a request back is useful only if it can still grow. So full requests are limited by bytes alone: to what the
-/// link carries well within the request timeout. Of the others, five may be in flight, as with Java's client, because
-/// they are the queue in front of all later records if the broker turns slow. Those whose batches are still open are
-/// spread over the round trip, so that no record waits for long.
+/// Holding a request back is useful only if it can still grow. So full requests are limited only to what the link
+/// carries, and the broker handles, well within the request timeout. Of the others, five may be in flight, as with
+/// Java's client, because they are the queue in front of all later records if the broker turns slow. Those whose
+/// batches are still open are spread over the round trip, so that no record waits for long.
 ///
 /// The responses change that number for open batches. A broker that handles one request at a time never responds twice
 /// within its service time, so it needs only round trip / service time requests, and one that waits. Jitter and
@@ -113,6 +113,8 @@ class produce_flow {
   [[nodiscard]] duration shortest(duration response::* what) const noexcept;
   /// How many requests of any size may queue at the broker without risking a timeout; at least two.
   [[nodiscard]] std::size_t requests_in_time() const noexcept;
+  /// Whether the oldest request has taken so long that the broker may have turned slow.
+  [[nodiscard]] bool is_overdue(bool is_small, steady_time now) const noexcept;
   void fit_requests(const flight& done, steady_time now);
   void fit_bytes(const flight& done, ending how, steady_time now);
 

@@ -112,6 +112,15 @@ TEST_CASE_METHOD(broker_without_limit,
   CHECK(flow.slowness(now) <= 5ms);
 }
 
+TEST_CASE_METHOD(broker_without_limit, "a distant broker that stops gets few more requests than it had in flight") {
+  round_trip = GENERATE(100ms, 300ms);
+  run_for(10s);
+  const std::size_t before = flow.in_flight().requests;
+  service = 60s;
+  run_for(5s);
+  CHECK(flow.in_flight().requests <= before * 5 / 4 + 5);
+}
+
 TEST_CASE_METHOD(modelled_broker, "a broker that has moved further away gets five requests again") {
   round_trip = GENERATE(0ms, 20ms, 100ms, 150ms, 180ms);
   run_for(10s);
