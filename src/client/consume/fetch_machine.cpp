@@ -265,8 +265,12 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   if (fetches.empty()) return;
   const auto busy = std::count_if(sources_.begin(), sources_.end(), [](const auto& one) { return one.second.busy; });
   const std::size_t brokers = fetches.size() + static_cast<std::size_t>(busy);
-  for (auto& [node_id, partitions] : fetches)
-    send_fetch(node_id, partitions, cluster, share_of(sources_[node_id], brokers), next_id++, now, out);
+  for (auto& [node_id, partitions] : fetches) {
+    source& from = sources_[node_id];
+    // The brokers may share a link. At 1 Mbit/s, more than two first responses of the usual size would look stalled.
+    if (from.responses == 0) from.size.divide_first((brokers + 1) / 2);
+    send_fetch(node_id, partitions, cluster, share_of(from, brokers), next_id++, now, out);
+  }
 }
 
 outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request&& request, steady_time now,
