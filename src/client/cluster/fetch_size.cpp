@@ -2,7 +2,6 @@
 #include "client/cluster/fetch_size.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "protocol/records/record_batch_reader.hpp"
 
@@ -15,7 +14,8 @@ constexpr std::chrono::seconds usual_transfer{2};
 constexpr int round_trips_per_transfer = 24;
 /// The same for the last wait in a backlog. It may be an exception, so it counts less than the shortest.
 constexpr int waits_per_transfer = 8;
-/// A single long wait may be a pause of a thread, and counts only with this part.
+/// On a busy machine, a thread may pause for this long. A single wait that is longer counts with a part.
+constexpr std::chrono::milliseconds thread_pause{60};
 constexpr int single_wait_parts = 5;
 /// A burst may pass a slow link at once, so a small response proves little.
 constexpr double fetch_growth_max = 16;
@@ -52,16 +52,17 @@ std::int32_t fetch_size::in_whole_batches(std::int32_t bytes) const noexcept {
 
 steady_time::duration fetch_size::idle_time() const noexcept {
   if (round_trip_ == steady_time::duration::max()) return {};
-  return std::max({round_trip_, std::min(last_wait_, wait_before_), last_wait_ / single_wait_parts});
+  const auto single = waits_.front() > thread_pause ? waits_.front() / single_wait_parts : steady_time::duration();
+  return std::max({round_trip_, std::ranges::min(waits_), single});
 }
 
 void fetch_size::on_response(const response& seen, steady_time::duration time_max) noexcept {
   using span = std::chrono::duration<double>;
   const auto& [timing, largest_batch, backlog_wait, asked, is_cut_short, starves] = seen;
   round_trip_ = std::min(round_trip_, timing.wait);
-  if (backlog_wait) wait_before_ = std::exchange(last_wait_, *backlog_wait);
+  if (backlog_wait) waits_ = {*backlog_wait, waits_[0], waits_[1]};
   const span target = std::min<span>(
-      std::max<span>({usual_transfer, round_trips_per_transfer * round_trip_, waits_per_transfer * last_wait_}),
+      std::max<span>({usual_transfer, round_trips_per_transfer * round_trip_, waits_per_transfer * waits_.front()}),
       time_max);
   const double growth = timing.transfer * fetch_growth_max <= target ? fetch_growth_max : target / timing.transfer;
   const double fits = static_cast<double>(timing.bytes) * growth;
@@ -98,7 +99,7 @@ void fetch_size::divide_first(std::size_t parts) noexcept {
 void fetch_size::on_failure() noexcept {
   bytes_ = std::min(bytes_, first_bytes);
   round_trip_ = steady_time::duration::max();
-  last_wait_ = wait_before_ = {};
+  waits_ = {};
   inflation_ = 1;
   batch_bytes_ = batches_ = 0;
 }

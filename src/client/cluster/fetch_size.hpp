@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -77,9 +78,8 @@ class fetch_size {
   bool has_inflated_ = false;
   /// The shortest wait for a first byte. Longer ones include waits for records, or behind other brokers' responses.
   steady_time::duration round_trip_ = steady_time::duration::max();
-  /// The last two of response::backlog_wait.
-  steady_time::duration last_wait_{};
-  steady_time::duration wait_before_{};
+  /// The last values of response::backlog_wait, newest first.
+  std::array<steady_time::duration, 3> waits_{};
   /// The size of a batch and how many to request; both 0 unless a batch takes long to arrive.
   std::size_t batch_bytes_ = 0;
   std::size_t batches_ = 0;

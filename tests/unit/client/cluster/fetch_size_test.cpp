@@ -90,10 +90,18 @@ TEST_CASE("fetches grow with the time that a broker needs for its backlog, but n
   const bool has_backlog = GENERATE(false, true);
   fetch_size size;
   size.on_response({{100, 1ms, 0ms}});
-  for (int count = 0; count < 2; ++count)
+  for (int count = 0; count < 3; ++count)
     size.on_response({{256'000, 500ms, 1s}, 0, has_backlog ? std::optional(500ms) : std::nullopt});
   CHECK(size.limit(1, response_limit) == (has_backlog ? 1'024'000 : 512'000));
   CHECK(size.idle_time() == (has_backlog ? 500ms : 1ms));
+}
+
+TEST_CASE("two short pauses in a backlog do not count as idle time, but a part of one long wait does") {
+  fetch_size size;
+  for (const auto wait : {1ms, 40ms, 40ms}) size.on_response({{256'000, wait, 1ms}, 0, wait});
+  CHECK(size.idle_time() == 1ms);
+  for (const auto wait : {1ms, 500ms}) size.on_response({{256'000, wait, 1ms}, 0, wait});
+  CHECK(size.idle_time() == 100ms);
 }
 
 TEST_CASE("one response that is cut short only doubles the limit, and a full or last one restores it") {
