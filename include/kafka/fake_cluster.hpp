@@ -155,6 +155,13 @@ class fake_cluster {
   [[nodiscard]] fake_share_state share_state(std::string_view group, std::string_view topic,
                                              std::int32_t partition) const;
 
+  /// Copies the topics and group offsets of `source` to this cluster, for tests of a failover. Each call adds the
+  /// records that are new since the last one, except those of open or aborted transactions. The copies get this
+  /// cluster's topic ids, leader epochs and offsets. Group offsets are translated, but keep the source's leader epochs,
+  /// and replace those that this cluster has. Throws std::invalid_argument if the two have the same cluster id, which
+  /// by default follows from the seed. Must not be called inside a control function.
+  void mirror_from(const fake_cluster& source);
+
   // --- client telemetry (KIP-714)
 
   /// Sets the metrics subscription of all clients. Until the first call, the nodes do not list the telemetry APIs, like
@@ -221,6 +228,11 @@ class fake_cluster {
   /// Consumers read from followers in their rack if broker_configs contains {"replica.selector.class",
   /// "org.apache.kafka.common.replica.RackAwareReplicaSelector"} and `racks` sets the nodes' racks (KIP-392).
   void set_follower_end(std::string_view topic, std::int32_t partition, std::int32_t node, std::int64_t end_offset);
+  /// Lets a follower lose its log, as with a new disk, and copy it again up to `end_offset`. It is not in sync
+  /// meanwhile, so the leader does not recommend it. To a consumer that is further, it reports a diverging epoch or
+  /// OFFSET_OUT_OF_RANGE, as Kafka does. Call it again to let the follower advance; with -1, it has caught up. Throws
+  /// std::invalid_argument if the node is not a follower of the partition.
+  void rebuild_follower(std::string_view topic, std::int32_t partition, std::int32_t node, std::int64_t end_offset);
   /// Deletes the records below `offset`, as DeleteRecords and retention do.
   void delete_records_before(std::string_view topic, std::int32_t partition, std::int64_t offset);
   /// Compacts the partition now, except for its newest batch, whatever the topic's cleanup.policy is. The last record

@@ -20,6 +20,7 @@ kafka_sources(asio_kafka_fake GROUP cluster
   groups/group_coordinator.cpp
   groups/group_offsets.cpp
   handlers.cpp
+  mirror.cpp
   handlers/group_descriptions.cpp
   handlers/transactions.cpp
   handlers/client_quotas.cpp

@@ -53,6 +53,14 @@ std::int64_t partition_state::end_at(std::int32_t node) const noexcept {
   return behind == follower_ends.end() ? log.end_offset() : std::min(behind->second, log.end_offset());
 }
 
+epoch_end partition_state::end_of_epoch_at(std::int32_t node, std::int32_t epoch) const noexcept {
+  if (!rebuilding.contains(node)) return log.end_of_epoch(epoch, leader_epoch);
+  const std::int64_t end = end_at(node);
+  const std::int32_t latest = end > log.start_offset() ? log.epoch_at(end - 1) : -1;
+  if (epoch < 0 || epoch > latest) return {};
+  return epoch == latest ? epoch_end{epoch, end} : log.end_of_epoch(epoch, leader_epoch);
+}
+
 leadership partition_state::leader_known_to(std::int32_t node, steady_time now) const noexcept {
   if (const auto held = held_leaders.find(node); node != leader && held != held_leaders.end()) return held->second;
   if (node != leader && now < outdated_until) return outdated;
@@ -133,9 +141,8 @@ void cluster_state::set_running(node_state& node, bool running) {
       if (!partition.has_replica(node.id)) continue;
       // The last in-sync replica stays in the list while it is down, because only it may become leader again.
       if (!running && partition.in_sync.size() > 1) std::erase(partition.in_sync, node.id);
-      if (running && partition.leader >= 0 && !contains(partition.in_sync, node.id)) {
-        partition.in_sync.push_back(node.id);
-      }
+      const bool catches_up = running && partition.leader >= 0 && !partition.rebuilding.contains(node.id);
+      if (catches_up && !contains(partition.in_sync, node.id)) partition.in_sync.push_back(node.id);
       const bool orphaned = partition.leader == node.id && !running;
       if (orphaned || (running && partition.leader < 0)) {
         const std::int32_t elected = electable(partition);
@@ -284,6 +291,7 @@ void cluster_state::append_marker(topic_state& topic, partition_state& partition
 void cluster_state::set_leader(partition_state& partition, std::int32_t node) {
   if (node >= 0 && !partition.has_replica(node)) partition.replicas.push_back(node);
   if (node >= 0 && !contains(partition.in_sync, node)) partition.in_sync.push_back(node);
+  if (partition.rebuilding.erase(node) > 0) partition.follower_ends.erase(node);
   partition.leader = node;
   partition.outdated_until = steady_time::min();
   set_leader_epoch(partition, partition.leader_epoch + 1);
@@ -312,6 +320,7 @@ void cluster_state::set_in_sync(partition_state& partition, const std::vector<st
 void cluster_state::set_replicas(partition_state& partition, const std::vector<std::int32_t>& nodes) {
   partition.replicas = nodes;
   partition.follower_ends.clear();
+  partition.rebuilding.clear();
   partition.log.set_high_watermark(partition.log.end_offset());
   partition.in_sync.clear();
   std::copy_if(nodes.begin(), nodes.end(), std::back_inserter(partition.in_sync),
@@ -356,10 +365,20 @@ void cluster_state::elect_uncleanly(partition_state& partition, std::int32_t nod
 void cluster_state::set_follower_end(partition_state& partition, std::int32_t node, std::int64_t offset) {
   if (offset < 0) {
     partition.follower_ends.erase(node);
+    partition.rebuilding.erase(node);
   } else {
     partition.follower_ends.insert_or_assign(node, offset);
   }
   signal(partition.changed);
+}
+
+void cluster_state::rebuild_follower(partition_state& partition, std::int32_t node, std::int64_t offset) {
+  set_follower_end(partition, node, offset);
+  std::vector<std::int32_t> in_sync = partition.in_sync;
+  std::erase(in_sync, node);
+  if (offset >= 0) partition.rebuilding.insert(node);
+  if (offset < 0 && is_running(node)) in_sync.push_back(node);
+  set_in_sync(partition, in_sync);
 }
 
 std::int32_t cluster_state::preferred_replica(const partition_state& partition, std::string_view rack,
@@ -371,7 +390,7 @@ std::int32_t cluster_state::preferred_replica(const partition_state& partition, 
     const bool is_near = node.rack && *node.rack == rack && node.serves() && partition.has_replica(node.id);
     if (!is_near) continue;
     if (node.id == partition.leader) return -1;
-    if (partition.end_at(node.id) < offset) continue;
+    if (!partition.is_in_sync(node.id) || partition.end_at(node.id) < offset) continue;
     if (best < 0 || partition.end_at(node.id) > partition.end_at(best)) best = node.id;
   }
   return best;

@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -105,9 +106,16 @@ struct partition_state {
   std::int64_t cleaned_at = 0;
   /// The log ends of followers that are behind. All others are complete.
   std::map<std::int32_t, std::int64_t> follower_ends;
+  /// Those of them that are being rebuilt. They know only the epochs of the records that they have copied.
+  std::set<std::int32_t> rebuilding;
+  /// For a mirror: the id of the source's topic, and the offset of each copy by its offset in the source.
+  uuid mirror_of;
+  std::map<std::int64_t, std::int64_t> mirrored;
 
   /// Where the log ends at a replica.
   [[nodiscard]] std::int64_t end_at(std::int32_t node) const noexcept;
+  /// Where an epoch ends in the log of a replica, as in Kafka's LeaderEpochFileCache.endOffsetFor.
+  [[nodiscard]] epoch_end end_of_epoch_at(std::int32_t node, std::int32_t epoch) const noexcept;
   [[nodiscard]] bool has_replica(std::int32_t node) const noexcept;
   [[nodiscard]] bool is_in_sync(std::int32_t node) const noexcept {
     return std::find(in_sync.begin(), in_sync.end(), node) != in_sync.end();
@@ -272,6 +280,8 @@ class cluster_state {
   void elect_uncleanly(partition_state& partition, std::int32_t node, std::int64_t offset);
   /// Stops the log of a follower at `offset`, whatever is appended. -1: the follower has everything again.
   void set_follower_end(partition_state& partition, std::int32_t node, std::int64_t offset);
+  /// See fake_cluster::rebuild_follower. `node` must be a follower.
+  void rebuild_follower(partition_state& partition, std::int32_t node, std::int64_t offset);
   /// The replica from which a consumer in this rack should read; -1: the leader. Needs brokers that are configured with
   /// replica.selector.class RackAwareReplicaSelector (KIP-392).
   [[nodiscard]] std::int32_t preferred_replica(const partition_state& partition, std::string_view rack,

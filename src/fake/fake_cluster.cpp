@@ -9,6 +9,7 @@
 #include "fake/broker_settings.hpp"
 #include "fake/certificates.hpp"
 #include "fake/log/records.hpp"
+#include "fake/mirror.hpp"
 #include "fake/tcp_server.hpp"
 
 namespace kafka {
@@ -351,6 +352,22 @@ void fake_cluster::set_follower_end(std::string_view topic, std::int32_t partiti
     fake::partition_state& changed = partition_or_throw(core, topic, partition);
     core.state().set_follower_end(changed, node_or_throw(core, node).id, end_offset);
   });
+}
+
+void fake_cluster::rebuild_follower(std::string_view topic, std::int32_t partition, std::int32_t node,
+                                    std::int64_t end_offset) {
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    fake::partition_state& changed = partition_or_throw(core, topic, partition);
+    if (!changed.has_replica(node) || changed.leader == node || changed.leader < 0)
+      unknown("node " + std::to_string(node) + " follows no leader of this partition");
+    core.state().rebuild_follower(changed, node, end_offset);
+  });
+}
+
+void fake_cluster::mirror_from(const fake_cluster& source) {
+  const fake::mirror_source read =
+      source.impl_->on_thread([](fake::cluster& core, instant) { return fake::read_for_mirror(core.state()); });
+  impl_->on_thread([&](fake::cluster& core, instant now) { fake::write_to_mirror(read, core.state(), now); });
 }
 
 void fake_cluster::delete_records_before(std::string_view topic, std::int32_t partition, std::int64_t offset) {

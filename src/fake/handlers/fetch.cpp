@@ -54,10 +54,11 @@ void set_error(answered_partition& out, broker_errc code) {
   if (looked) out.aborted_transactions.reset();
 }
 
-/// Whether the client's last record is no longer in the log. If so, reports where the logs diverge.
-bool diverged(const partition_state& partition, const fetched_partition& asked, answered_partition& out) {
+/// Whether the client's last record is not in the node's log. If so, reports where the logs diverge.
+bool diverged(const partition_state& partition, std::int32_t node, const fetched_partition& asked,
+              answered_partition& out) {
   if (asked.wanted.last_fetched_epoch < 0) return false;
-  const epoch_end known = partition.log.end_of_epoch(asked.wanted.last_fetched_epoch, partition.leader_epoch);
+  const epoch_end known = partition.end_of_epoch_at(node, asked.wanted.last_fetched_epoch);
   if (known.epoch < 0) return false;
   if (known.epoch >= asked.wanted.last_fetched_epoch && known.end_offset >= asked.wanted.fetch_offset) return false;
   out.diverging_epoch.epoch = known.epoch;
@@ -77,13 +78,15 @@ broker_errc refusal_of(const call& one, const fetched_partition& asked, const to
       partition->leader == one.node() || (one.version() >= followers_since && partition->has_replica(one.node()));
   if (!may_read) return broker_errc::not_leader_or_follower;
   const std::int32_t last_epoch = asked.wanted.last_fetched_epoch;
-  if (last_epoch >= 0 && partition->log.end_of_epoch(last_epoch, partition->leader_epoch).epoch < 0) {
+  if (last_epoch >= 0 && partition->end_of_epoch_at(one.node(), last_epoch).epoch < 0) {
     return broker_errc::offset_out_of_range;
   }
   const std::int64_t offset = asked.wanted.fetch_offset;
-  const bool in_range = offset >= partition->log.start_offset() && offset <= partition->end_at(one.node());
+  if (offset < partition->log.start_offset()) return broker_errc::offset_out_of_range;
+  const bool in_range = offset <= partition->end_at(one.node());
   answered_partition parted;  // a divergence is reported first: it explains the missing offset
-  return in_range || diverged(*partition, asked, parted) ? broker_errc::none : broker_errc::offset_out_of_range;
+  return in_range || diverged(*partition, one.node(), asked, parted) ? broker_errc::none
+                                                                     : broker_errc::offset_out_of_range;
 }
 
 /// Adds the aborted transactions that overlap the returned records.
@@ -106,7 +109,7 @@ void read(const call& one, const fetch_request& request, const fetched_partition
   out.log_start_offset = log.start_offset();
   out.records = shared_bytes();
   if (request.isolation_level != read_committed) out.aborted_transactions.reset();
-  if (diverged(partition, asked, out)) {
+  if (diverged(partition, one.node(), asked, out)) {
     pass.urgent = true;
     return;
   }

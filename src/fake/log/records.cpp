@@ -57,15 +57,20 @@ shared_bytes make_marker(protocol::producer_stamp producer, bool committed, wall
   return batch.bytes();
 }
 
+void append_records(const protocol::record_batch& batch, std::int64_t from, buffer_pool& buffers,
+                    std::vector<fake_record>& out) {
+  protocol::batch_records records;
+  if (batch.header().is_control() || batch.open(buffers, records)) return;
+  protocol::record_cursor cursor = records.cursor();
+  for (protocol::record_ref record; cursor.next(record);) {
+    if (record.offset >= from) out.push_back(copy_of(record));
+  }
+}
+
 std::vector<fake_record> read_records(const partition_log& log, buffer_pool& buffers) {
   std::vector<fake_record> out;
   for_each_batch(log, log.end_offset(), [&](const protocol::record_batch& batch) {
-    protocol::batch_records records;
-    if (batch.header().is_control() || batch.open(buffers, records)) return true;
-    protocol::record_cursor cursor = records.cursor();
-    for (protocol::record_ref record; cursor.next(record);) {
-      if (record.offset >= log.start_offset()) out.push_back(copy_of(record));
-    }
+    append_records(batch, log.start_offset(), buffers, out);
     return true;
   });
   return out;

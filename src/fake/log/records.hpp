@@ -34,6 +34,10 @@ void for_each_batch(const partition_log& log, std::int64_t limit, Visit&& visit)
   }
 }
 
+/// Appends the records of a batch from offset `from` on; none of a control batch.
+void append_records(const protocol::record_batch& batch, std::int64_t from, buffer_pool& buffers,
+                    std::vector<fake_record>& out);
+
 /// All records of a log, except those in control batches.
 [[nodiscard]] std::vector<fake_record> read_records(const partition_log& log, buffer_pool& buffers);
 
