@@ -16,7 +16,11 @@ TEST_CASE("members come, go, stand still and die, and every record is processed 
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO("kind " << static_cast<int>(kind) << ", " << rules_name(rules) << ", " << again(seed));
     group_plan plan(seed);
-    if (!tried.once_failed(seed)) plan.draw_topic_changes();
+    if (!tried.once_failed(seed)) {
+      plan.draw_topic_changes();
+      plan.events.draw(plan.random);
+    }
+    INFO(plan.events.text());
     group_world world(std::move(plan), kind, consumer_rules_of(rules, seed));
     world.run(60);
     REQUIRE(world.judge.verdict() == "");

@@ -15,7 +15,9 @@
 #include "base/backoff.hpp"
 #include "fake/control.hpp"
 #include "group/member_bytes.hpp"
+#include "protocol/messages/fetch.hpp"
 #include "protocol/messages/group_offsets.hpp"
+#include "sim/cluster_events.hpp"
 #include "support/client_fixtures.hpp"
 #include "support/simulated_member.hpp"
 
@@ -73,6 +75,17 @@ class group_judge {
     }
     last = offset;
   }
+  /// The group is in another cluster now, which has this offset. Its generations begin again.
+  void inherits(const topic_partition& where, std::int64_t offset) {
+    stored_[where] = inherited_[where] = offset;
+    owners_.clear();
+  }
+  void fetches(const topic_partition& where, std::int64_t offset) {
+    if (offset < inherited_[where]) {
+      blame(to_string(where) + " is read from " + std::to_string(offset) + ", but the group's offset was copied as " +
+            std::to_string(inherited_[where]));
+    }
+  }
   [[nodiscard]] bool all_seen(const topic_partition& where, std::int64_t end) const {
     const auto found = seen_.find(where);
     const std::size_t count = found == seen_.end() ? 0 : found->second.size();
@@ -90,6 +103,7 @@ class group_judge {
   std::map<topic_partition, std::set<std::int64_t>> seen_;
   std::map<std::pair<std::int32_t, topic_partition>, std::string> owners_;
   std::map<topic_partition, std::int64_t> stored_;
+  std::map<topic_partition, std::int64_t> inherited_;
   std::set<std::pair<topic_partition, std::int64_t>> late_;
   std::string verdict_;
 };
@@ -133,6 +147,7 @@ struct group_plan {
   }
 
   random_source random;
+  cluster_events events;
   std::int32_t partitions = 4;
   std::uint64_t growth = 0, restarts = 0, lags = 0;
   bool by_pattern = false;
@@ -145,7 +160,7 @@ struct group_plan {
   std::chrono::seconds max_poll_interval{};
 };
 
-class group_world : public cluster_fixture {
+class group_world : private standby_cluster, public cluster_fixture {
  public:
   static constexpr std::int32_t node_count = 3;
   static constexpr std::size_t members_max = 4;
@@ -156,25 +171,16 @@ class group_world : public cluster_fixture {
   group_world(std::uint64_t seed, group_kind what, const client::consumer_rules& rules = {})
       : group_world(group_plan(seed), what, rules) {}
   group_world(group_plan drawn, group_kind what, const client::consumer_rules& rules)
-      : cluster_fixture(options(drawn.brokers)), network(cluster), plan(std::move(drawn)), kind(what), rules_(rules) {
+      : standby_cluster(drawn.events.with_racks(options(drawn.brokers))),
+        cluster_fixture(drawn.events.with_racks(options(drawn.brokers))),
+        network(cluster),
+        plan(std::move(drawn)),
+        kind(what),
+        rules_(rules) {
     create_topic("t", partitions, node_count);
-    for (std::int32_t node = 1; node <= node_count && !plan.skips_assignment; ++node)
-      cluster.state().find_node(node)->version_caps[api_key::join_group] = 8;
-    if (plan.lags > 0) cluster.control(api_key::metadata, [this](fake::call&) { return lag(); });
-    for (const api_key key : {api_key::find_coordinator, api_key::join_group, api_key::sync_group, api_key::heartbeat,
-                              api_key::leave_group, api_key::consumer_group_heartbeat, api_key::offset_fetch}) {
-      cluster.control(key, [this](fake::call& one) {
-        hear(one);
-        return misfortune(one);
-      });
-    }
-    cluster.control(api_key::offset_commit, [this](fake::call& one) {
-      const auto& request = *one.as<protocol::offset_commit_request>();
-      judge_commit(request);
-      // Its connection has ended while it waited for an earlier request: by a timeout, or because the member died.
-      if (cluster.is_abandoned(one.header().connection)) excuse_late(request);
-      return !healed && chance(plan.late) ? come_late(request) : misfortune(one);
-    });
+    disturb(cluster);
+    disturb(standby);
+    if (plan.events.has_copied_offsets) copy_offsets();
     add_member();
   }
 
@@ -195,13 +201,15 @@ class group_world : public cluster_fixture {
       if (chance(plan.moves)) move_coordinator();
       if (chance(plan.leaders)) move_a_leader();
       if (chance(plan.crashes)) crash_or_start();
+      if (plan.events.rebuild_sometimes(live().state(), plan.random)) network.pump();
+      if (plan.events.fails_over && !has_failed_over && chance(4)) fail_over_to_mirror();
       pass(std::chrono::milliseconds(below(1200)));
     }
   }
   /// All is well from here on: the group must come to rest, and everything be read.
   bool heal() {
     healed = true;
-    for (std::int32_t node = 1; node <= node_count; ++node) cluster.start_node(node);
+    for (std::int32_t node = 1; node <= node_count; ++node) live().start_node(node);
     for (const auto& one : members) one->process().set_stopped(false);
     stopped_until.clear();
     stalled_until.clear();
@@ -223,7 +231,7 @@ class group_world : public cluster_fixture {
       std::size_t owners = 0;
       for (const auto& one : members) owners += one->reading().contains(where) ? 1U : 0U;
       if (owners != 1) return to_string(where) + " is read by " + std::to_string(owners);
-      if (!judge.all_seen(where, partition("t", index).log.end_offset())) return to_string(where) + " is not read";
+      if (!judge.all_seen(where, live_partition(index).log.end_offset())) return to_string(where) + " is not read";
     }
     for (const auto& one : members) {
       if (one->failure()) return one->name() + ": " + one->failure().message();
@@ -267,6 +275,73 @@ class group_world : public cluster_fixture {
   bool chance(std::uint64_t percent) { return below(100) < percent; }
   std::ptrdiff_t pick() { return static_cast<std::ptrdiff_t>(below(members.size())); }
 
+  fake::cluster& live() { return has_failed_over ? standby : cluster; }
+  fake::partition_state& live_partition(std::int32_t index) { return *live().state().find_partition("t", index); }
+
+  void disturb(fake::cluster& brokers) {
+    for (std::int32_t node = 1; node <= node_count && !plan.skips_assignment; ++node)
+      brokers.state().find_node(node)->version_caps[api_key::join_group] = 8;
+    if (plan.lags > 0) brokers.control(api_key::metadata, [this](fake::call&) { return lag(); });
+    for (const api_key key : {api_key::find_coordinator, api_key::join_group, api_key::sync_group, api_key::heartbeat,
+                              api_key::leave_group, api_key::consumer_group_heartbeat, api_key::offset_fetch}) {
+      brokers.control(key, [this](fake::call& one) {
+        hear(one);
+        return misfortune(one);
+      });
+    }
+    brokers.control(api_key::offset_commit, [this, &brokers](fake::call& one) {
+      const auto& request = *one.as<protocol::offset_commit_request>();
+      judge_commit(request);
+      // Its connection has ended while it waited for an earlier request: by a timeout, or because the member died.
+      if (brokers.is_abandoned(one.header().connection)) excuse_late(request);
+      return !healed && chance(plan.late) ? come_late(request) : misfortune(one);
+    });
+    brokers.control(api_key::fetch, [this](fake::call& one) {
+      for (const auto& topic : one.as<protocol::fetch_request>()->topics) {
+        if (topic.topic_id != live().state().find_topic("t")->id) continue;
+        for (const auto& wanted : topic.partitions) judge.fetches({"t", wanted.partition}, wanted.fetch_offset);
+      }
+      return fake::verdict();
+    });
+  }
+  /// The group has begun in another cluster, from which a tool has copied records and offsets.
+  void copy_offsets() {
+    for (int count = 0; count < 12; ++count) write_some();
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      const auto offset =
+          static_cast<std::int64_t>(below(static_cast<std::uint64_t>(live_partition(index).log.end_offset()) + 1));
+      for (std::int64_t one = 0; one < offset; ++one) judge.processed({"t", index}, one);
+      cluster.state().offsets().commit(judge.group(), {"t", index}, {offset, cluster_events::foreign_epoch, {}},
+                                       network.now());
+      judge.inherits({"t", index}, offset);
+    }
+  }
+  /// The mirror has all records at the same offsets. The group's offsets there may be older.
+  void fail_over_to_mirror() {
+    observe();
+    fail_over(network);
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      const fake::committed_offset* found = standby.state().offsets().find(judge.group(), {"t", index});
+      fake::committed_offset copied = found ? *found : fake::committed_offset{0};
+      if (chance(30)) copied.offset /= 2;
+      if (found) standby.state().offsets().commit(judge.group(), {"t", index}, copied, network.now());
+      judge.inherits({"t", index}, copied.offset);
+    }
+    memberships_.clear();
+    unconfirmed_.clear();
+    for (const auto& one : members) unaware_.insert(one->name());
+    network.pump();
+  }
+  /// Whether the member's generation may still be one of the first cluster.
+  bool is_unaware(simulated_member& one) {
+    const auto has_moved = [](const std::string& line) {
+      return line.find("has replaced cluster") != std::string::npos;
+    };
+    if (unaware_.contains(one.name()) && std::ranges::any_of(one.process().log(), has_moved) && one.owned().empty())
+      unaware_.erase(one.name());
+    return unaware_.contains(one.name());
+  }
+
   void add_member() {
     if (members.size() >= members_max) return;
     consumer_config config;
@@ -274,6 +349,7 @@ class group_world : public cluster_fixture {
     config.max_poll_interval = plan.max_poll_interval;
     config.auto_commit_interval = std::chrono::milliseconds(300);
     config.connection.request_timeout = std::chrono::seconds(3);
+    if (plan.events.rebuilds > 0) config.client_rack = cluster_events::client_rack;
     if (plan.growth > 0) config.connection.metadata_max_age = std::chrono::seconds(3);
     if (kind == group_kind::consumer) {
       config.group_protocol = group_protocol::consumer;
@@ -303,7 +379,7 @@ class group_world : public cluster_fixture {
   /// An assignment that waits for its offsets is reported with the member's generation at that later time. If the group
   /// has not completed that generation, the next coordinator may use its number again.
   bool has_unconfirmed_generation(const simulated_member& one) {
-    const fake::classic_group* group = cluster.state().groups().find_classic(judge.group());
+    const fake::classic_group* group = live().state().groups().find_classic(judge.group());
     const bool is_incomplete = group && group->generation() == one.assigned_in() &&
                                group->phase() == fake::classic_phase::completing_rebalance;
     if (is_incomplete) unconfirmed_.emplace(one.name(), one.assigned_in());
@@ -318,7 +394,7 @@ class group_world : public cluster_fixture {
         if (added_.contains(where.partition)) judge.resets_added(one->name(), where);
       }
       if (one->is_closing()) continue;  // its user is done with everything: others may have it before it has left
-      if (has_unconfirmed_generation(*one)) continue;
+      if (is_unaware(*one) || has_unconfirmed_generation(*one)) continue;
       // A static member's place is taken over within the generation.
       const std::string& instance = names_.at(one->name());
       for (const topic_partition& where : one->owned()) {
@@ -326,7 +402,7 @@ class group_world : public cluster_fixture {
       }
     }
     for (std::int32_t index = 0; index < partitions; ++index) {
-      const fake::committed_offset* found = cluster.state().offsets().find(judge.group(), {"t", index});
+      const fake::committed_offset* found = live().state().offsets().find(judge.group(), {"t", index});
       if (found) judge.stored({"t", index}, found->offset);
     }
   }
@@ -390,7 +466,7 @@ class group_world : public cluster_fixture {
     const auto heard = memberships_.find(request.member_id);
     if (heard != memberships_.end() && epoch <= heard->second.ended) return;
     // So does a classic group that has completed a later generation, for example while the member stood still.
-    const fake::classic_group* group = cluster.state().groups().find_classic(judge.group());
+    const fake::classic_group* group = live().state().groups().find_classic(judge.group());
     if (group && group->phase() == fake::classic_phase::stable && epoch < group->generation()) return;
     for (const auto& one : members) {
       if (one->member_id().empty() || one->member_id() != request.member_id) continue;
@@ -459,9 +535,9 @@ class group_world : public cluster_fixture {
   /// Only when the group has offsets for all partitions: by these, a new member tells which ones were added.
   void grow() {
     for (std::int32_t index = 0; index < partitions; ++index) {
-      if (!cluster.state().offsets().find(judge.group(), {"t", index})) return;
+      if (!live().state().offsets().find(judge.group(), {"t", index})) return;
     }
-    if (cluster.state().add_partitions("t", partitions + 1, std::nullopt, false).code != broker_errc::none) return;
+    if (live().state().add_partitions("t", partitions + 1, std::nullopt, false).code != broker_errc::none) return;
     added_.insert(partitions++);
     write_some();
   }
@@ -473,10 +549,10 @@ class group_world : public cluster_fixture {
     const auto index = static_cast<std::int32_t>(below(static_cast<std::uint64_t>(partitions)));
     std::vector<fake_record> made;
     for (std::uint64_t count = 1 + below(5); count > 0; --count) made.push_back({-1, 1000, std::nullopt, "v", {}});
-    fake::partition_state& to = partition("t", index);
+    fake::partition_state& to = live_partition(index);
     to.log.append(fake::make_batch(made, network.now().wall, pool).span(), to.leader_epoch, std::nullopt);
     to.log.set_high_watermark(to.log.end_offset());
-    cluster.state().signal(to.changed);
+    live().state().signal(to.changed);
     network.pump();
   }
   /// Its last commit may still be on its way.
@@ -502,27 +578,27 @@ class group_world : public cluster_fixture {
   }
   void move_coordinator() {
     const auto to = static_cast<std::int32_t>(1 + below(node_count));
-    if (!cluster.state().is_running(to)) return;
-    cluster.state().groups().set_loading(judge.group(), network.now().steady + std::chrono::milliseconds(below(3000)));
-    cluster.state().set_coordinator(judge.group(), to);
+    if (!live().state().is_running(to)) return;
+    live().state().groups().set_loading(judge.group(), network.now().steady + std::chrono::milliseconds(below(3000)));
+    live().state().set_coordinator(judge.group(), to);
     network.pump();
   }
   void move_a_leader() {
     fake::partition_state& moved =
-        partition("t", static_cast<std::int32_t>(below(static_cast<std::uint64_t>(partitions))));
+        live_partition(static_cast<std::int32_t>(below(static_cast<std::uint64_t>(partitions))));
     const auto to = static_cast<std::int32_t>(1 + below(node_count));
-    if (!cluster.state().is_running(to)) return;
-    cluster.state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), network.now());
+    if (!live().state().is_running(to)) return;
+    live().state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), network.now());
     network.pump();
   }
   void crash_or_start() {
     const auto node = static_cast<std::int32_t>(1 + below(node_count));
-    if (cluster.state().is_running(node)) {
+    if (live().state().is_running(node)) {
       std::int32_t running = 0;
-      for (std::int32_t id = 1; id <= node_count; ++id) running += cluster.state().is_running(id) ? 1 : 0;
-      if (running > 1) cluster.stop_node(node);
+      for (std::int32_t id = 1; id <= node_count; ++id) running += live().state().is_running(id) ? 1 : 0;
+      if (running > 1) live().stop_node(node);
     } else {
-      cluster.start_node(node);
+      live().start_node(node);
     }
     network.pump();
   }
@@ -542,6 +618,7 @@ class group_world : public cluster_fixture {
   /// By member id, until its next commit: the generations and partitions that it could commit when it last joined.
   std::map<std::string, std::set<std::pair<std::int32_t, std::int32_t>>> before_join_;
   std::set<std::int32_t> added_;
+  std::set<std::string> unaware_;
   std::uint64_t made_ = 0;
   bool healed = false;
 };

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What must hold for a reader of compressed, transactional and recreated topics whatever goes wrong: it gets each
 // record that it may see once and in order, nothing of a transaction that was aborted or is still open, and nothing of
-// a topic that is gone after the first record of its successor.
+// a topic that is gone after the first record of its successor. After a failover, it continues at the group's offset in
+// the mirror.
 #include <map>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "fake/control.hpp"
 #include "protocol/records/record_batch_writer.hpp"
+#include "sim/cluster_events.hpp"
 #include "sim/seeded_rules.hpp"
 #include "support/client_fixtures.hpp"
 
@@ -35,7 +37,17 @@ struct reader_plan {
     seeks = recreations == 0 && random.below(2) == 0 ? random.below(15) : 0;
   }
 
+  /// Not for seeds that once failed, so that they keep their course.
+  void draw_cluster_events() {
+    events.draw(random);
+    if (events.rebuilds > 0) config.client_rack = cluster_events::client_rack;
+    if (events.fails_over) config.group_id = "g";
+    if (events.has_copied_offsets) seeks = 1 + random.below(4);
+    if (events.fails_over || events.has_copied_offsets) recreations = 0;
+  }
+
   random_source random;
+  cluster_events events;
   consumer_config config;
   /// The brokers know topic ids, but Fetch names topics (2.8 to 3.0).
   bool fetches_by_name = false;
@@ -60,6 +72,10 @@ class partition_judge {
   }
   void recreated() { topics_.emplace_back(); }
   void reported_recreated() noexcept { was_reported_ = true; }
+  /// The mirror's records were written since recreated(). The reader must continue with the one at `offset`.
+  void arrived_in_mirror(std::int64_t offset) {
+    if (std::exchange(topic_, topics_.size() - 1) != topic_) sought(offset);
+  }
   void sought(std::int64_t offset) {
     next_ = 0;
     while (next_ < topics_.back().size() && topics_.back()[next_].offset < offset) ++next_;
@@ -108,7 +124,7 @@ class partition_judge {
   bool was_reported_ = false;
 };
 
-class reader_world : public consumer_fixture {
+class reader_world : private standby_cluster, public consumer_fixture {
  public:
   static constexpr std::int32_t partitions = 3;
   static constexpr std::int32_t node_count = 3;
@@ -117,18 +133,15 @@ class reader_world : public consumer_fixture {
   explicit reader_world(std::uint64_t seed, const client::consumer_rules& rules = {})
       : reader_world(reader_plan(seed), rules) {}
   reader_world(reader_plan drawn, const client::consumer_rules& rules)
-      : consumer_fixture(drawn.config, nodes(node_count), rules),
+      : standby_cluster(drawn.events.with_racks(nodes(node_count))),
+        consumer_fixture(drawn.config, drawn.events.with_racks(nodes(node_count)), rules),
         plan(std::move(drawn)),
         judges(partitions, partition_judge(plan.config.read_committed)),
         versions(partitions) {
-    if (plan.fetches_by_name) {
-      for (auto& node : cluster.state().nodes()) node.version_caps[api_key::fetch] = 12;
-    }
+    disturb(cluster);
+    disturb(standby);
     create_topic("t", partitions, node_count);
-    for (const api_key key :
-         {api_key::fetch, api_key::list_offsets, api_key::metadata, api_key::offset_for_leader_epoch}) {
-      cluster.control(key, [this, key](fake::call&) { return misfortune(key); });
-    }
+    plan.events.raise_epochs(cluster.state());
     client.on_storm([this](const std::string& what) {
       if (verdict.empty()) verdict = what;
     });
@@ -147,7 +160,9 @@ class reader_world : public consumer_fixture {
       if (chance(plan.moves)) move_a_leader();
       if (chance(plan.crashes)) crash_or_start();
       if (chance(plan.recreations)) recreate();
-      if (chance(plan.seeks)) seek_somewhere();
+      if (chance(plan.seeks) && !has_failed_over) seek_somewhere();
+      if (plan.events.rebuild_sometimes(live().state(), plan.random)) client.nudge();
+      if (plan.events.fails_over && !has_failed_over) chance(4) ? fail_over_to_mirror() : commit_positions();
       client.run_for(std::chrono::milliseconds(below(400)));
       if (!chance(plan.pauses)) poll();
     }
@@ -179,8 +194,11 @@ class reader_world : public consumer_fixture {
   std::size_t received = 0;
   std::size_t recreated = 0;
   bool healed = false;
+  using standby_cluster::has_failed_over;
 
  private:
+  fake::cluster& live() { return has_failed_over ? standby : cluster; }
+  fake::partition_state& live_partition(std::int32_t index) { return *live().state().find_partition("t", index); }
   std::uint64_t below(std::uint64_t bound) { return plan.random.below(bound); }
   bool chance(std::uint64_t percent) { return below(100) < percent; }
   std::uint64_t next_version(std::int32_t index) { return versions[static_cast<std::size_t>(index)] = ++version; }
@@ -210,7 +228,7 @@ class reader_world : public consumer_fixture {
       REQUIRE_FALSE(writer.seal(seal, batch));
     }
     std::int64_t offset =
-        cluster.state().append(*cluster.state().find_topic("t"), partition("t", index), batch.bytes(), client.now());
+        live().state().append(*live().state().find_topic("t"), live_partition(index), batch.bytes(), client.now());
     for (std::string& value : values) {
       judges[static_cast<std::size_t>(index)].written(offset++, std::move(value), producer);
     }
@@ -226,10 +244,10 @@ class reader_world : public consumer_fixture {
   void end(std::int64_t producer, bool committed) {
     opened_.erase(producer);
     for (std::int32_t index = 0; index < partitions; ++index) {
-      if (!partition("t", index).transactions.is_open(producer)) continue;
+      if (!live_partition(index).transactions.is_open(producer)) continue;
       judges[static_cast<std::size_t>(index)].ended(producer, committed);
-      cluster.state().append_marker(*cluster.state().find_topic("t"), partition("t", index),
-                                    {.producer_id = producer, .producer_epoch = 0}, committed, client.now());
+      live().state().append_marker(*live().state().find_topic("t"), live_partition(index),
+                                   {.producer_id = producer, .producer_epoch = 0}, committed, client.now());
     }
     client.nudge();
   }
@@ -238,6 +256,8 @@ class reader_world : public consumer_fixture {
 
   void poll() {
     for (const client::fetched& result : client.take(&client::actions::fetches)) take(result);
+    if (has_failed_over && verdict.empty() && standby.state().offsets().all("g") != mirrored_offsets_)
+      verdict = "an offset of the first cluster was committed to the mirror";
     client.post(client::event::tick{});  // the budget has room again
   }
   void take(const client::fetched& result) {
@@ -245,6 +265,11 @@ class reader_world : public consumer_fixture {
     if (result.version != versions[index]) return;
     if (result.failure == client_errc::topic_recreated) judges[index].reported_recreated();
     if (result.failure) failures.push_back(result.failure);
+    if (!result.failure) positions_[result.partition] = {result.next_offset, result.next_epoch};
+    if (has_failed_over && result.topic_id == standby.state().find_topic("t")->id) {
+      const auto found = mirrored_offsets_.find({"t", result.partition.partition});
+      judges[index].arrived_in_mirror(found == mirrored_offsets_.end() ? 0 : found->second.offset);
+    }
     for (const protocol::record_batch& batch : result.batches) {
       protocol::batch_records content;
       REQUIRE_FALSE(batch.open(pool, content));
@@ -259,14 +284,42 @@ class reader_world : public consumer_fixture {
   }
   void seek_somewhere() {
     const auto index = static_cast<std::int32_t>(below(partitions));
-    const fake::partition_log& log = partition("t", index).log;
+    const fake::partition_log& log = live_partition(index).log;
     const auto to = static_cast<std::int64_t>(below(static_cast<std::uint64_t>(log.high_watermark()) + 1));
     judges[static_cast<std::size_t>(index)].sought(to);
-    client.post(client::event::position_sought{{{"t", index}, position::at(to), next_version(index)}});
+    const std::int32_t epoch = plan.events.has_copied_offsets ? cluster_events::foreign_epoch : -1;
+    positions_[{"t", index}] = {to, epoch};
+    client.post(client::event::position_sought{{{"t", index}, position::at(to, epoch), next_version(index)}});
+  }
+  void commit_positions() {
+    if (chance(30)) client.post(client::event::commit_requested{++commits_, positions_});
   }
 
   // --- what goes wrong
 
+  void disturb(fake::cluster& one) {
+    if (plan.fetches_by_name) {
+      for (auto& node : one.state().nodes()) node.version_caps[api_key::fetch] = 12;
+    }
+    for (const api_key key :
+         {api_key::fetch, api_key::list_offsets, api_key::metadata, api_key::offset_for_leader_epoch}) {
+      one.control(key, [this, key](fake::call&) { return misfortune(key); });
+    }
+  }
+  /// The mirror has other offsets, because it lacks markers and aborted records. It may lack the group's offsets, too.
+  void fail_over_to_mirror() {
+    fail_over(client.network());
+    if (chance(25)) standby.state().offsets().forget_group("g");
+    mirrored_offsets_ = standby.state().offsets().all("g");
+    opened_.clear();
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      partition_judge& judge = judges[static_cast<std::size_t>(index)];
+      judge.recreated();
+      for (const fake_record& one : fake::read_records(live_partition(index).log, pool))
+        judge.written(one.offset, *one.value, 0);
+    }
+    client.post(client::event::commit_requested{++commits_, positions_});
+  }
   fake::verdict misfortune(api_key key) {
     using kind = fake_verdict::kind;
     if (healed) return {};
@@ -292,30 +345,30 @@ class reader_world : public consumer_fixture {
     return {};
   }
   void move_a_leader() {
-    fake::partition_state& moved = partition("t", static_cast<std::int32_t>(below(partitions)));
+    fake::partition_state& moved = live_partition(static_cast<std::int32_t>(below(partitions)));
     const auto to = static_cast<std::int32_t>(1 + below(node_count));
-    if (!cluster.state().is_running(to)) return;
-    cluster.state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), client.now());
+    if (!live().state().is_running(to)) return;
+    live().state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), client.now());
     client.nudge();
   }
   void crash_or_start() {
     const auto node = static_cast<std::int32_t>(1 + below(node_count));
     std::int32_t running = 0;
-    for (std::int32_t id = 1; id <= node_count; ++id) running += cluster.state().is_running(id) ? 1 : 0;
-    if (!cluster.state().is_running(node)) {
-      cluster.start_node(node);
+    for (std::int32_t id = 1; id <= node_count; ++id) running += live().state().is_running(id) ? 1 : 0;
+    if (!live().state().is_running(node)) {
+      live().start_node(node);
     } else if (running > 1) {
-      cluster.stop_node(node);
+      live().stop_node(node);
     }
     client.nudge();
   }
   void start_all() {
-    for (std::int32_t node = 1; node <= node_count; ++node) cluster.start_node(node);
+    for (std::int32_t node = 1; node <= node_count; ++node) live().start_node(node);
     client.nudge();
   }
   void recreate() {
     start_all();  // a new topic needs all its replicas
-    cluster.state().delete_topic("t");
+    live().state().delete_topic("t");
     // Where Fetch names topics, the client relies on this taking 100 ms at least.
     if (plan.fetches_by_name || chance(50)) client.run_for(std::chrono::milliseconds(100 + below(2000)));
     create_topic("t", partitions, node_count);
@@ -326,6 +379,9 @@ class reader_world : public consumer_fixture {
   }
 
   std::map<std::int64_t, steady_time> opened_;  // since when each producer has a transaction
+  group::offsets::positions positions_;
+  client::operation_id commits_ = 0;
+  fake::group_offsets::offsets mirrored_offsets_;
   std::uint64_t written_ = 0;
   std::int32_t sequence_ = 0;
 };
@@ -334,9 +390,13 @@ TEST_CASE("a reader gets each visible record once and in order, whatever happens
   const seeds tried(1000, /*once_failed=*/{1166, 93002065});
   std::size_t received = 0;
   std::size_t recreated = 0;
+  std::size_t failovers = 0;
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO(rules_name(rules) << ", " << again(seed));
-    reader_world world(seed, consumer_rules_of(rules, seed));
+    reader_plan plan(seed);
+    if (!tried.once_failed(seed)) plan.draw_cluster_events();
+    INFO(plan.events.text());
+    reader_world world(std::move(plan), consumer_rules_of(rules, seed));
     world.run(60);
     const bool over = world.heal();
     INFO("the last error: " << (world.failures.empty() ? "none" : world.failures.back().message()));
@@ -345,10 +405,12 @@ TEST_CASE("a reader gets each visible record once and in order, whatever happens
     REQUIRE(over);
     received += world.received;
     recreated += world.recreated;
+    failovers += world.has_failed_over ? 1U : 0U;
   }
   if (tried.count < 20) return;  // a few seeds may do without
   REQUIRE(received > 30 * tried.count);
   REQUIRE(recreated > 0);
+  REQUIRE(failovers > 0);
 }
 
 TEST_CASE("a partition that comes after others in the responses of its leader is not reported as silent") {

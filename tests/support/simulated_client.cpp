@@ -25,6 +25,14 @@ simulated_client::simulated_client(simulated_network& network, client::core& cor
   begin();
 }
 
+fake::cluster& simulated_network::serving() noexcept {
+  const auto runs = [](fake::cluster* one) {
+    return std::ranges::any_of(one->state().nodes(), &fake::node_state::running);
+  };
+  const auto found = std::ranges::find_if(clusters_, runs);
+  return found == clusters_.end() ? cluster_ : **found;
+}
+
 void simulated_client::begin() {
   network_.clients_.push_back(this);
   core_.take_back_with([this](client::connection_id connection, client::request_id request) {
@@ -80,7 +88,7 @@ void simulated_client::carry_out(client::actions& step) {
       [](auto& all, auto& more) { std::move(more.begin(), more.end(), std::back_inserter(all)); }, results_, step);
   results_.left_group = results_.left_group || step.left_group;
   step.clear();
-  complain(silence_.judge(cluster_, network_.clients_.size() == 1, now().steady));
+  complain(silence_.judge(network_.serving(), network_.clients_.size() == 1, now().steady));
 }
 
 std::optional<simulated_network::peer_id> simulated_client::connect(const client::action::open_connection& what,

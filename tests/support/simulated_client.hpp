@@ -40,6 +40,8 @@ class simulated_network {
   /// Adds a foreign cluster, which must outlive the clients. Its running nodes get the connections to those of their
   /// addresses where no node of the first cluster runs.
   void add_cluster(fake::cluster& other) { clusters_.push_back(&other); }
+  /// The first cluster with a running node; the first of all if there is none.
+  [[nodiscard]] fake::cluster& serving() noexcept;
   /// Runs everything that is due within `duration`, and advances the clock by that time.
   void run_for(std::chrono::milliseconds duration);
   /// The same, until `done` returns true. Returns false if that does not happen within `limit`.
