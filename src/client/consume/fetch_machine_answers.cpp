@@ -344,9 +344,12 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
   const auto code = static_cast<broker_errc>(response.error_code);
   fetch_state& state = partition.second.state;
   if (code == broker_errc::none) {
+    const bool diverges = response.diverging_epoch.epoch >= 0;
+    // A follower that is being rebuilt reports where its own log ends. Only the leader can declare a truncation.
+    if (diverges && state.preferred >= 0) return leave_follower(state, now);
     if (cluster.has_disputes()) cluster.on_leader_served(partition.first);
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
-    if (response.diverging_epoch.epoch >= 0) {
+    if (diverges) {
       if (state.failures++ > 0) state.retry_at = now + pause_.wait(state.failures - 2, random_);
       return diverged(partition, response.diverging_epoch.epoch, response.diverging_epoch.end_offset, now);
     }
