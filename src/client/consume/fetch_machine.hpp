@@ -205,6 +205,8 @@ class fetch_machine {
   struct read_partition {
     std::uint64_t version = 0;
     bool paused = false;
+    /// The highest leader epoch in which this topic has served a fetch of the partition; -1: none has.
+    std::int32_t served_epoch = -1;
     topic_state seen;
     fetch_state state;
   };
@@ -351,7 +353,9 @@ class fetch_machine {
   void on_check(const protocol::offset_for_leader_epoch_response& response, const reply& answer, metadata& cluster,
                 steady_time now);
   /// `epoch` is the last leader epoch that the present log shares with what was read, and `end_offset` is where it ends
-  /// there; -1: they share none.
+  /// there; -1: the position's epoch is higher than any that the leader has. A lower epoch counts as a truncation even
+  /// if it was copied from another cluster, because an unclean election looks the same. That repeats records, but skips
+  /// none.
   void diverged(entry& partition, std::int32_t epoch, std::int64_t end_offset, steady_time now);
   /// Whether a response must be held, because it names the topic without its id and the topic may have been recreated.
   ///

@@ -278,6 +278,14 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
     return;
   }
   const bool is_known = epoch >= 0 && end_offset >= 0;
+  if (!is_known && state.offset_epoch > partition.second.served_epoch) {
+    // The offset was copied from another cluster. Whether the log has it is for the next fetch to show.
+    log_.push_back({log_level::info, to_string(partition.first) + " has never had leader epoch " +
+                                         std::to_string(state.offset_epoch) + "; continuing at offset " +
+                                         std::to_string(state.offset) + " without it"});
+    state.offset_epoch = -1;
+    return;
+  }
   std::string what = "the records read up to offset " + std::to_string(state.offset) + " (leader epoch " +
                      std::to_string(state.offset_epoch) + ") are no longer in the log, which ";
   what += is_known ? "has leader epoch " + std::to_string(epoch) + " up to offset " + std::to_string(end_offset)
@@ -306,6 +314,7 @@ void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t part
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
   fetched_.back().topic_id = id;
+  partition.second.served_epoch = -1;
   state = {};
   state.now = reset_of(partition.first) == offset_reset::none ? phase::stopped : phase::looking_up;
   // All records of the new topic arrived while the old one was being read.
@@ -349,6 +358,7 @@ void fetch_machine::on_partition(entry& partition, protocol::fetch_response::par
     if (diverges && state.preferred >= 0) return leave_follower(state, now);
     if (cluster.has_disputes()) cluster.on_leader_served(partition.first);
     state.checked_epoch = std::max(state.checked_epoch, state.asked_epoch);
+    partition.second.served_epoch = std::max(partition.second.served_epoch, state.asked_epoch);
     if (diverges) {
       if (state.failures++ > 0) state.retry_at = now + pause_.wait(state.failures - 2, random_);
       return diverged(partition, response.diverging_epoch.epoch, response.diverging_epoch.end_offset, now);
