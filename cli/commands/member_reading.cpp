@@ -47,6 +47,8 @@ std::string describe(const position_move& move, std::optional<std::int64_t> olde
   if (oldest) {
     out += "offsets " + std::to_string(move.from) + " to " + std::to_string(*oldest - 1) +
            " were deleted, by retention or on request, before the group read them";
+  } else if (move.cause == broker_errc::inconsistent_cluster_id) {
+    out += "offset " + std::to_string(move.from) + " belongs to a cluster that another one has replaced";
   } else {
     out += "the group's offset " + std::to_string(move.from) +
            " is not in the log, which was truncated or belongs to a recreated topic";

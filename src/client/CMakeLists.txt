@@ -81,6 +81,7 @@ kafka_sources(asio_kafka_fast GROUP consuming
   engine/fetched_queue.cpp
   engine/offering_engine.cpp
   engine/outage_watch.cpp
+  engine/partition_failover.cpp
   engine/partition_progress.cpp
   engine/partition_table.cpp
   engine/poll_waiter.cpp

@@ -55,6 +55,14 @@ struct find_partitions {
   std::vector<found_partition> partitions;
   std::uint64_t assignment = 0;
 };
+/// Another cluster has replaced the consumer's. Partitions with an offset are stopped. The group takes its own away,
+/// and the engine moves the others; see fetch_start::follows_failover.
+struct replace_cluster {
+  /// See cluster_view::cluster_number.
+  std::uint64_t number = 0;
+  /// For position_move::cause.
+  error cause;
+};
 }  // namespace action
 
 /// What a step of the core asks of its surroundings. The driver first carries out the network_actions, and then gives
@@ -73,7 +81,8 @@ struct actions : network_actions {
   std::vector<error> transaction_failure;                 ///< At most one. No record can be sent until the next begins.
   std::vector<completed_transaction_call> transaction_calls;
   std::vector<fetched> fetches;
-  std::vector<action::find_partitions> found;  ///< At most one.
+  std::vector<action::replace_cluster> new_cluster;  ///< At most one. The fetches are of the former cluster.
+  std::vector<action::find_partitions> found;        ///< At most one.
   std::vector<outage> outages;
   std::vector<action::change_group> group_changes;
   std::optional<steady_time::duration> rebalance_time;  ///< For the metrics: a rebalance has ended.
@@ -103,6 +112,7 @@ struct actions : network_actions {
     function(of.transaction_failure...);
     function(of.transaction_calls...);
     function(of.fetches...);
+    function(of.new_cluster...);
     function(of.found...);
     function(of.outages...);
     function(of.group_changes...);

@@ -127,6 +127,7 @@ class core::consumer_machines final : public consumer_part {
   }
 
   void step(std::vector<outgoing>& out, steady_time now) override {
+    follow_cluster(now);
     if (group_ && !core_.closed_) step_group(out, now);
     // Only then, because a request that closes a fetch session counts as reading: if a quota for that is used up, the
     // broker would let everything behind it wait.
@@ -227,6 +228,19 @@ class core::consumer_machines final : public consumer_part {
   }
 
  private:
+  /// Must precede every request, so that none carries an offset from one cluster to another.
+  void follow_cluster(steady_time now) {
+    core_.metadata_.learn_cluster(core_.router_.directory().cluster_id());
+    const cluster_view& view = core_.metadata_.view();
+    if (std::exchange(cluster_number_, view.cluster_number) == view.cluster_number || core_.closed_) return;
+    fetcher_.on_new_cluster();
+    if (group_) group_->on_new_cluster(view, now, [this](request_id id) { return core_.router_.take_back(id); });
+    core_.group_has_news_ = true;
+    core_.out_.new_cluster = {
+        {cluster_number_,
+         {broker_errc::inconsistent_cluster_id, "the client has moved to cluster " + view.cluster_id}}};
+  }
+
   void step_group_queries(std::vector<outgoing>& out, steady_time now) {
     const std::size_t before = out.size();
     group_queries_.step(core_.next_request_, core_.router_.directory(), now, out);
@@ -282,6 +296,7 @@ class core::consumer_machines final : public consumer_part {
   early_connections early_connections_;
   whole_topics whole_topics_;
   std::uint64_t whole_assignment_ = 0;
+  std::uint64_t cluster_number_ = 0;
   std::uint64_t looked_at_ = 0;  // the view's version at the last check; 0: what is read has changed since
   bool group_is_stalled_ = false;
   std::int32_t reported_generation_ = -1;

@@ -55,7 +55,7 @@ class consumer_member final : public member_base {
   void subscription_changed(steady_time now);
   void begin(steady_time now) override;
   void lose_all(const error& why) override;
-  void rejoin(const error& why, steady_time now);
+  void rejoin(const error& why, steady_time now) override;
   void leave_first(steady_time now);
   void announce_revoking(std::set<id_partition> partitions, state then);
   void set_target(std::set<id_partition> target);

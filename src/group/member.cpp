@@ -91,6 +91,12 @@ void member::lose_all(const error& why) {
   to_revoke_.clear();
 }
 
+void member::rejoin(const error& why, steady_time now) {
+  lose_all(why);
+  forget_membership(false);
+  join_anew(now);
+}
+
 void member::forget_membership(bool keep_id) {
   generation_ = -1;
   if (!keep_id) member_id_.clear();

@@ -58,6 +58,7 @@ class member final : public member_base {
  private:
   void begin(steady_time now) override;
   void lose_all(const error& why) override;
+  void rejoin(const error& why, steady_time now) override;
   void begin_rejoin(steady_time now);
   void announce_revoking(std::vector<topic_partition> partitions, state then);
   void forget_membership(bool keep_id);

@@ -20,6 +20,9 @@ class member_base : public membership {
   [[nodiscard]] bool is_gone() const noexcept final { return state_ == state::gone; }
   void expire(steady_time now) final;
   [[nodiscard]] steady_time expiry() const final;
+  void on_new_cluster(const error& why, steady_time now) final {
+    if (stands() != standing::outside) rejoin(why, now);
+  }
   [[nodiscard]] std::vector<membership_news> take_news() final { return std::exchange(news_, {}); }
   [[nodiscard]] state current_state() const noexcept final { return state_; }
   [[nodiscard]] standing stands() const noexcept final;
@@ -32,6 +35,8 @@ class member_base : public membership {
   virtual void begin(steady_time now) = 0;
   /// Gives up all assigned partitions and reports them as lost.
   virtual void lose_all(const error& why) = 0;
+  /// The same, and joins as a member that the coordinator does not know.
+  virtual void rejoin(const error& why, steady_time now) = 0;
 
   void enter(state next, steady_time now);
   /// Schedules the next attempt after a pause that grows until the next state is entered.

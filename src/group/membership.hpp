@@ -125,6 +125,9 @@ class membership {
                         steady_time now) = 0;
   /// Reports a commit that was refused because of the member's id, generation or epoch.
   virtual void on_commit_refused(broker_errc code, steady_time now) = 0;
+  /// Reports that the group is in another cluster now, which does not know this member. It loses all partitions, and
+  /// joins again. No request may be in flight.
+  virtual void on_new_cluster(const error& why, steady_time now) = 0;
   [[nodiscard]] virtual steady_time deadline() const = 0;
   /// How long to wait for the response to a heartbeat, or for the search for another coordinator. A coordinator that
   /// hangs must not use up the time after which its successor removes the member.

@@ -28,6 +28,8 @@ struct stored_offset {
   std::string metadata = {};
   /// The id of its topic, if known. The topic may have been recreated since.
   uuid topic = {};
+  /// The client's number for the cluster in which it has a meaning; see cluster_view::cluster_number.
+  std::uint64_t cluster = 0;
 
   friend bool operator==(const stored_offset&, const stored_offset&) = default;
 };

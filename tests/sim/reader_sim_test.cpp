@@ -256,9 +256,19 @@ class reader_world : private standby_cluster, public consumer_fixture {
 
   void poll() {
     for (const client::fetched& result : client.take(&client::actions::fetches)) take(result);
+    if (!client.take(&client::actions::new_cluster).empty()) carry_over();
     if (has_failed_over && verdict.empty() && standby.state().offsets().all("g") != mirrored_offsets_)
       verdict = "an offset of the first cluster was committed to the mirror";
     client.post(client::event::tick{});  // the budget has room again
+  }
+  /// As the engine does after a failover.
+  void carry_over() {
+    for (const auto& [where, offset] : positions_) {
+      client.post(client::event::position_sought{{.partition = where,
+                                                  .from = position::stored(),
+                                                  .version = next_version(where.partition),
+                                                  .follows_failover = true}});
+    }
   }
   void take(const client::fetched& result) {
     const auto index = static_cast<std::size_t>(result.partition.partition);

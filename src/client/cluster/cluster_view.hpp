@@ -44,6 +44,8 @@ struct topic_view {
   steady_time failure_as_of{};
   /// The same for the first of the responses in a row that denied that the topic exists.
   steady_time missing_since = never;
+  /// The id and the leaders are those of a cluster that was replaced: the new one has not described the topic yet.
+  bool is_of_former_cluster = false;
 
   /// Whether the topic is refused, or has been missing for at least `missing_max`.
   [[nodiscard]] bool is_hopeless(std::optional<std::chrono::milliseconds> missing_max) const noexcept {
@@ -63,6 +65,11 @@ struct cluster_view {
   /// Increases with every successful metadata response, even if it changes nothing. A machine that found the view wrong
   /// stores this version and waits for a higher one.
   std::uint64_t version = 1;
+  /// Empty until a broker has reported it.
+  std::string cluster_id = {};
+  /// How often another cluster has taken the place of the client's. Offsets have a meaning only under one such number.
+  /// A cluster with another id but the same topic ids has the same logs, and does not count.
+  std::uint64_t cluster_number = 0;
 
   [[nodiscard]] const topic_view* find(std::string_view topic) const {
     const auto found = topics.find(topic);

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "net/connection_event.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -328,6 +330,7 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   }
   if (has_disputes()) disputes_.end({known.name, whole_topic});
   known.failure = {};
+  known.is_of_former_cluster = false;
   known.id = topic.topic_id;
   merge_partitions(topic, known, asked->second, now);
   return true;
@@ -340,12 +343,34 @@ void metadata::begin_merge(const protocol::metadata_response& response, const re
   listed_brokers_.clear();
   for (const auto& broker : response.brokers) listed_brokers_.push_back(broker.node_id);
   if (!response.cluster_id || *response.cluster_id == cluster_id_) return;
-  cluster_id_ = *response.cluster_id;
+  const bool has_same_logs = std::ranges::any_of(response.topics, [this](const auto& topic) {
+    const topic_view* const known = topic.topic_id.is_zero() ? nullptr : view_.find(topic.topic_id);
+    return topic.error_code == 0 && known && !known->is_of_former_cluster;
+  });
+  enter_cluster(*response.cluster_id, has_same_logs);
+}
+
+void metadata::learn_cluster(const std::string& id) {
+  if (!config_.check_cluster || id.empty() || view_.cluster_id.empty() || id == view_.cluster_id) return;
+  enter_cluster(id, false);
+  ++view_.version;
+}
+
+void metadata::enter_cluster(const std::string& id, bool has_same_logs) {
+  cluster_id_ = id;
+  const bool is_replaced =
+      net::identifies_cluster(id) && !view_.cluster_id.empty() && view_.cluster_id != id && !has_same_logs;
+  if (net::identifies_cluster(id)) view_.cluster_id = id;
+  if (is_replaced) {
+    ++view_.cluster_number;
+    invalidate();  // the response may cover only some topics
+  }
   // Epochs and former ids of another cluster say nothing about this one.
   disputes_ = {};
   all_changed_ = all_changed_ || !view_.topics.empty();
   for (auto& [name, asked] : interests_) asked.former_id = {};
   for (auto& [name, topic] : view_.topics) {
+    topic.is_of_former_cluster = topic.is_of_former_cluster || is_replaced;
     for (partition_view& partition : topic.partitions) partition.leader_epoch = -1;
   }
 }

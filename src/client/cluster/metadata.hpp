@@ -68,6 +68,9 @@ class metadata {
   [[nodiscard]] bool has_disputes() const noexcept { return !disputes_.empty(); }
   /// A broker named a newer leader in its response (KIP-951).
   void learn_leader(std::string_view topic, std::int32_t partition, std::int32_t leader, std::int32_t leader_epoch);
+  /// The connections belong to this cluster; empty: that is not known. The response that showed it may have gone to
+  /// another machine.
+  void learn_cluster(const std::string& id);
 
   /// The request to send now, if one is due and none is in flight.
   [[nodiscard]] std::optional<outgoing> next_request(request_id id, steady_time now);
@@ -144,6 +147,7 @@ class metadata {
   bool merge_topic(protocol::metadata_response::topic& topic, steady_time now);
   void merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked, steady_time now);
   void begin_merge(const protocol::metadata_response& response, const reply& answer);
+  void enter_cluster(const std::string& id, bool has_same_logs);
   /// Whether to keep the known leader of this partition although the response names `reported`, with an older epoch.
   [[nodiscard]] bool keeps_leader(const topic_view& known, std::int32_t partition, std::int32_t reported,
                                   steady_time now);

@@ -30,6 +30,9 @@ struct fetch_start {
   uuid topic_id = {};
   /// There is no position to begin with: nothing is fetched until seek().
   bool is_stopped = false;
+  /// The partition was read in a cluster that this one has replaced. `from` is the group's offset here, or stored();
+  /// any other position means that there is none. Without a usable offset, the topic counts as recreated.
+  bool follows_failover = false;
 };
 
 /// See whole_topics.

@@ -22,6 +22,9 @@ struct consumer_rules {
   std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
   /// Transactions commit the first positions, so the group leaves no partition without an offset.
   bool has_first_positions = false;
+  /// After a failover, a partition without a usable offset starts at its beginning even without
+  /// consumer_config::new_partitions_from_start.
+  bool rereads_after_failover = false;
 };
 
 }  // namespace kafka::client

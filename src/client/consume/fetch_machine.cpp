@@ -32,6 +32,7 @@ void fetch_machine::start(read_partition& partition, const assigned& from) {
   partition.seen = {.id = from.topic_id};
   fetch_state& state = partition.state = {};
   state.is_new = from.is_new;
+  state.follows_failover = from.follows_failover;
   state.wanted = from.from;
   if (from.is_stopped) {
     state.now = phase::stopped;
@@ -41,7 +42,10 @@ void fetch_machine::start(read_partition& partition, const assigned& from) {
     state.now = phase::placing;
     without_position_.push_back(from.partition);
   }
-  if (from.from.what() != position::kind::absolute) return;
+  if (from.from.what() != position::kind::absolute) {
+    state.awaits_restart = from.follows_failover && state.now != phase::placing;
+    return;
+  }
   state.now = phase::fetching;
   state.offset = from.from.value();
   state.offset_epoch = from.from.leader_epoch();
@@ -88,8 +92,12 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
   for (const auto& [where, known] : stored) {
     const auto found = states_.find(where);
     if (found == states_.end() || found->second.state.now != phase::placing) continue;
-    if (known.offset < 0 && (found->second.state.is_new || (was_added && was_added(where)))) {
-      start(found->second, {where, position::oldest(), found->second.version});
+    fetch_start from{.partition = where,
+                     .from = position::oldest(),
+                     .version = found->second.version,
+                     .follows_failover = found->second.state.follows_failover};
+    if (known.offset < 0 && (from.follows_failover || found->second.state.is_new || (was_added && was_added(where)))) {
+      start(found->second, from);
       continue;
     }
     if (known.offset < 0) {
@@ -99,7 +107,8 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
             now);
       continue;
     }
-    start(found->second, {where, position::at(known.offset, known.leader_epoch), found->second.version});
+    from.from = position::at(known.offset, known.leader_epoch);
+    start(found->second, from);
     fetched_.push_back(news_of(*found));
     fetched_.back().is_stored = true;
     if (group::is_own_metadata(known.metadata)) fetched_.back().stored_metadata = known.metadata;
@@ -110,6 +119,18 @@ void fetch_machine::stop(const topic_partition& partition, std::uint64_t version
   rearranged();
   const auto found = states_.find(partition);
   if (found != states_.end() && found->second.version == version) found->second.state.now = phase::stopped;
+}
+
+void fetch_machine::on_new_cluster() {
+  rearranged();
+  for (auto& [where, partition] : states_) {
+    fetch_state& state = partition.state;
+    if (state.now == phase::fetching || state.now == phase::checking) state.now = phase::stopped;
+    state.asked_by = 0;
+    state.end_before = -1;
+    state.deferred.reset();
+    partition.served_epoch = -1;
+  }
 }
 
 void fetch_machine::set_paused(const std::vector<topic_partition>& partitions, bool paused) {
@@ -126,9 +147,13 @@ void fetch_machine::look(entry& partition, metadata& cluster) {
   if (seen.version == version) return;
   seen.version = version;
   seen.topic = cluster.view().find(partition.first.topic);
+  seen.leader = nullptr;
+  if (!seen.topic || seen.topic->is_of_former_cluster) return;
   seen.leader = cluster.view().find(partition.first.topic, partition.first.partition);
-  const uuid id = seen.topic ? seen.topic->id : uuid{};
-  if (!id.is_zero() && !seen.id.is_zero() && id != seen.id) recreated(partition, id, seen.topic->partitions.size());
+  const uuid& id = seen.topic->id;
+  const bool has_other_id = !id.is_zero() && !seen.id.is_zero() && id != seen.id;
+  if (has_other_id || (partition.second.state.awaits_restart && !seen.topic->failure))
+    recreated(partition, *seen.topic);
   if (!id.is_zero()) seen.id = id;
 }
 

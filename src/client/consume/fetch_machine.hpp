@@ -67,6 +67,8 @@ class fetch_machine {
   /// For this topic, in the place of consumer_config::offset_reset.
   void set_reset(const std::string& topic, offset_reset policy) { own_resets_[topic] = policy; }
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
+  /// Another cluster has replaced the client's. Partitions with an offset stop until they are moved.
+  void on_new_cluster();
   /// Nothing more will be read for now: closes the fetch sessions as soon as there are no partitions.
   void let_go() noexcept {
     letting_go_ = true;
@@ -162,6 +164,10 @@ class fetch_machine {
     /// The broker to fetch from, as last decided.
     std::int32_t source = -1;
     bool is_new = false;
+    /// See fetch_start; until a fetch has succeeded.
+    bool follows_failover = false;
+    /// It has no offset in the new cluster, which is reported as soon as the topic exists there.
+    bool awaits_restart = false;
     /// The request in flight for this partition; 0: none. The response to any other belongs to a replaced position.
     request_id asked_by = 0;
     unsigned failures = 0;
@@ -341,7 +347,14 @@ class fetch_machine {
   /// The partition that this request asked about; null if its position was replaced meanwhile.
   [[nodiscard]] entry* asked(request_id id, std::string_view topic, std::int32_t partition);
   /// The topic was recreated under the same name: nothing known of the old one is valid any more.
-  void recreated(entry& partition, const uuid& id, std::size_t partitions);
+  ///
+  /// Java's client and librdkafka keep the offset then, and skip as many records of the new topic. One response is
+  /// enough to decide, because waiting for another could not tell more: a lagging broker that reports an older id than
+  /// the first one this client has seen cannot be told from a current one. It makes the client repeat records.
+  void recreated(entry& partition, const topic_view& topic);
+  /// Where a partition starts whose offset is missing or of no use; nothing if the user must decide. `has_only_unread`:
+  /// none of its records is known to be older than this consumer's reading.
+  [[nodiscard]] std::optional<position> fallback_of(const entry& partition, bool has_only_unread) const;
   void observe(const sent_request& sent, const reply& answer, steady_time now);
   void on_failure(request_id id, const error& why, metadata& cluster, steady_time now);
   void on_lookup(const protocol::list_offsets_response& response, const reply& answer, metadata& cluster,

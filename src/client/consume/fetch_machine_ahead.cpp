@@ -21,7 +21,8 @@ void fetch_machine::look_ahead(const std::set<topic_partition>& partitions, cons
   std::map<std::int32_t, std::vector<topic_partition>> by_leader;
   for (const topic_partition& where : partitions) {
     const partition_view* known = cluster.view().find(where.topic, where.partition);
-    if (known && known->leader >= 0) by_leader[known->leader].push_back(where);
+    if (known && known->leader >= 0 && !cluster.view().find(where.topic)->is_of_former_cluster)
+      by_leader[known->leader].push_back(where);
   }
   for (auto& [node_id, led] : by_leader) {
     protocol::list_offsets_request request = blank_lookup();

@@ -305,22 +305,30 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
   fetched_.back().moved_by = why;
 }
 
-void fetch_machine::recreated(entry& partition, const uuid& id, std::size_t partitions) {
+std::optional<position> fetch_machine::fallback_of(const entry& partition, bool has_only_unread) const {
+  const std::optional<position> by_policy = reset_position(reset_of(partition.first), config_, wall_clock_());
+  const bool rereads =
+      config_.new_partitions_from_start || (partition.second.state.follows_failover && rules_.rereads_after_failover);
+  return by_policy && has_only_unread && rereads ? position::oldest() : by_policy;
+}
+
+void fetch_machine::recreated(entry& partition, const topic_view& topic) {
   fetch_state& state = partition.second.state;
-  std::string what = "the topic id is now " + id.str() + " instead of " + partition.second.seen.id.str();
-  if (static_cast<std::size_t>(partition.first.partition) >= partitions) {
-    what += ", and the topic has only " + std::to_string(partitions) + " partitions";
+  std::string what = state.awaits_restart
+                         ? "the client has moved to another cluster, where it has no committed offset"
+                         : "the topic id is now " + topic.id.str() + " instead of " + partition.second.seen.id.str();
+  if (static_cast<std::size_t>(partition.first.partition) >= topic.partitions.size()) {
+    what += ", and the topic has only " + std::to_string(topic.partitions.size()) + " partitions";
   }
   report(partition, {client_errc::topic_recreated, std::move(what)});
   fetched_.back().next_offset = -1;
-  fetched_.back().topic_id = id;
+  fetched_.back().topic_id = topic.id;
+  // All records of the new topic arrived while the old one was being read.
+  const std::optional<position> to = fallback_of(partition, true);
   partition.second.served_epoch = -1;
   state = {};
-  state.now = reset_of(partition.first) == offset_reset::none ? phase::stopped : phase::looking_up;
-  // All records of the new topic arrived while the old one was being read.
-  state.wanted = config_.new_partitions_from_start
-                     ? position::oldest()
-                     : reset_position(reset_of(partition.first), config_, wall_clock_()).value_or(position::newest());
+  state.now = to ? phase::looking_up : phase::stopped;
+  state.wanted = to.value_or(position::newest());
 }
 
 bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition_data& response,
@@ -398,6 +406,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   const std::int64_t begin = state.offset;
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
+  state.follows_failover = false;
   state.reported_end = true;
   state.end = response.high_watermark;
   state.stable_end = response.last_stable_offset;
@@ -468,7 +477,7 @@ void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
   fetch_state& state = partition.second.state;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
-  if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch) {
+  if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch && !state.follows_failover) {
     state.now = phase::checking;  // the log may have been truncated
     return;
   }
@@ -484,7 +493,8 @@ void fetch_machine::reset(entry& partition, const error& otherwise, steady_time 
   fetch_state& state = partition.second.state;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
-  const std::optional<position> to = reset_position(reset_of(partition.first), config_, wall_clock_());
+  // A mirror may have the group's offset, but not all records before it. Then nothing shows where its own ones begin.
+  const std::optional<position> to = fallback_of(partition, state.follows_failover);
   if (!to) {
     report(partition, otherwise);
     state.now = phase::stopped;

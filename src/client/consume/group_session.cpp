@@ -49,6 +49,10 @@ bool distinguishes_added(const consumer_config& config) noexcept {
   return skips && config.new_partitions_from_start;
 }
 
+error of_former_cluster() {
+  return {broker_errc::illegal_generation, "the offsets belong to a cluster that another one has replaced"};
+}
+
 }  // namespace
 
 group_session::group_session(const consumer_config& config, std::vector<std::shared_ptr<assignor>> assignors,
@@ -111,6 +115,9 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     error why = !subscription_.is_empty() || ownership_id != 0
                     ? assignment_.check_commit(one->first, ownership_id, *member_)
                     : error();
+    const bool is_manual = ownership_id == 0 || ownership_id == any_ownership_id;
+    if (!why && is_manual && one->second.cluster != cluster_number_)
+      why = of_former_cluster().with_partition(one->first);
     if (!why) {
       ++one;
       continue;
@@ -139,6 +146,22 @@ void group_session::look_up_positions(const std::vector<topic_partition>& partit
   // A manual assignment commits no first positions, so only auto_commit gives an idle partition an offset.
   if (of_whole_topics && config_.auto_commit && distinguishes_added(config_)) offsets_.ask_extent();
   for (const topic_partition& where : partitions) lookups_.add_manual(where);
+}
+
+void group_session::on_new_cluster(const cluster_view& view, steady_time now,
+                                   const std::function<bool(request_id)>& take_back) {
+  cluster_number_ = view.cluster_number;
+  // Requests that wait for a connection would go to the node with the same id in the new cluster.
+  (void)take_back_commit(take_back);
+  if (in_flight_.contains(member_asks_.id)) (void)take_back(member_asks_.id);
+  const std::string cause = "the client has moved to cluster " + view.cluster_id;
+  forget_member_request({client_errc::connection_lost, cause}, now);
+  member_->on_new_cluster({broker_errc::unknown_member_id, cause}, now);
+  assignment_.update(*member_, view);
+  offsets_.fail_commits(of_former_cluster());
+  lookups_.repeat_manual();
+  history_.on_new_cluster();
+  coordinator_.on_lost({}, now);
 }
 
 // --- requests --------------------------------------------------------------------------------------------------------

@@ -97,6 +97,9 @@ class group_session {
   void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
             const std::function<bool(request_id)>& take_back);
   std::vector<node> on_reply(reply& answer, steady_time now);
+  /// Another cluster has replaced the client's. The member loses its partitions, so that it reads the group's offsets
+  /// there. Commits fail with illegal_generation, unless their offsets are of the new cluster.
+  void on_new_cluster(const cluster_view& view, steady_time now, const std::function<bool(request_id)>& take_back);
   void fail_all(const error& why);
   [[nodiscard]] steady_time deadline() const;
 
@@ -199,6 +202,7 @@ class group_session {
   bool expects_idle_;
   group_stalls stalls_;
 
+  std::uint64_t cluster_number_ = 0;
   std::map<request_id, sent_request> in_flight_;
   steady_time stepped_at_{};
   /// The generation of the last commit that was sent.

@@ -43,6 +43,10 @@ class offset_lookups {
   /// take_manual() returns the offset.
   void add_manual(const topic_partition& partition) { manual_[partition] = start(); }
   void cancel_manual();
+  /// The responses so far do not count for manually assigned partitions.
+  void repeat_manual() {
+    for (auto& [where, one] : manual_) one = start();
+  }
   void fail_calls(const error& why);
 
   /// Requests the offsets that wait for no commit any more.

@@ -122,6 +122,7 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
       read_before_.try_emplace(where.topic, static_cast<std::int32_t>(*first.partitions));
     }
     stored.topic = first.id;
+    stored.cluster = view.cluster_number;
   }
 }
 

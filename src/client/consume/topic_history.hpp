@@ -59,7 +59,12 @@ class topic_history {
   void observe(const std::set<std::string>& topics, const cluster_view& view);
   /// The member has got a partition of this topic.
   void on_assigned(const std::string& topic, const cluster_view& view, group::offsets& offsets);
-  /// Fills in `added_later`, `made_again` and the topic ids in `stored`.
+  /// Another cluster has replaced the client's. Nothing shows which of its records the group has read, except offsets
+  /// that it has there, so all partitions of the known topics count as added ones.
+  void on_new_cluster() {
+    for (auto& [name, first] : topics_) first.partitions = 0;
+  }
+  /// Fills in `added_later`, `made_again`, and the topic ids and cluster numbers in `stored`.
   void classify(assignment_change& assigned, const cluster_view& view);
 
  private:

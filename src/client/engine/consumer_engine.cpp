@@ -203,6 +203,7 @@ bool consumer_engine::poll_nothing() {
     if (is_closed() || inbox_.has_ended() || !inbox_.is_empty() || !fetched_.is_empty()) return false;
     if (partitions_.has_moves()) return false;
     if (is_member && (must_notify_poll(now) || must_store(now))) return false;
+    partitions_.report_failover();
     end_processing();
   }
   metrics_.begin_poll(now);

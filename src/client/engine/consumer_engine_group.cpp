@@ -140,8 +140,15 @@ void consumer_engine::on_assigned(assignment_change& news) {
         }
         made.log.store_first = config_.commit_first_position;
       }
-      added.partitions.push_back({where, from, made.version});
+      // An assignment from a former cluster is followed by its loss.
+      added.partitions.push_back({.partition = where,
+                                  .from = from,
+                                  .version = made.version,
+                                  .is_stopped = known.cluster != partitions_.cluster_number(),
+                                  .follows_failover = known.offset >= 0 && partitions_.awaits_assignment()});
     }
+    if (!news.stored.empty() && news.stored.begin()->second.cluster == partitions_.cluster_number())
+      partitions_.on_assignment();
     if (!added.partitions.empty()) runtime_->post(std::move(added));
   }
   // Called even without partitions, as in Java's client, so that a listener can wait for the end of the rebalance.

@@ -72,10 +72,15 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
   if (error bad = check_position(partition, to)) return bad;
   {
     const auto guard = lock();
-    const assigned_partition* const found = partitions_.seek(partition, to, nullptr);
+    assigned_partition* const found = partitions_.seek(partition, to, nullptr);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    fetch_from(partition, *found, to);
+    if (found->failover == failover_stage::unreported && found->at.offset) {
+      carry_over(partition, *found);  // the application can only mean an offset of the former cluster
+    } else {
+      if (found->failover == failover_stage::unreported) found->failover = failover_stage::unread;
+      fetch_from(partition, *found, to);
+    }
   }
   open_ahead();
   return {};
@@ -85,6 +90,13 @@ void consumer_reader::fetch_from(const topic_partition& partition, const assigne
   fetched_.drop(partition);
   runtime_->post(event::position_sought{
       {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.log.topic_id}});
+}
+
+void consumer_reader::carry_over(const topic_partition& partition, assigned_partition& one) {
+  auto from = partitions_.carry_over(partition, one);
+  if (!from) return;
+  fetched_.drop(partition);
+  runtime_->post(event::position_sought{std::move(*from)});
 }
 
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
@@ -126,6 +138,7 @@ void consumer_reader::take(actions& step) {
   if (step.rebalance_time) metrics_.count_rebalance(*step.rebalance_time);
   const bool has_fetched = !step.fetches.empty();
   if (has_fetched) deliver(std::move(step.fetches));
+  for (action::replace_cluster& replaced : step.new_cluster) enter_cluster(replaced);
   for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
   if (has_fetched) after_fetch();
@@ -138,6 +151,14 @@ void consumer_reader::take(actions& step) {
   }
   if (step.left_group && step.uncommitted) locked([&] { commit_failure_ = step.uncommitted; });
   if (step.left_group && left_) std::exchange(left_, nullptr)();
+}
+
+void consumer_reader::enter_cluster(action::replace_cluster& replaced) {
+  const auto guard = lock();
+  partitions_.enter_cluster(replaced.number, std::move(replaced.cause));
+  for (auto& [where, one] : partitions_) {
+    is_of_group(where, one) ? partitions_.leave_with_group(where, one) : carry_over(where, one);
+  }
 }
 
 void consumer_reader::update_fence(const action::change_group& change) {
@@ -157,8 +178,11 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
       if (!where) continue;
       if (where->log.store_first && !result.failure) {
         where->log.store_first = false;
-        first[result.partition] = {
-            result.from_offset, result.from_offset == result.next_offset ? result.next_epoch : -1, {}};
+        first[result.partition] = {result.from_offset,
+                                   result.from_offset == result.next_offset ? result.next_epoch : -1,
+                                   {},
+                                   {},
+                                   partitions_.cluster_number()};
         heard[result.partition] = where->ownership_id;
       }
       has_news = keep(result, *where) || has_news;
@@ -227,6 +251,7 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
       // One poll must not mix records from before and after another thread's seek.
       if (std::exchange(chosen, choices()) != choices() && !out.empty()) return std::nullopt;
       if (partitions_.has_moves()) return std::nullopt;
+      partitions_.report_failover();
       return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals);
     });
     if (!next) break;
@@ -256,6 +281,8 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
   }
   if (!set.topic_id.is_zero()) where->log.topic_id = set.topic_id;
   where->polled_seek_version = where->seek_version;
+  if (where->failover != failover_stage::none)
+    where->failover = out.size() > first ? failover_stage::none : failover_stage::unread;
   if (set.failure == client_errc::topic_recreated) where->at.progress = {};
   if (out.size() > first) partitions_.on_read(*where, from);
   if (offset >= 0) partitions_.move_through(*where, set, {offset, leader_epoch});

@@ -159,6 +159,10 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   virtual void unsubscribe() = 0;
   /// With the lock held: see partition_table::ownership_ids_of.
   [[nodiscard]] virtual ownership_ids ownership_ids_of(group::offsets::positions& what) const = 0;
+  /// With the lock held: whether the group has assigned this partition.
+  [[nodiscard]] virtual bool is_of_group(const topic_partition&, const assigned_partition& one) const {
+    return one.ownership_id != 0;
+  }
   [[nodiscard]] bool has_ready() override;
 
   /// Opens what a poll returns. `only_unhandled`: leaves out what the group has handled beyond its committed offsets.
@@ -218,6 +222,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   bool is_subscribed_ = false;
 
  private:
+  void enter_cluster(action::replace_cluster& replaced);
+  /// With the lock held; see partition_table::carry_over.
+  void carry_over(const topic_partition& partition, assigned_partition& one);
   /// With the lock. It stays when the member is expelled.
   std::string last_member_id_;
 

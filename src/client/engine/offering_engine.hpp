@@ -91,6 +91,9 @@ class offering_engine final : public consumer_reader {
     runtime_->post(event::topics_subscribed{});
   }
   [[nodiscard]] ownership_ids ownership_ids_of(group::offsets::positions& what) const override;
+  [[nodiscard]] bool is_of_group(const topic_partition& where, const assigned_partition&) const override {
+    return offers_.granted().contains(where);
+  }
 
   const std::function<void()> on_offer_;
   const std::function<void()> after_fetch_;

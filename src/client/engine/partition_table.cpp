@@ -73,7 +73,10 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
 }
 
 fetch_start partition_table::assign(const topic_partition& where, position from) {
+  const assigned_partition* const before = find(where);  // librdkafka's API seeks this way
+  const bool uses_group = (before && before->uses_group) || (from.is_stored() && !config_.group_id.empty());
   assigned_partition& made = start(where);
+  made.uses_group = uses_group;
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
   made.at.leader_epoch = from.leader_epoch();
   return {where, from, made.version};
@@ -112,6 +115,10 @@ assigned_partition& partition_table::add(const topic_partition& where, const gro
   made.log.known_topic_id = stored.topic;
   inherit_ranges(made, stored);
   made.ownership_id = ownership_id;
+  if (former_positions_ && stored.cluster == cluster_number_ && former_positions_->contains(where)) {
+    made.at.unfinished_move = {where, former_positions_->at(where), -1, failover_cause_.with_partition(where)};
+    if (stored.offset >= 0) finish_move(made, stored.offset);
+  }
   return made;
 }
 
@@ -236,8 +243,14 @@ void partition_table::restart(const topic_partition& where, assigned_partition& 
   // The old id holds until a poll reports the new one.
   one.log = {.topic_id = one.users_topic_id(),
              .store_first = config_.commit_first_position && !config_.group_id.empty()};
-  one.at = {.unfinished_move =
-                one.at.unfinished_move.value_or(position_move{where, one.at.offset.value_or(-1), -1, why})};
+  const std::int64_t from = one.at.unfinished_move ? one.at.unfinished_move->from : one.at.offset.value_or(-1);
+  one.at = {.unfinished_move = position_move{where, from, -1, why}};
+}
+
+void partition_table::finish_move(assigned_partition& one, std::int64_t to) {
+  position_move made = *std::exchange(one.at.unfinished_move, std::nullopt);
+  made.to = to;
+  if (made.from != to || made.cause == client_errc::topic_recreated) add_move(std::move(made));
 }
 
 void partition_table::add_move(position_move made) {
@@ -259,10 +272,7 @@ void partition_table::learn(assigned_partition& one, const fetched& from) {
     missing_.erase(from.partition);
     if (!one.at.offset) move(one, from.from_offset, one.at.leader_epoch);
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
-    if (one.at.unfinished_move) {
-      one.at.unfinished_move->to = from.from_offset;
-      add_move(*std::exchange(one.at.unfinished_move, std::nullopt));
-    }
+    if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
   if (!from.stored_metadata.empty()) {
     one.log.stored = from.from_offset;
@@ -328,6 +338,7 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
+    if (one) one->uses_group = !config_.group_id.empty();
     if (one) keep_committed(*one, offset);
     if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;
     if (one && (one->log.ranges_commit || group::is_own_metadata(offset.metadata))) one->log.ranges_commit = offset;
@@ -355,9 +366,11 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
   ownership_ids out;
   for (auto& [where, offset] : what) {
     const assigned_partition* const one = find(where);
+    offset.cluster = cluster_number_;
     if (!one) continue;
     out[where] = one->ownership_id;
     offset.topic = one->log.topic_id;
+    if (one->failover != failover_stage::none && offset.offset != one->at.offset) --offset.cluster;
   }
   return out;
 }

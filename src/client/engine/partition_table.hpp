@@ -23,7 +23,7 @@
 
 namespace kafka::client {
 
-/// What is known of a partition's log. Replaced when its topic is recreated.
+/// What is known of a partition's log. Replaced when its topic is recreated, and after a failover.
 struct log_state {
   /// The id of the topic whose records were last returned. The topic may have been recreated since.
   uuid topic_id = {};
@@ -60,8 +60,16 @@ struct position_state {
   /// committed an offset of its own choice.
   enum class event : std::uint8_t { assigned, moved, committed };
   event last = event::assigned;
-  /// The topic was recreated, and the first offset of the new one is being looked up. `to` is not set yet.
+  /// The first offset in a recreated topic or in another cluster is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
+};
+
+/// How far the application has followed a manually assigned partition to another cluster. Until it has, the offsets
+/// that it names may be those of the former cluster.
+enum class failover_stage : std::uint8_t {
+  none,
+  unreported,  ///< No poll has told of the new position.
+  unread,      ///< No poll has returned a record of the new cluster.
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -82,11 +90,18 @@ struct assigned_partition {
   bool is_going = false;
   /// The group has given it to others, which no poll has reported yet.
   bool is_lost = false;
+  /// It has started at the group's offset, or this consumer has committed one. Otherwise that offset says nothing of
+  /// it.
+  bool uses_group = false;
+  failover_stage failover = failover_stage::none;
+  /// The topic's id in the former cluster.
+  uuid former_topic_id = {};
   log_state log;
   position_state at;
 
   /// The topic that the user's offsets of this partition belong to; zero if that is not known.
   [[nodiscard]] const uuid& users_topic_id() const noexcept {
+    if (failover == failover_stage::unreported) return former_topic_id;
     return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
   }
 };
@@ -211,8 +226,29 @@ class partition_table {
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
   /// The moves for on_position_moved. No records may be returned while there are any.
   [[nodiscard]] bool has_moves() const noexcept { return !moves_.empty(); }
-  [[nodiscard]] std::vector<position_move> take_moves() { return std::exchange(moves_, {}); }
+  [[nodiscard]] std::vector<position_move> take_moves() {
+    report_failover();
+    return std::exchange(moves_, {});
+  }
   [[nodiscard]] std::uint64_t moves_count() const noexcept { return moves_count_; }
+
+  // --- failover (partition_failover.cpp)
+
+  /// See action::replace_cluster. leave_with_group() or carry_over() must follow for each partition.
+  void enter_cluster(std::uint64_t number, error cause);
+  [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
+  /// The group takes this partition away. If it comes back at another offset, that is reported as a move.
+  void leave_with_group(const topic_partition& where, assigned_partition& one);
+  /// Whether the group has not assigned partitions since the failover, and the end of that.
+  [[nodiscard]] bool awaits_assignment() const noexcept { return former_positions_.has_value(); }
+  void on_assignment() noexcept { former_positions_.reset(); }
+  /// Replaces the position of a manually assigned partition, which is one of the former cluster. Returns where to fetch
+  /// from; nothing if there was no position yet.
+  [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one);
+  /// A poll is telling the application the positions that are known.
+  void report_failover() {
+    if (has_unreported_failover_) report_positions();
+  }
 
   // --- records that the group has handled beyond its committed offset
 
@@ -267,7 +303,7 @@ class partition_table {
   void on_commit_failed(const error& why);
   void forget_uncommitted() noexcept { uncommitted_.clear(); }
 
-  /// The ownership ids under which the user knows these partitions. Also fills in the ids of their topics.
+  /// The ownership ids under which the user knows these partitions. Also fills in their topics and cluster.
   [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
 
  private:
@@ -275,6 +311,9 @@ class partition_table {
 
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
   void add_move(position_move made);
+  /// The first offset after `unfinished_move` is known.
+  void finish_move(assigned_partition& one, std::int64_t to);
+  void report_positions();
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.at.progress.unreceived.round == received_round_;
   }
@@ -315,6 +354,12 @@ class partition_table {
   bool has_new_end_ = false;
   std::vector<position_move> moves_;
   std::uint64_t moves_count_ = 0;
+  std::uint64_t cluster_number_ = 0;
+  error failover_cause_;
+  /// Whether a partition may be at failover_stage::unreported.
+  bool has_unreported_failover_ = false;
+  /// Where the group's partitions were in the former cluster.
+  std::optional<std::map<topic_partition, std::int64_t>> former_positions_;
 };
 
 }  // namespace kafka::client

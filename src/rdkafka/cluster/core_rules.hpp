@@ -15,6 +15,7 @@ inline constexpr client::consumer_rules fixed_consumer_rules{
     .revokes_deleted_topics = true,
     .patterns_match_internal_topics = true,
     .times_own_session = true,
-    .commit_retries = {.unknown_topic_attempts = 3, .across_rebalances = false}};
+    .commit_retries = {.unknown_topic_attempts = 3, .across_rebalances = false},
+    .rereads_after_failover = true};
 
 }  // namespace kafka::rdkafka

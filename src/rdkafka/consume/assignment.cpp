@@ -206,11 +206,18 @@ void assignment::remove(const partitions& which) {
 
 void assignment::restart(consumed_partition& of) {
   const std::int64_t position = of.buffer->position().offset;
+  const std::int64_t replaced = position >= 0 ? position : of.fed.replaced_position;
   clear({&of});
-  of.fed.replaced_position = position;
+  of.fed.replaced_position = replaced;
   of.buffer->store({});
   of.commits.last = {};
   of.commits.topic_id = {};
+}
+
+void assignment::restart_all() {
+  for (consumed_partition* const one : read()) {
+    if (one->tail.count == 0) restart(*one);  // the others have no position yet
+  }
 }
 
 // --- pauses

@@ -139,6 +139,8 @@ class assignment {
   void remove(const partitions& which);
   /// The partition's topic was recreated: offsets of the old one mean nothing.
   void restart(consumed_partition& of);
+  /// The same for all partitions, after a failover.
+  void restart_all();
   void set_paused(const partitions& which, bool paused);
   /// A pause of all that are not simple, while the application has to answer the group.
   void set_halted(bool halted);

@@ -61,6 +61,7 @@ void consumer_role::end() {
 void consumer_role::on_step(const client::actions& step, const client::core& machine) {
   const turn mine(context_);
   feeder_.on_step(step, machine.view());
+  if (!step.new_cluster.empty()) partitions_.restart_all();
   monitor_.on_step(machine);
   const bool has_planned = std::exchange(seen_plans_, machine.fetcher()->plans()) != machine.fetcher()->plans();
   has_news_ = has_news_ || has_planned || !step.fetches.empty() || monitor_.is_rebalancing();
