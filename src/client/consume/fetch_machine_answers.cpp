@@ -294,7 +294,9 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
     log_.push_back({log_level::warning, to_string(partition.first) + " was truncated: " + what});
   }
   const error why(client_errc::log_truncated, std::move(what));
-  if (!is_known || reset_of(partition.first) == offset_reset::none) {
+  // After a failover, the epoch may be one of the former cluster, so its end here may lie behind records that are new.
+  const std::optional<position> fallback = fallback_of(partition, state.follows_failover);
+  if (!is_known || !fallback || (state.follows_failover && fallback->what() == position::kind::oldest)) {
     state.moved_by = why;
     return reset(partition, is_known ? why.with_partition(partition.first, end_offset) : why, now);
   }
