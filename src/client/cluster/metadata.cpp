@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "net/connection_event.hpp"
+#include "protocol/cluster_id.hpp"
 
 namespace kafka::client {
 
@@ -359,8 +359,8 @@ void metadata::learn_cluster(const std::string& id) {
 void metadata::enter_cluster(const std::string& id, bool has_same_logs) {
   cluster_id_ = id;
   const bool is_replaced =
-      net::identifies_cluster(id) && !view_.cluster_id.empty() && view_.cluster_id != id && !has_same_logs;
-  if (net::identifies_cluster(id)) view_.cluster_id = id;
+      protocol::identifies_cluster(id) && !view_.cluster_id.empty() && view_.cluster_id != id && !has_same_logs;
+  if (protocol::identifies_cluster(id)) view_.cluster_id = id;
   if (is_replaced) {
     ++view_.cluster_number;
     invalidate();  // the response may cover only some topics
