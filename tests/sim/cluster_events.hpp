@@ -2,6 +2,8 @@
 // Events that look like a truncated log or a recreated topic to a consumer, and are neither.
 #pragma once
 
+#include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <string>
 
@@ -40,17 +42,30 @@ struct cluster_events {
     if (!fails_over) return;
     for (fake::partition_state& one : state.find_topic("t")->partitions) state.set_leader_epoch(one, foreign_epoch / 2);
   }
-  /// The follower in the client's rack loses one of its logs, or catches up. False if nothing has happened.
-  bool rebuild_sometimes(fake::cluster_state& state, random_source& random) const {
+  /// The follower in the client's rack loses one of its logs, or catches up. False if nothing has happened. It takes
+  /// only seconds, because a consumer cannot tell a follower that stands still from an idle partition.
+  bool rebuild_sometimes(fake::cluster_state& state, random_source& random, steady_time now) {
+    if (now >= rebuilt_at) {
+      rebuilt_at = never;
+      catch_up(state);
+      return true;
+    }
     if (rebuilds == 0 || random.below(100) >= rebuilds) return false;
     auto& partitions = state.find_topic("t")->partitions;
     fake::partition_state& one = partitions[random.size_below(partitions.size())];
     if (one.leader < 0 || one.leader == near_node) return false;
     const auto end = static_cast<std::int64_t>(random.below(static_cast<std::uint64_t>(one.log.end_offset()) + 1));
-    state.rebuild_follower(one, near_node, one.rebuilding.contains(near_node) ? -1 : end);
+    state.rebuild_follower(one, near_node, end);
+    rebuilt_at = std::min(rebuilt_at, now + std::chrono::milliseconds(random.below(3000)));
     return true;
   }
+  static void catch_up(fake::cluster_state& state) {
+    for (fake::partition_state& one : state.find_topic("t")->partitions) {
+      if (one.rebuilding.contains(near_node)) state.rebuild_follower(one, near_node, -1);
+    }
+  }
 
+  steady_time rebuilt_at = never;
   /// In percent of steps.
   std::uint64_t rebuilds = 0;
   bool fails_over = false;

@@ -201,7 +201,7 @@ class group_world : private standby_cluster, public cluster_fixture {
       if (chance(plan.moves)) move_coordinator();
       if (chance(plan.leaders)) move_a_leader();
       if (chance(plan.crashes)) crash_or_start();
-      if (plan.events.rebuild_sometimes(live().state(), plan.random)) network.pump();
+      if (plan.events.rebuild_sometimes(live().state(), plan.random, network.now().steady)) network.pump();
       if (plan.events.fails_over && !has_failed_over && chance(4)) fail_over_to_mirror();
       pass(std::chrono::milliseconds(below(1200)));
     }
@@ -209,6 +209,7 @@ class group_world : private standby_cluster, public cluster_fixture {
   /// All is well from here on: the group must come to rest, and everything be read.
   bool heal() {
     healed = true;
+    cluster_events::catch_up(live().state());
     for (std::int32_t node = 1; node <= node_count; ++node) live().start_node(node);
     for (const auto& one : members) one->process().set_stopped(false);
     stopped_until.clear();

@@ -74,7 +74,8 @@ class partition_judge {
   void reported_recreated() noexcept { was_reported_ = true; }
   /// The mirror's records were written since recreated(). The reader must continue with the one at `offset`.
   void arrived_in_mirror(std::int64_t offset) {
-    if (std::exchange(topic_, topics_.size() - 1) != topic_) sought(offset);
+    const std::size_t last = topics_.size() - 1;
+    if (std::exchange(topic_, last) != last) sought(offset);
   }
   void sought(std::int64_t offset) {
     next_ = 0;
@@ -161,8 +162,10 @@ class reader_world : private standby_cluster, public consumer_fixture {
       if (chance(plan.crashes)) crash_or_start();
       if (chance(plan.recreations)) recreate();
       if (chance(plan.seeks) && !has_failed_over) seek_somewhere();
-      if (plan.events.rebuild_sometimes(live().state(), plan.random)) client.nudge();
-      if (plan.events.fails_over && !has_failed_over) chance(4) ? fail_over_to_mirror() : commit_positions();
+      if (plan.events.rebuild_sometimes(live().state(), plan.random, client.now().steady)) client.nudge();
+      const bool knows_cluster = !core.brokers().cluster_id().empty();  // otherwise no client could notice
+      if (plan.events.fails_over && !has_failed_over)
+        chance(4) && knows_cluster ? fail_over_to_mirror() : commit_positions();
       client.run_for(std::chrono::milliseconds(below(400)));
       if (!chance(plan.pauses)) poll();
     }
@@ -170,6 +173,7 @@ class reader_world : private standby_cluster, public consumer_fixture {
   /// All is well from here on: every transaction ends, and everything must be read.
   bool heal() {
     healed = true;
+    cluster_events::catch_up(live().state());
     start_all();
     write_some();
     for (std::int64_t producer = 1; producer <= producers; ++producer) end(producer, chance(50));
@@ -275,10 +279,11 @@ class reader_world : private standby_cluster, public consumer_fixture {
     if (result.version != versions[index]) return;
     if (result.failure == client_errc::topic_recreated) judges[index].reported_recreated();
     if (result.failure) failures.push_back(result.failure);
-    if (!result.failure) positions_[result.partition] = {result.next_offset, result.next_epoch};
     if (has_failed_over && result.topic_id == standby.state().find_topic("t")->id) {
       const auto found = mirrored_offsets_.find({"t", result.partition.partition});
       judges[index].arrived_in_mirror(found == mirrored_offsets_.end() ? 0 : found->second.offset);
+    } else if (!result.failure) {
+      positions_[result.partition] = {result.next_offset, result.next_epoch};
     }
     for (const protocol::record_batch& batch : result.batches) {
       protocol::batch_records content;
