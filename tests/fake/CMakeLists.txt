@@ -40,7 +40,7 @@ kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)
 kafka_add_test(fake_share SOURCES common_callbacks_test.cpp share_callbacks_test.cpp share_consumer_test.cpp share_loop_test.cpp)
 kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)
 kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp)
-kafka_add_test(fake_offsets SOURCES consumer_moves_test.cpp consumer_offsets_test.cpp)
+kafka_add_test(fake_offsets SOURCES consumer_failover_test.cpp consumer_moves_test.cpp consumer_offsets_test.cpp)
 kafka_trust_strings(fake_offsets)
 kafka_add_test(fake_callbacks SOURCES async_poll_test.cpp consumer_callbacks_test.cpp processor_callbacks_test.cpp
     running_handler_test.cpp)

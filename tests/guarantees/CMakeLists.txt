@@ -4,6 +4,7 @@ set(world scheduler.cpp sockets.cpp stalls.cpp waits.cpp)
 list(TRANSFORM world PREPEND ../random/world/)
 set(frame cell.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
 set(events
+  consuming/misleading_events.cpp
   consuming/moving_events.cpp
   consuming/reading_events.cpp
   consuming/scenarios.cpp

@@ -119,6 +119,28 @@ TEST_CASE_METHOD(near_follower, "a follower that is behind is left for the leade
   REQUIRE(fetches(follower) > before);
 }
 
+TEST_CASE_METHOD(near_follower, "a diverging epoch moves a position only if the leader confirms it") {
+  for (const char* value : {"a", "b", "c"}) write("t", {value});
+  assign("t", position::at(0));
+  REQUIRE(run_until_received(3, 2s));
+  client.run_for(1s);
+  cluster.state().rebuild_follower(partition("t"), follower, 1);
+  SECTION("the follower is being rebuilt") {
+    write("t", {"d"});
+    REQUIRE(run_until_received(4, 2s));
+    CHECK(received == strings{"a", "b", "c", "d"});
+    CHECK(failures.empty());
+  }
+  SECTION("the leader has lost records too") {
+    cluster.state().truncate_to(partition("t"), 2);
+    client.run_for(2s);
+    values_received();
+    REQUIRE(failures.size() == 1);
+    CHECK(failures[0] == client_errc::log_truncated);
+    CHECK(failures[0].next_offset() == 2);
+  }
+}
+
 TEST_CASE_METHOD(near_follower, "when leader and follower both say out of range the policy decides, once") {
   write("t", {"a", "b"});
   assign("t", position::at(0));

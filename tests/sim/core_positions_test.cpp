@@ -129,6 +129,14 @@ TEST_CASE_METHOD(reader, "a leader that knows nothing of an epoch leaves the pos
   REQUIRE(logged("has no records from that epoch"));
 }
 
+TEST_CASE("a position with an epoch that the cluster has never had is kept, whatever the policy is") {
+  reader self(with_reset(GENERATE(offset_reset::earliest, offset_reset::latest, offset_reset::none)));
+  self.assign("t", position::at(1, 52));
+  REQUIRE(self.run_until_received(2, 8s));
+  CHECK(self.received == strings{"b", "c"});
+  CHECK(self.failures.empty());
+}
+
 TEST_CASE_METHOD(reader, "where no check can be asked for, the fetch itself tells that the logs part") {
   for (auto& node : cluster.state().nodes()) node.version_caps[api_key::offset_for_leader_epoch] = -1;
   read_three();

@@ -17,9 +17,14 @@ constexpr std::ptrdiff_t batch_records_max = 10;
 
 }  // namespace
 
-journal::journal(fake_cluster& cluster, bool is_parallel) : cluster_(cluster), is_parallel_(is_parallel) {
+journal::journal(fake_cluster& cluster, bool is_parallel) : is_parallel_(is_parallel) {
+  move_to(cluster);
+}
+
+void journal::move_to(fake_cluster& cluster) {
+  cluster_ = &cluster;
   for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit}) {
-    cluster_.control(key, [this](fake_request& request) {
+    cluster.control(key, [this](fake_request& request) {
       check_commits();
       return request.pass();
     });
@@ -28,10 +33,10 @@ journal::journal(fake_cluster& cluster, bool is_parallel) : cluster_(cluster), i
 
 void journal::grow(const std::string& topic, std::int32_t partitions) {
   note(text(topic, " gets ", partitions, " partitions"));
-  if (cluster_.topic_id(topic)) {
-    cluster_.add_partitions(topic, partitions);
+  if (cluster().topic_id(topic)) {
+    cluster().add_partitions(topic, partitions);
   } else {
-    cluster_.create_topic(topic, partitions);
+    cluster().create_topic(topic, partitions);
   }
   const std::lock_guard lock(mutex_);
   for (std::int32_t index = 0; index < partitions; ++index)
@@ -45,7 +50,7 @@ void journal::delete_topic(const std::string& topic) {
     std::erase_if(logs_, [&](const auto& one) { return one.first.topic == topic; });
     deleted_topics_.push_back(topic);
   }
-  cluster_.delete_topic(topic);
+  cluster().delete_topic(topic);
 }
 
 void journal::append(const topic_partition& partition, int count) {
@@ -62,7 +67,7 @@ void journal::append(const topic_partition& partition, int count) {
   }
   for (auto first = batch.begin(); first != batch.end();) {
     const auto last = std::ranges::next(first, batch_records_max, batch.end());
-    cluster_.append(partition.topic, partition.partition, {first, last});
+    cluster().append(partition.topic, partition.partition, {first, last});
     first = last;
   }
 }
@@ -81,7 +86,7 @@ void journal::truncate(const topic_partition& partition, std::int32_t node, std:
     log.highest_processed.clear();
     log.is_replaced = log.is_truncated = true;
   }
-  cluster_.elect_uncleanly(partition.topic, partition.partition, node, end);
+  cluster().elect_uncleanly(partition.topic, partition.partition, node, end);
 }
 
 std::vector<topic_partition> journal::partitions_of(const std::vector<std::string>& topics) const {
@@ -189,7 +194,7 @@ std::vector<std::int64_t> journal::begun(const topic_partition& partition) const
 
 std::optional<std::int64_t> journal::committed(const topic_partition& partition) const {
   try {
-    return cluster_.committed_offset(group_name, partition.topic, partition.partition);
+    return cluster().committed_offset(group_name, partition.topic, partition.partition);
   } catch (const std::invalid_argument&) {
     return {};  // the topic has just been deleted
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstdint>
 #include <map>
 #include <mutex>
@@ -24,6 +25,9 @@ class journal {
 
   // --- what happens to the topics
 
+  /// From now on, the topics are in this cluster, at the same offsets.
+  void move_to(fake_cluster& cluster);
+  [[nodiscard]] fake_cluster& cluster() const { return *cluster_; }
   /// Creates the topic, or adds partitions to it.
   void grow(const std::string& topic, std::int32_t partitions);
   void delete_topic(const std::string& topic);
@@ -93,7 +97,7 @@ class journal {
   [[nodiscard]] std::vector<topic_partition> expected_partitions() const;
   static void advance(partition_log& log);
 
-  fake_cluster& cluster_;
+  std::atomic<fake_cluster*> cluster_ = nullptr;
   bool is_parallel_;
   /// Never held during a call of the cluster, whose thread takes it too.
   mutable std::mutex mutex_;

@@ -25,6 +25,7 @@ rdkafka_properties properties_of(const consumer_config& config, bool stores) {
                          {"fetch.wait.max.ms", text(config.fetch_wait_max.count())},
                          {"enable.partition.eof", "true"},
                          {"enable.auto.offset.store", stores ? "false" : "true"}};
+  if (!config.client_rack.empty()) out["client.rack"] = config.client_rack;
   if (config.group_protocol == group_protocol::consumer) {
     out["group.protocol"] = "consumer";
   } else {

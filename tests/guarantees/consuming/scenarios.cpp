@@ -34,7 +34,7 @@ struct scenario {
 constexpr scenario scenarios[] = {
     {"reading", start_and_read_some, reading_events},   {"steering", start_and_read_some, steering_events},
     {"starting", choose_latest, starting_events},       {"moving", start_and_read_all, moving_events},
-    {"stalling", start_and_read_some, stalling_events},
+    {"stalling", start_and_read_some, stalling_events}, {"misleading", [](stage&) {}, misleading_events},
 };
 
 }  // namespace

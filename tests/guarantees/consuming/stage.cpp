@@ -13,7 +13,9 @@ fake_cluster_options cluster_options(const timing& times) {
           .auto_create_topics = false,
           .default_replication_factor = 2,
           .broker_configs = {{"group.consumer.heartbeat.interval.ms", text(times.heartbeat_interval.count())},
-                             {"group.consumer.session.timeout.ms", text(times.session_timeout.count())}},
+                             {"group.consumer.session.timeout.ms", text(times.session_timeout.count())},
+                             {"replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"}},
+          .racks = {"far", stage::rack_of_second_node},
           .recorded_requests_max = 1};
 }
 
@@ -89,6 +91,23 @@ void stage::disconnect() {
   }
 }
 
+fake_cluster& stage::add_standby() {
+  fake_cluster_options options = cluster_options(times);
+  ++options.seed;
+  standby_.emplace(options);
+  standby_->mirror_from(cluster);  // topics cannot be created without running nodes
+  for (const std::int32_t node : {1, 2}) standby_->stop_node(node);
+  config.bootstrap_servers += "," + standby_->bootstrap_servers();
+  return *standby_;
+}
+
+void stage::fail_over() {
+  note("the cluster fails over");
+  for (const std::int32_t node : {1, 2}) cluster.stop_node(node);
+  records.move_to(*standby_);
+  for (const std::int32_t node : {1, 2}) standby_->start_node(node);
+}
+
 void stage::read(const std::vector<std::string>& topics) {
   topics_ = topics;
   records.expect_topics(topics);
@@ -139,10 +158,10 @@ void stage::finish() {
 
 std::vector<std::string> stage::committed_outputs() {
   const topic_partition output{std::string(output_topic), 0};
-  consumer client({.bootstrap_servers = cluster.bootstrap_servers(), .read_committed = true});
+  consumer client({.bootstrap_servers = records.cluster().bootstrap_servers(), .read_committed = true});
   client.assign({{output.topic, 0, position::oldest()}});
   std::vector<std::string> out;
-  while (client.position_of(output) != cluster.end_offset(output.topic, 0)) {
+  while (client.position_of(output) != records.cluster().end_offset(output.topic, 0)) {
     for (const record_view& record : client.poll(100ms)) out.push_back(record.value().str());
   }
   return out;

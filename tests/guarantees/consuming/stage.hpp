@@ -3,6 +3,7 @@
 
 #include <deque>
 #include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -32,6 +33,7 @@ struct timing {
 class stage {
  public:
   static constexpr int first_records = 30;
+  static constexpr const char* rack_of_second_node = "near";
 
   stage(const way& how, const mode& assigned_by, const timing& times);
 
@@ -45,6 +47,10 @@ class stage {
   void stop(member& one);
   /// From now on, the cluster does not respond to the application.
   void disconnect();
+  /// A second cluster, whose nodes are stopped. The applications that start from now on know its addresses too.
+  fake_cluster& add_standby();
+  /// Stops the first cluster, and starts the second.
+  void fail_over();
   /// Changes the topics that applications read. Call it in a turn.
   void read(const std::vector<std::string>& topics);
 
@@ -74,6 +80,7 @@ class stage {
   const way& way_;
   const mode& mode_;
   std::vector<std::string> topics_{"orders", "refunds"};
+  std::optional<fake_cluster> standby_;
   std::deque<member> members_;
   member* app_ = nullptr;
 };
@@ -88,6 +95,7 @@ struct event {
 };
 
 /// Each scenario has its own events.
-extern const std::span<const event> reading_events, steering_events, starting_events, moving_events, stalling_events;
+extern const std::span<const event> reading_events, steering_events, starting_events, moving_events, stalling_events,
+    misleading_events;
 
 }  // namespace kafka::test

@@ -325,6 +325,32 @@ TEST_CASE("a follower that is behind gives what it has and refuses what it has n
   CHECK(batches_in(only(cluster.take<fetch_response>(client))) == 1);
 }
 
+TEST_CASE("a follower that is being rebuilt knows only the epochs that it has copied") {
+  script cluster({.nodes = 2});
+  const uuid id = cluster.create_topic("t", 1, {}, 2);
+  auto& partition = cluster.partition("t");
+  const std::int32_t follower = partition.leader == 1 ? 2 : 1;
+  for (const char* value : {"a", "b"}) cluster.append("t", {value});
+  cluster.core.state().set_leader_epoch(partition, 4);
+  for (const char* value : {"c", "d"}) cluster.append("t", {value});
+  const auto client = cluster.connect(follower);
+  const auto fetched = [&](std::int64_t copied, std::int64_t offset, std::int32_t last_epoch) {
+    cluster.core.state().rebuild_follower(partition, follower, copied);
+    auto request = fetch_of("t", id, offset);
+    request.topics[0].partitions[0].last_fetched_epoch = last_epoch;
+    return only(cluster.ask(client, request));
+  };
+  CHECK(code_of(fetched(0, 2, 0).error_code) == broker_errc::offset_out_of_range);
+  CHECK(fetched(1, 2, 0).diverging_epoch.end_offset == 1);
+  CHECK(code_of(fetched(2, 4, 4).error_code) == broker_errc::offset_out_of_range);
+  CHECK(code_of(fetched(3, 4, -1).error_code) == broker_errc::offset_out_of_range);
+  CHECK(fetched(3, 4, 4).diverging_epoch.epoch == 4);
+  CHECK(batches_in(fetched(3, 2, 0)) == 1);
+  CHECK_FALSE(partition.is_in_sync(follower));
+  CHECK(fetched(-1, 4, 4).diverging_epoch.epoch == -1);
+  CHECK(partition.is_in_sync(follower));
+}
+
 TEST_CASE("an unclean election cuts the log and begins the next epoch there") {
   script cluster({.nodes = 2});
   cluster.create_topic("t", 1, {}, 2);
