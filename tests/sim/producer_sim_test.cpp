@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What must hold for an idempotent producer whatever goes wrong (reliability scenarios 1 to 8).
+#include <array>
 #include <set>
 
 #include "sim/producer_world.hpp"
@@ -8,35 +9,54 @@
 namespace kafka::test {
 namespace {
 
+using offsets_by_value = std::map<std::string, std::size_t>;
+
+/// What is wrong with one partition of one cluster. Fills `at`.
+std::string judge_log(producer_world& world, std::size_t side, std::int32_t index, offsets_by_value& at) {
+  const std::vector<std::string> log = world.side(side).values("t", index);
+  for (std::size_t offset = 0; offset < log.size(); ++offset) {
+    if (!at.emplace(log[offset], offset).second) return log[offset] + " is in the log twice";
+  }
+  for (const std::string& value : world.others.at(side).acknowledged[index]) {
+    if (!at.contains(value)) return value + " of another producer was acknowledged and is lost";
+  }
+  std::size_t last = 0;
+  for (const std::string& value : world.sent[static_cast<std::size_t>(index)]) {
+    const fate& known = world.fates.at(value);
+    const bool is_acknowledged = !known.failure && known.cluster == side;
+    const auto found = at.find(value);
+    if (found == at.end()) {
+      if (is_acknowledged) return value + " was acknowledged and is lost";
+      continue;
+    }
+    if (known.failure && known.failure.outcome() == write_outcome::not_written) {
+      return value + " is in the log, although it is said not to be: " + known.failure.message();
+    }
+    if (found->second < last) return value + " was overtaken";
+    if (is_acknowledged && known.offset >= 0 && static_cast<std::size_t>(known.offset) != found->second) {
+      return value + " was told another offset than it has";
+    }
+    last = found->second;
+  }
+  return {};
+}
+
 /// What is wrong with the logs and with what the user was told; empty if nothing is.
 std::string judge(producer_world& world) {
   for (const auto& [value, known] : world.fates) {
     if (known.reported != 1) return value + " was told " + std::to_string(known.reported) + " times";
   }
+  // With the same topic id, one cluster stands for a copy of the other.
+  const bool is_one_log =
+      world.side(0).cluster.state().find_topic("t")->id == world.side(1).cluster.state().find_topic("t")->id;
   for (std::int32_t index = 0; index < producer_world::partitions; ++index) {
-    const std::vector<std::string> log = world.values("t", index);
-    const std::vector<std::string>& sent = world.sent[static_cast<std::size_t>(index)];
-    std::map<std::string, std::size_t> at;
-    for (std::size_t offset = 0; offset < log.size(); ++offset) {
-      if (!at.emplace(log[offset], offset).second) return log[offset] + " is in the log twice";
+    std::array<offsets_by_value, two_clusters::clusters> at;
+    for (std::size_t side = 0; side < at.size(); ++side) {
+      const std::string fault = judge_log(world, side, index, at.at(side));
+      if (!fault.empty()) return "cluster " + std::to_string(side) + ": " + fault;
     }
-    std::size_t last = 0;
-    bool any = false;
-    for (const std::string& value : sent) {
-      const fate& known = world.fates.at(value);
-      const auto found = at.find(value);
-      const bool there = found != at.end();
-      if (!known.failure && !there) return value + " was acknowledged and is lost";
-      if (known.failure && known.failure.outcome() == write_outcome::not_written && there) {
-        return value + " is in the log, although it is said not to be: " + known.failure.message();
-      }
-      if (!there) continue;
-      if (any && found->second < last) return value + " was overtaken";
-      if (!known.failure && known.offset >= 0 && static_cast<std::size_t>(known.offset) != found->second) {
-        return value + " was told another offset than it has";
-      }
-      last = found->second;
-      any = true;
+    for (const std::string& value : world.sent[static_cast<std::size_t>(index)]) {
+      if (is_one_log && at[0].contains(value) && at[1].contains(value)) return value + " is in both copies of the log";
     }
   }
   if (world.records.buffered_bytes() != 0) return "memory is still charged when all is over";
@@ -105,6 +125,7 @@ TEST_CASE("a seed decides everything") {
 TEST_CASE("the judge of the simulation finds what is planted") {
   producer_world world(7);
   world.run(40);
+  REQUIRE(world.failovers == 0);
   REQUIRE(world.heal());
   REQUIRE(judge(world) == "");
   fake::partition_state& log = world.partition("t");

@@ -11,7 +11,7 @@
 #include "base/backoff.hpp"
 #include "client/produce/batch_division.hpp"
 #include "fake/control.hpp"
-#include "support/client_fixtures.hpp"
+#include "sim/two_clusters.hpp"
 
 namespace kafka::test {
 
@@ -21,11 +21,13 @@ struct fate {
   std::int64_t offset = -1;
   error failure;
   int reported = 0;
+  /// The cluster that was active at that time.
+  std::size_t cluster = 0;
 };
 
 /// What a seed draws once: how the client is set, and how often what goes wrong.
 struct producer_plan {
-  explicit producer_plan(std::uint64_t seed) : random(seed) {
+  explicit producer_plan(std::uint64_t seed) : random(seed), events(~seed) {
     config.linger = std::chrono::milliseconds(random.below(20));
     config.batch_bytes_max = 200 + random.size_below(1500);
     config.in_flight_max = 1 + static_cast<std::int32_t>(random.below(5));
@@ -43,6 +45,8 @@ struct producer_plan {
   }
 
   random_source random;
+  /// For failovers and elections.
+  random_source events;
   producer_config config;
   client::produce_rules rules;
   /// In percent: of requests, for the first four; of steps, for the others. `late`: applied when the client has given
@@ -56,16 +60,21 @@ struct producer_plan {
   std::uint64_t purges = 0;
 };
 
-class producer_world : public producer_fixture {
+class producer_world : public two_clusters, public producer_fixture {
  public:
   static constexpr std::int32_t partitions = 3;
   static constexpr std::int32_t node_count = 3;
 
   explicit producer_world(std::uint64_t seed) : producer_world(producer_plan(seed)) {}
   explicit producer_world(producer_plan drawn)
-      : producer_fixture(drawn.config, node_count, "4.3", drawn.rules), plan(std::move(drawn)) {
+      : two_clusters(drawn.events, node_count, {"2.1", "3.9", "4.3", "4.4"}),
+        producer_fixture(drawn.config, node_count, "4.3", drawn.rules),
+        plan(std::move(drawn)),
+        elections_(event_below(2) == 0 ? 0 : event_below(12)) {
     create_topic("t", partitions, node_count);
-    cluster.control(api_key::produce, [this](fake::call&) { return misfortune(); });
+    stand_by(*this, client.network(), {"t"});
+    for (std::size_t index = 0; index < clusters; ++index)
+      side(index).cluster.control(api_key::produce, [this](fake::call&) { return misfortune(); });
   }
 
   void run(int steps) {
@@ -75,13 +84,16 @@ class producer_world : public producer_fixture {
       if (chance(plan.moves)) move_a_leader();
       if (chance(plan.purges)) discard(static_cast<purge>(1 + below(3)));
       client.run_for(std::chrono::milliseconds(below(150)));
+      if (client.now().steady < leaderless_until_) client.run_for(config.delivery_timeout / 5);
       collect();
+      if (has_failovers() && event_below(40) == 0) fail_over();
+      let_others_write("t", client.now());
     }
   }
   /// All is well from here on: whatever is under way must come to an end.
   bool heal() {
     healed = true;
-    for (std::int32_t node = 1; node <= node_count; ++node) cluster.start_node(node);
+    for (std::int32_t node = 1; node <= node_count; ++node) active_side().cluster.start_node(node);
     client.nudge();
     const bool over = client.run_until(
         [&] {
@@ -105,6 +117,7 @@ class producer_world : public producer_fixture {
         ++known.reported;
         ++reported;
         known.failure = batch.failure;
+        known.cluster = active;
         if (!batch.failure && batch.base_offset >= 0) known.offset = batch.base_offset + index;
         ++index;
       }
@@ -139,9 +152,21 @@ class producer_world : public producer_fixture {
     return fake_verdict{fake_verdict::kind::delay, {}, config.connection.request_timeout + time / 4};
   }
 
+  /// The leader appends the batches and loses its role before they are replicated. Its error has no base offset. Some
+  /// elections outlast the delivery timeout.
+  fake::verdict lose_leadership() {
+    static constexpr broker_errc codes[] = {broker_errc::not_leader_or_follower, broker_errc::not_leader_or_follower,
+                                            broker_errc::unknown_topic_or_partition, broker_errc::leader_not_available};
+    if (event_below(8) == 0) leaderless_until_ = client.now().steady + config.delivery_timeout * event_below(7) / 4;
+    return fake_verdict{fake_verdict::kind::apply_then_fail, codes[event_below(std::size(codes))], {}};
+  }
+
   fake::verdict misfortune() {
     using kind = fake_verdict::kind;
     if (healed) return {};
+    if (client.now().steady < leaderless_until_)
+      return fake_verdict{kind::fail, broker_errc::not_leader_or_follower, {}};
+    if (event_below(100) < elections_) return lose_leadership();
     if (chance(plan.answers)) {
       static constexpr broker_errc refusals[] = {broker_errc::not_leader_or_follower,
                                                  broker_errc::leader_not_available,
@@ -175,24 +200,30 @@ class producer_world : public producer_fixture {
   }
 
   void crash_or_start() {
+    fake::cluster& on = active_side().cluster;
     const auto node = static_cast<std::int32_t>(1 + below(node_count));
-    if (cluster.state().is_running(node)) {
+    if (on.state().is_running(node)) {
       std::int32_t running = 0;
-      for (std::int32_t id = 1; id <= node_count; ++id) running += cluster.state().is_running(id) ? 1 : 0;
-      if (running > 1) cluster.stop_node(node);
+      for (std::int32_t id = 1; id <= node_count; ++id) running += on.state().is_running(id) ? 1 : 0;
+      if (running > 1) on.stop_node(node);
     } else {
-      cluster.start_node(node);
+      on.start_node(node);
     }
     client.nudge();
   }
 
   void move_a_leader() {
-    fake::partition_state& moved = partition("t", static_cast<std::int32_t>(below(partitions)));
+    fake::cluster_state& state = active_side().cluster.state();
+    fake::partition_state& moved = active_side().partition("t", static_cast<std::int32_t>(below(partitions)));
     const auto to = static_cast<std::int32_t>(1 + below(node_count));
-    if (!cluster.state().is_running(to)) return;
-    cluster.state().move_leader(moved, to, std::chrono::milliseconds(below(3000)), client.now());
+    if (!state.is_running(to)) return;
+    state.move_leader(moved, to, std::chrono::milliseconds(below(3000)), client.now());
     client.nudge();
   }
+
+  /// In percent of requests.
+  std::uint64_t elections_;
+  steady_time leaderless_until_{};
 };
 
 }  // namespace kafka::test

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // What must hold for transactions of both versions whatever goes wrong (reliability scenario 12): what is committed is
 // seen, all of it, once and in order; what is aborted never is; offsets go the same way. Requests may be applied when
-// they were given up and sent again long since.
+// they were given up and sent again long since. After a failover, a transaction is whole in one of the clusters.
 
 #include <cmath>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "fake/control.hpp"
 #include "protocol/messages/sasl.hpp"
 #include "sim/seeded_rules.hpp"
-#include "support/client_fixtures.hpp"
+#include "sim/two_clusters.hpp"
 
 namespace kafka::test {
 namespace {
@@ -30,18 +30,31 @@ producer_config settings(random_source& random) {
 
 constexpr const char* broker_versions[] = {"3.9", "4.3", "4.4"};
 
-class transaction_world : public producer_fixture {
+/// The records and the offset of a transaction.
+struct transaction_content {
+  std::vector<std::pair<std::int32_t, std::string>> values;
+  std::optional<std::int64_t> offset;
+  /// The outcome of its commit is unknown.
+  bool is_in_doubt = false;
+};
+
+class transaction_world : public two_clusters, public producer_fixture {
  public:
   static constexpr std::int32_t partitions = 3;
   static constexpr std::int32_t node_count = 3;
 
-  transaction_world(random_source drawn, const client::produce_rules& rules)
-      : transaction_world(drawn, broker_versions[drawn.below(std::size(broker_versions))], rules) {}
+  transaction_world(std::uint64_t seed, const client::produce_rules& rules)
+      : transaction_world(random_source(seed), random_source(seed ^ 0x5EC0DU), rules) {}
+  transaction_world(random_source drawn, random_source events, const client::produce_rules& rules)
+      : transaction_world(drawn, events, broker_versions[drawn.below(std::size(broker_versions))], rules) {}
   /// Separate, so that every compiler draws the version before the settings.
-  transaction_world(random_source& drawn, const char* version, const client::produce_rules& rules)
-      : producer_fixture(settings(drawn), node_count, version, rules), random(drawn) {
+  transaction_world(random_source& drawn, random_source events, const char* version, const client::produce_rules& rules)
+      : two_clusters(events, node_count, {std::begin(broker_versions), std::end(broker_versions)}),
+        producer_fixture(settings(drawn), node_count, version, rules),
+        random(drawn) {
     create_topic("t", partitions, node_count);
     create_topic("in", 1, node_count);
+    stand_by(*this, client.network(), {"t", "in"});
     refusals = below(2) == 0 ? 0 : below(30);
     losses = below(2) == 0 ? 0 : below(30);
     disturbances = below(2) == 0 ? 0 : below(30);
@@ -50,8 +63,13 @@ class transaction_world : public producer_fixture {
     for (const api_key key :
          {api_key::produce, api_key::init_producer_id, api_key::find_coordinator, api_key::add_partitions_to_txn,
           api_key::add_offsets_to_txn, api_key::txn_offset_commit, api_key::end_txn}) {
-      cluster.control(key, [this, key](fake::call&) { return misfortune(key); });
+      for (std::size_t index = 0; index < clusters; ++index)
+        side(index).cluster.control(key, [this, key](fake::call&) { return misfortune(key); });
     }
+    elections = event_below(2) == 0 ? 0 : event_below(20);
+    // An earlier run of the application has left the same producer id and epoch in the second cluster.
+    if (event_below(2) == 0)
+      (void)side(1).cluster.state().transactions().init_producer("mover", config.transaction_timeout, {}, client.now());
   }
 
   /// Asks until there is an outcome. False: a fatal error, which nothing here should lead to.
@@ -74,6 +92,7 @@ class transaction_world : public producer_fixture {
     for (int round = 0; round < rounds; ++round) {
       if (round == rounds - 3) heal();
       INFO("round " << round);
+      may_fail_over(4);
       outcome = transact(call::begin{});
       if (outcome && may_fence_itself()) {
         REQUIRE((outcome == broker_errc::producer_fenced || outcome == broker_errc::invalid_producer_epoch));
@@ -82,11 +101,14 @@ class transaction_world : public producer_fixture {
       }
       REQUIRE_FALSE(outcome);
       one_transaction(round);
+      if (!commits.empty() && commits.back().is_in_doubt) return;
     }
   }
   /// With transactions of the first version a late request may begin one that nobody knows of, between the end of the
   /// last one and the next epoch. Ending it fences the producer: no client can prevent that, but nothing is torn.
-  [[nodiscard]] bool may_fence_itself() { return late > 0 && cluster.state().announced(1, api_key::end_txn)->max < 5; }
+  [[nodiscard]] bool may_fence_itself() {
+    return late > 0 && active_side().cluster.state().announced(1, api_key::end_txn)->max < 5;
+  }
 
   void one_transaction(int round) {
     error outcome;
@@ -97,6 +119,8 @@ class transaction_world : public producer_fixture {
                                      std::string(static_cast<std::size_t>(below(80)), '.'));
       send("t", values.back().second, where);
       if (below(100) < disturbances) disturb();
+      may_fail_over(1);
+      let_others_write("t", client.now());
       if (below(3) == 0) client.run_for(std::chrono::milliseconds(below(100)));
     }
     bool failed = false;
@@ -112,40 +136,95 @@ class transaction_world : public producer_fixture {
         failed = static_cast<bool>(outcome);
       }
     }
-    bool commits = !failed && below(3) != 0;
-    if (commits) {
+    if (!failed && below(3) != 0) {
+      const bool is_over = insist(call::end{true, 0}, outcome);
+      // Only the cluster that is gone could tell.
+      const bool is_in_doubt = !is_over && failovers > 0 && outcome.outcome() == write_outcome::unknown;
       INFO(outcome.message());
-      REQUIRE(insist(call::end{true, 0}, outcome));
-      commits = !outcome;
-      failed = !commits;
+      REQUIRE((is_over || is_in_doubt));
+      if (!outcome || is_in_doubt) {
+        commits.push_back({values, with_offsets ? std::optional<std::int64_t>(round + 1) : std::nullopt, is_in_doubt});
+        return;
+      }
     }
-    if (!commits) {
-      REQUIRE(insist(call::end{false, 0}, outcome));
-      INFO(outcome.message());
-      REQUIRE_FALSE(outcome);
-      ++aborted;
-    } else {
-      ++committed;
-      if (with_offsets) stored = round + 1;
-      for (auto& [where, value] : values) expected[static_cast<std::size_t>(where)].push_back(value);
+    const bool is_over = insist(call::end{false, 0}, outcome);
+    INFO(outcome.message());
+    REQUIRE(is_over);
+    REQUIRE_FALSE(outcome);
+    ++aborted;
+  }
+
+  /// Lets the last markers arrive, and the transactions time out that a failover has left open.
+  void settle() {
+    client.run_for(std::chrono::seconds(30));
+    if (failovers == 0) return;
+    client.set_stopped(true);
+    set_running(side(1 - active), true);
+    client.run_for(config.transaction_timeout);
+  }
+
+  /// Each cluster must show exactly the transactions of which it shows anything, and each committed one must be in one.
+  void check() {
+    std::vector<int> copies(commits.size());
+    for (std::size_t index = 0; index < clusters; ++index) {
+      INFO("cluster " << index);
+      check_side(side(index), copies);
     }
+    for (std::size_t index = 0; index < commits.size(); ++index) {
+      if (commits[index].values.empty()) continue;
+      INFO("the transaction with " << commits[index].values.front().second);
+      REQUIRE((copies[index] == 1 || (copies[index] == 0 && commits[index].is_in_doubt)));
+    }
+    const auto last = std::find_if(commits.rbegin(), commits.rend(), [](const auto& one) { return one.offset; });
+    if (last != commits.rend() && !last->is_in_doubt)
+      REQUIRE(std::max(offset_in(side(0)), offset_in(side(1))) == *last->offset);
   }
 
   void heal() {
     healed = true;
-    for (std::int32_t node = 1; node <= node_count; ++node) cluster.start_node(node);
+    for (std::int32_t node = 1; node <= node_count; ++node) active_side().cluster.start_node(node);
     client.nudge();
   }
 
   random_source random;
-  std::vector<std::vector<std::string>> expected = std::vector<std::vector<std::string>>(partitions);
-  int committed = 0;
+  std::vector<transaction_content> commits;
   int aborted = 0;
-  std::int64_t stored = -1;
   bool fenced = false;
 
  private:
   std::uint64_t below(std::uint64_t bound) { return random.below(bound); }
+
+  static std::int64_t offset_in(cluster_fixture& on) {
+    const auto* stored = on.cluster.state().offsets().find("readers", {"in", 0});
+    return stored ? stored->offset : -1;
+  }
+
+  void check_side(cluster_fixture& on, std::vector<int>& copies) {
+    std::map<std::int32_t, std::vector<std::string>> visible;
+    std::map<std::int32_t, std::vector<std::string>> expected;
+    for (std::int32_t index = 0; index < partitions; ++index) {
+      visible[index] = on.committed_values("t", index);
+      std::erase_if(visible[index], [](const std::string& one) { return one[0] == other_producer::prefix; });
+      expected[index] = {};
+    }
+    const auto is_visible = [&](const auto& one) { return std::ranges::count(visible[one.first], one.second) > 0; };
+    std::int64_t offset = -1;
+    for (std::size_t index = 0; index < commits.size(); ++index) {
+      const transaction_content& one = commits[index];
+      const bool is_here =
+          one.values.empty() ? one.offset == offset_in(on) : std::ranges::any_of(one.values, is_visible);
+      if (!is_here) continue;
+      ++copies[index];
+      for (const auto& [where, value] : one.values) expected[where].push_back(value);
+      offset = one.offset.value_or(offset);
+    }
+    REQUIRE(visible == expected);
+    REQUIRE(offset_in(on) == offset);
+  }
+
+  void may_fail_over(std::uint64_t percent) {
+    if (has_failovers() && !healed && event_below(100) < percent) fail_over();
+  }
 
   /// Errors that librdkafka's rules treat differently, and that must not end the producer.
   std::optional<fake_verdict> fault_for_librdkafka(api_key key) {
@@ -164,6 +243,9 @@ class transaction_world : public producer_fixture {
   fake::verdict misfortune(api_key key) {
     using kind = fake_verdict::kind;
     if (healed) return {};
+    if (key == api_key::produce && event_below(100) < elections)
+      return fake_verdict{kind::apply_then_fail, broker_errc::not_leader_or_follower, {}};
+    may_fail_over(event_below(2));  // before this request is applied, but perhaps after an earlier attempt
     if (below(100) < refusals) {
       if (records.rules().librdkafka_retries && below(3) == 0) {
         if (const auto fault = fault_for_librdkafka(key)) return *fault;
@@ -195,22 +277,24 @@ class transaction_world : public producer_fixture {
   }
 
   void disturb() {
+    cluster_fixture& on = active_side();
     const auto node = static_cast<std::int32_t>(1 + below(node_count));
     switch (below(3)) {
       case 0:
-        cluster.state().set_coordinator("mover", node);
+        on.cluster.state().set_coordinator("mover", node);
         break;
       case 1:
-        cluster.state().move_leader(partition("t", static_cast<std::int32_t>(below(partitions))), node,
-                                    std::chrono::milliseconds(below(2000)), client.now());
+        on.cluster.state().move_leader(on.partition("t", static_cast<std::int32_t>(below(partitions))), node,
+                                       std::chrono::milliseconds(below(2000)), client.now());
         break;
       default:
-        cluster.drop_connections(node);
+        on.cluster.drop_connections(node);
     }
     client.nudge();
   }
 
   bool healed = false;
+  std::uint64_t elections = 0;  // the leader appends a batch, and then loses its role
   std::uint64_t refusals = 0;
   std::uint64_t losses = 0;
   std::uint64_t disturbances = 0;
@@ -224,17 +308,13 @@ TEST_CASE("transactions are seen whole or not at all, whatever happens to their 
   std::uint64_t fenced = 0;
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO(rules_name(rules) << ", " << again(seed));
-    transaction_world world(random_source(seed), produce_rules_of(rules, seed));
+    transaction_world world(seed, produce_rules_of(rules, seed));
     world.run(15);
-    world.client.run_for(std::chrono::seconds(30));  // the last markers
-    for (std::int32_t index = 0; index < transaction_world::partitions; ++index) {
-      REQUIRE(world.committed_values("t", index) == world.expected[static_cast<std::size_t>(index)]);
-    }
-    const auto* offset = world.cluster.state().offsets().find("readers", {"in", 0});
-    REQUIRE((offset ? offset->offset : -1) == world.stored);
+    world.settle();
+    world.check();
     (void)world.completed();
     REQUIRE(world.records.buffered_bytes() == 0);
-    committed += world.committed;
+    committed += static_cast<int>(world.commits.size());
     aborted += world.aborted;
     fenced += world.fenced ? 1 : 0;
   }

@@ -63,6 +63,45 @@ class cluster_fixture {
     }
     return out;
   }
+  /// The values that a read_committed consumer sees in a partition, in order. It sees nothing from the first open
+  /// transaction on.
+  std::vector<std::string> committed_values(const std::string& topic, std::int32_t index = 0) {
+    const fake::partition_log& log = partition(topic, index).log;
+    std::vector<std::pair<std::int64_t, std::string>> seen;
+    std::map<std::int64_t, std::vector<std::pair<std::int64_t, std::string>>> open;
+    for (std::int64_t offset = log.start_offset(); offset < log.end_offset();) {
+      protocol::record_batch_reader reader(log.read(offset, log.end_offset(), SIZE_MAX, true));
+      while (reader.next() == protocol::batch_step::batch) {
+        const protocol::record_batch& batch = reader.batch();
+        protocol::batch_records content;
+        REQUIRE_FALSE(batch.open(pool, content));
+        offset = batch.next_offset();
+        protocol::record_cursor cursor = content.cursor();
+        protocol::record_ref record;
+        auto& mine = open[batch.header().producer_id];
+        if (batch.header().is_control()) {
+          REQUIRE(cursor.next(record));
+          const bool commits = record.key.view()[3] == 1;
+          if (commits) seen.insert(seen.end(), mine.begin(), mine.end());
+          mine.clear();
+          continue;
+        }
+        while (cursor.next(record)) {
+          (batch.header().is_transactional() ? mine : seen).emplace_back(record.offset, record.value.str());
+        }
+      }
+    }
+    std::int64_t stable = log.end_offset();
+    for (const auto& [id, left] : open) {
+      if (!left.empty()) stable = std::min(stable, left.front().first);
+    }
+    std::sort(seen.begin(), seen.end());
+    std::vector<std::string> out;
+    for (auto& [offset, value] : seen) {
+      if (offset < stable) out.push_back(std::move(value));
+    }
+    return out;
+  }
   std::size_t requests(api_key key) const {
     std::size_t count = 0;
     for (const recorded_request& one : cluster.requests()) count += one.key == key ? 1U : 0U;
@@ -137,45 +176,6 @@ class producer_fixture : public cluster_fixture {
     REQUIRE(ended.size() == 1);
     REQUIRE(ended[0].operation == last_call);
     return ended[0].failure;
-  }
-  /// The values that a read_committed consumer sees in a partition, in order. It sees nothing from the first open
-  /// transaction on.
-  std::vector<std::string> committed_values(const std::string& topic, std::int32_t index = 0) {
-    const fake::partition_log& log = partition(topic, index).log;
-    std::vector<std::pair<std::int64_t, std::string>> seen;
-    std::map<std::int64_t, std::vector<std::pair<std::int64_t, std::string>>> open;
-    for (std::int64_t offset = log.start_offset(); offset < log.end_offset();) {
-      protocol::record_batch_reader reader(log.read(offset, log.end_offset(), SIZE_MAX, true));
-      while (reader.next() == protocol::batch_step::batch) {
-        const protocol::record_batch& batch = reader.batch();
-        protocol::batch_records content;
-        REQUIRE_FALSE(batch.open(pool, content));
-        offset = batch.next_offset();
-        protocol::record_cursor cursor = content.cursor();
-        protocol::record_ref record;
-        auto& mine = open[batch.header().producer_id];
-        if (batch.header().is_control()) {
-          REQUIRE(cursor.next(record));
-          const bool commits = record.key.view()[3] == 1;
-          if (commits) seen.insert(seen.end(), mine.begin(), mine.end());
-          mine.clear();
-          continue;
-        }
-        while (cursor.next(record)) {
-          (batch.header().is_transactional() ? mine : seen).emplace_back(record.offset, record.value.str());
-        }
-      }
-    }
-    std::int64_t stable = log.end_offset();
-    for (const auto& [id, left] : open) {
-      if (!left.empty()) stable = std::min(stable, left.front().first);
-    }
-    std::sort(seen.begin(), seen.end());
-    std::vector<std::string> out;
-    for (auto& [offset, value] : seen) {
-      if (offset < stable) out.push_back(std::move(value));
-    }
-    return out;
   }
 
   producer_config config;
