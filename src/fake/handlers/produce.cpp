@@ -2,7 +2,8 @@
 // Produce, 3 to 13.
 // - With acks=0, there is no response. An error closes the connection, so that the client notices.
 // - With acks=-1, the response waits until the high watermark has passed the batch, but at most for the request's
-//   timeout.
+//   timeout. An error during that wait has no base offset, as with Redpanda. Apache Kafka adds it, which clients must
+//   not rely on.
 // - 5 adds the log start offset, 8 the refused records of a batch (KIP-467), 10 the current leader with
 //   NOT_LEADER_OR_FOLLOWER (KIP-951), 13 topic ids.
 // - Transactional batches need an ongoing transaction. 11 adds the error TRANSACTION_ABORTABLE. Since 12, the leader
@@ -203,7 +204,7 @@ bool replicated(call& one, const produce_request& request, produce_progress& pro
     auto& out = progress.response.responses[batch.topic].partition_responses[batch.partition];
     const partition_state* partition = one.state().find_partition(batch.topic_name, out.index);
     if (!partition || partition->leader != one.node()) {
-      fail(out, broker_errc::not_leader_or_follower);
+      fail(out, partition ? broker_errc::not_leader_or_follower : broker_errc::unknown_topic_or_partition);
       return true;
     }
     if (partition->log.high_watermark() >= batch.end_offset) {
