@@ -4,6 +4,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 #include <utility>
 #include <variant>
 
@@ -44,6 +45,8 @@ class core::producer_machines final : public producer_part {
       end->before = records_.next_batch_id();
       if (end->commit) producer_->flush_before(end->before);
     }
+    // A move to another cluster can be noticed only if this one is known.
+    if (std::holds_alternative<transaction_call::init>(event.call) && cluster_id_.empty()) core_.metadata_.invalidate();
     const bool is_cancelled = event.stop.stop_requested();
     // The other calls take effect as far as they would have after a later cancellation.
     if (!is_cancelled || !std::holds_alternative<transaction_call::begin>(event.call)) {
@@ -71,11 +74,13 @@ class core::producer_machines final : public producer_part {
   }
 
   void on_reply(owner to, reply& answer, steady_time now) override {
+    follow_cluster(now);
     if (to == owner::producer) return core_.learn(producer_->on_reply(answer, core_.metadata_, now), false);
     if (transaction_) core_.learn(transaction_->on_reply(answer, now), false);
   }
 
   void step(std::vector<outgoing>& out, steady_time now) override {
+    follow_cluster(now);
     producer_->step(core_.metadata_, core_.next_request_, now, out);
     if (!transaction_) return;
     if (transaction_->wants_purge()) producer_->purge(purge::queued, transaction_->purge_reason(), now);
@@ -134,6 +139,20 @@ class core::producer_machines final : public producer_part {
     steady_time deadline = never;
   };
 
+  /// Every cluster assigns producer ids from the same first number, so an id is valid only where it comes from.
+  void follow_cluster(steady_time now) {
+    const broker_directory& brokers = core_.router_.directory();
+    if (brokers.cluster_id() == cluster_id_) return;
+    if (std::exchange(cluster_id_, brokers.cluster_id()).empty()) {
+      // An idempotent producer asks for its id before it needs metadata, and that cluster may have gone since.
+      producer_identity& identity = producer_->identity();
+      if (identity.source() != 0 && !brokers.find(identity.source())) identity.reset();
+      return;
+    }
+    producer_->on_new_cluster(core_.metadata_, now);
+    if (transaction_) transaction_->on_new_cluster(!producer_->idle());
+  }
+
   void make_producer(const producer_config& config, buffer_pool& pool, bool transactional) {
     if (transactional) transaction_.emplace(config, core_.config_.seed + 5, records_.rules());
     producer_.emplace(config, records_, pool, transaction_ ? &*transaction_ : nullptr, core_.config_.seed + 3);
@@ -156,6 +175,8 @@ class core::producer_machines final : public producer_part {
   /// Never empty after construction.
   std::optional<produce_machine> producer_;
   std::vector<flush> flushes_;
+  /// The cluster that the machines work with; empty while it is not known.
+  std::string cluster_id_;
 };
 
 void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {

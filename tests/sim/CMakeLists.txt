@@ -24,6 +24,7 @@ kafka_add_test(sim_core
     core_admin_items_test.cpp
     core_admin_test.cpp
     core_committed_test.cpp
+    core_failover_test.cpp
     core_fetch_test.cpp
     core_flow_test.cpp
     core_followers_test.cpp

@@ -257,17 +257,65 @@ TEST_CASE("a head that expires and is then acknowledged changes nothing for thos
   }
 }
 
-TEST_CASE("a head that expires and is then refused leaves its numbers to those behind it") {
+TEST_CASE("a head that expires and then meets a deposed leader ends the epoch, and those behind it are written") {
   expiring self({kind::delay, {}, 20s}, 1min, 2);
   auto& partition = self.partition("t");
   self.cluster.state().set_leader(partition, partition.leader == 1 ? 2 : 1);
   REQUIRE(self.run_until_completed(5, 10s));
   self.verify(4);
   REQUIRE(self.log_names() == lines{"first", "x", "y", "z"});
-  REQUIRE(self.wire(5) == lines{"x@1", "y@2", "z@3"});
-  self.acknowledge_one("next");
-  REQUIRE(self.wire().back() == "next@4");
+  REQUIRE(self.wire(5) == lines{"x@2", "x@0", "y@1", "z@2"});
+  REQUIRE_FALSE(self.numbers_reused());
+}
+
+TEST_CASE("a batch that expires after a deposed leader's error has an unknown outcome, and keeps its numbers") {
+  const broker_errc code = GENERATE(broker_errc::not_leader_or_follower, broker_errc::unknown_topic_or_partition);
+  const kind what = GENERATE(kind::apply_then_fail, kind::fail);
+  const bool has_follower = GENERATE(false, true);
+  CAPTURE(code, what, has_follower);
+  watched_producer self(within(10s, 5s));
+  self.create_topic("t");
+  self.acknowledge_one("first");
+  self.misfortune("a", {fake_verdict{what, code, {}}}, 1000);
+  const auto election =
+      self.cluster.control(api_key::produce, [&](fake::call&) { return fake_verdict{what, code, {}}; });
+  self.send_together({"a"});
+  self.client.run_for(6s);
+  if (has_follower) self.send_together({"b"});
+  REQUIRE(self.run_until_completed(2, 5s));
+  REQUIRE(self.done[1].failure.outcome() == write_outcome::unknown);
+  self.cluster.remove_control(election);
+  if (!has_follower) self.send_together({"b"});
+  REQUIRE(self.run_until_completed(3, 5s));
+  self.verify(2);
+  REQUIRE_FALSE(self.numbers_reused());
+}
+
+TEST_CASE("a batch that is rejected again and again stays among the five that its broker recognizes") {
+  watched_producer self;
+  self.create_topic("t");
+  self.acknowledge_one("first");
+  self.misfortune("a", {fake_verdict{kind::apply_then_fail, broker_errc::not_leader_or_follower, {}}}, 3);
+  self.send_together({"a", "b", "c", "d", "e", "f", "g", "h", "i"});
+  REQUIRE(self.run_until_completed(10));
+  self.verify(10);
   REQUIRE(self.epochs() == std::set<std::int16_t>{0});
+}
+
+TEST_CASE("a batch that is too large for the next leader is split, and is not written twice if the last one had it") {
+  const kind what = GENERATE(kind::apply_then_fail, kind::fail);
+  CAPTURE(what);
+  producer_config config = watched_producer::one_record_a_batch();
+  config.batch_bytes_max = 1000;
+  watched_producer self(config);
+  self.create_topic("t");
+  self.acknowledge_one("first");
+  self.misfortune("a", what, broker_errc::not_leader_or_follower);
+  self.misfortune("a", kind::fail, broker_errc::message_too_large);
+  self.send_together({"a", "b"});
+  REQUIRE(self.run_until_completed(3));
+  self.verify(what == kind::fail ? 3 : 1);
+  REQUIRE(self.log_names() == lines{"first", "a", "b"});
 }
 
 TEST_CASE("a head that expires and of which nobody hears again ends the epoch, written or not") {
@@ -445,7 +493,9 @@ TEST_CASE("a topic that is deleted and made again, with fewer partitions too, be
     self.send_together({"nowhere"}, 1);
     REQUIRE(self.run_until_completed(7, 130s));
     REQUIRE(self.done[6].failure);
-    REQUIRE(self.done[6].failure.outcome() == write_outcome::not_written);
+    // Without topic ids, the client cannot tell a deleted partition from one that its broker has just lost.
+    const bool has_ids = version != std::string("2.1");
+    REQUIRE(self.done[6].failure.outcome() == (has_ids ? write_outcome::not_written : write_outcome::unknown));
   }
 }
 

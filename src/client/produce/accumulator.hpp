@@ -37,6 +37,15 @@ namespace kafka::client {
 
 class accumulator;
 
+/// Whether a batch was rejected with an error that may_follow_append(). Unlike a request without a response, such an
+/// attempt is over: the batch is in the log or never will be, and the next leader's response shows which.
+enum class append_doubt : std::uint8_t {
+  none,
+  whole,
+  /// It is a part of such a batch, so a leader that has its records does not recognize it as a duplicate.
+  part,
+};
+
 /// Records of one partition that are gathered, sealed, sent and acknowledged together. Appending threads access the
 /// batch under their partition's lock until it is closed, then the sealing thread until `sealed`, then the strand.
 /// Until it has an outcome, it is in exactly one place: its queue, the purged batches, or its partition_line.
@@ -104,11 +113,14 @@ struct producer_batch {
   /// Some of its bytes may have been sent. Never goes back to false: from then on, errors of the batch have the outcome
   /// `unknown`.
   bool maybe_written = false;
+  /// Never goes back to `none` either, and has the same effect on the outcome.
+  append_doubt doubt = append_doubt::none;
   steady_time first_sent_at = never;
   std::int32_t node_id = -1;
   /// While under_way: the request that carries it.
   std::uint64_t request = 0;
 
+  [[nodiscard]] bool may_be_in_log() const noexcept { return maybe_written || doubt != append_doubt::none; }
   [[nodiscard]] std::int32_t record_count() const noexcept {
     return sealed_bytes ? sealed_bytes.header().record_count : writer.record_count();
   }

@@ -8,6 +8,21 @@
 
 namespace kafka::client {
 
+namespace {
+
+bool may_hold_numbers(const batch_ptr& batch) {
+  return batch->stamped() && batch->may_be_in_log();
+}
+bool has_doubtful_numbers(const batch_ptr& batch) {
+  return batch->stamped() && batch->doubt != append_doubt::none;
+}
+/// Its request may still be applied.
+bool may_take_numbers(const batch_ptr& batch) {
+  return batch->stamped() && batch->maybe_written;
+}
+
+}  // namespace
+
 producer_batch* partition_line::oldest_unreported() const noexcept {
   const auto found = std::find_if(line_.begin(), line_.end(), [](const batch_ptr& batch) { return !batch->reported; });
   return found == line_.end() ? nullptr : found->get();
@@ -60,7 +75,9 @@ void partition_line::remove(const batch_ptr& batch) {
 
 void partition_line::acknowledged(const batch_ptr& batch) {
   ended(*batch);
-  if (batch->stamped() && uses(batch->stamp.producer_id, batch->stamp.producer_epoch)) sequences_.established = true;
+  // A broker recognizes only the last five batches as duplicates. So an earlier one that is still open goes alone.
+  if (batch->stamped() && uses(batch->stamp.producer_id, batch->stamp.producer_epoch))
+    sequences_.established = line_.front() == batch;
   remove(batch);
 }
 
@@ -90,26 +107,57 @@ void partition_line::replace(const batch_ptr& batch, const std::vector<batch_ptr
   KAFKA_ASSERT(!batch->under_way && !batch->maybe_written, "a batch that may have been written is not split");
   const auto at = std::find(line_.begin(), line_.end(), batch);
   if (at == line_.end()) return;
-  if (batch->stamped()) {
-    if (same_numbers) {
-      protocol::producer_stamp stamp = batch->stamp;
-      for (const batch_ptr& part : parts) {
-        part->stamp = stamp;
-        part->sealed_bytes.stamp(stamp);
-        stamp.base_sequence = sequence_after(stamp.base_sequence, part->record_count());
-      }
-    } else {
-      for (const batch_ptr& part : parts) part->stamp = batch->stamp;  // until renumber() assigns new ones
-      if (!recut_at_) recut_at_ = batch->stamp.base_sequence;
-      renumbering_is_due_ = true;
-    }
+  protocol::producer_stamp stamp = batch->stamp;
+  for (const batch_ptr& part : parts) {
+    if (batch->doubt != append_doubt::none) part->doubt = append_doubt::part;
+    if (!batch->stamped()) continue;
+    part->stamp = stamp;
+    part->sealed_bytes.stamp(stamp);
+    stamp.base_sequence = sequence_after(stamp.base_sequence, part->record_count());
+  }
+  if (batch->stamped() && !same_numbers) {
+    if (!recut_at_) recut_at_ = batch->stamp.base_sequence;
+    renumbering_is_due_ = true;
   }
   line_.insert(line_.erase(at), parts.begin(), parts.end());
+}
+
+void partition_line::out_of_sequence() noexcept {
+  lose_numbers();
+  log_lacks_batches_ = !line_.empty() && line_.front()->doubt != append_doubt::part;
 }
 
 void partition_line::renumber_from(std::size_t index, std::int32_t sequence) {
   for (std::size_t at = index; at < line_.size(); ++at) line_[at]->stamp = {};
   sequences_.next = sequence;
+}
+
+partition_line::gaps partition_line::release_reported(std::vector<batch_ptr>& released) {
+  const std::optional<std::int32_t> recut = std::exchange(recut_at_, std::nullopt);
+  gaps out;
+  std::deque<batch_ptr> kept;
+  for (batch_ptr& batch : line_) {
+    const bool open_end = batch->reported && batch->stamped();
+    if (open_end && batch->may_be_in_log()) out.is_unknown = true;
+    const bool is_recut = recut && batch->stamped() && batch->stamp.base_sequence == *recut;
+    if (!out.hole && (is_recut || (open_end && !batch->may_be_in_log()))) {
+      out.hole = batch->stamp.base_sequence;
+      out.behind_hole = kept.size();
+    }
+    (batch->reported ? released.emplace_back() : kept.emplace_back()) = std::move(batch);
+  }
+  line_ = std::move(kept);
+  return out;
+}
+
+void partition_line::end_sequence(bool (*is_lost)(const batch_ptr&), std::vector<batch_ptr>& lost) {
+  for (const batch_ptr& batch : line_) {
+    if (is_lost(batch)) lost.push_back(batch);
+  }
+  std::erase_if(line_, is_lost);
+  renumber_from(0, 0);
+  sequences_ = {};
+  by_name_ = false;
 }
 
 partition_line::renumbering partition_line::renumber() {
@@ -118,48 +166,33 @@ partition_line::renumbering partition_line::renumber() {
   out.producer_id = sequences_.producer_id;
   out.epoch = sequences_.epoch;
   renumbering_is_due_ = false;
-  bool lost = std::exchange(numbers_lost_, false);
-  bool restart = std::exchange(restarting_, false);
-  if (restart && by_name_) {  // the new log may contain these numbers; under the same epoch they would repeat
-    restart = false;
-    lost = true;
-  }
-  const std::optional<std::int32_t> recut = std::exchange(recut_at_, std::nullopt);
-  std::optional<std::int32_t> hole;  // the first number that was certainly not written
-  std::size_t behind_hole = 0;
-  std::deque<batch_ptr> kept;
-  for (batch_ptr& batch : line_) {
-    const bool open_end = batch->reported && batch->stamped();
-    if (open_end && batch->maybe_written) lost = true;
-    const bool is_recut = recut && batch->stamped() && batch->stamp.base_sequence == *recut;
-    if (!hole && (is_recut || (open_end && !batch->maybe_written))) {
-      hole = batch->stamp.base_sequence;
-      behind_hole = kept.size();
-    }
-    (batch->reported ? out.released.emplace_back() : kept.emplace_back()) = std::move(batch);
-  }
-  line_ = std::move(kept);
+  const bool numbers_lost = std::exchange(numbers_lost_, false);
+  const bool log_lacks_batches = std::exchange(log_lacks_batches_, false);
+  const bool restarts = std::exchange(restarting_, false);
+  const bool revisits = std::exchange(revisiting_, false);
+  const bool changes_cluster = std::exchange(changes_cluster_, false);
+  const gaps left = release_reported(out.released);
   if (!sequenced_) return out;
-  const auto may_be_written = [](const batch_ptr& batch) { return batch->stamped() && batch->maybe_written; };
-  if (hole) {
-    lost = lost || std::any_of(line_.begin() + static_cast<std::ptrdiff_t>(behind_hole), line_.end(), may_be_written);
+  if (revisits || changes_cluster) {
+    const auto may_be_there = [](const batch_ptr& batch) { return batch->may_be_in_log(); };
+    end_sequence(revisits ? +may_be_there : +[](const batch_ptr&) { return false; }, out.lost);
+    out.wants_epoch = !changes_cluster;
+    return out;
   }
-  if (restart) {  // the new log is empty, so renumbered records cannot become duplicates
+  if (restarts) begin_anew();
+  const auto behind_hole = line_.begin() + static_cast<std::ptrdiff_t>(left.behind_hole);
+  const bool is_broken = left.is_unknown || (left.hole && std::any_of(behind_hole, line_.end(), may_hold_numbers));
+  if (restarts && !by_name_) {  // the new log is empty, so renumbered records cannot become duplicates
     renumber_from(0, 0);
-    sequences_.established = false;
-  } else if (lost) {
-    by_name_ = false;
-    for (const batch_ptr& batch : line_) {
-      if (may_be_written(batch)) out.lost.push_back(batch);
-    }
-    std::erase_if(line_, may_be_written);
-    renumber_from(0, 0);
-    sequences_ = {};
+  } else if (is_broken && !numbers_lost && std::ranges::any_of(line_, has_doubtful_numbers)) {
+    begin_anew();  // the response to the next batch shows whether the sequence has a gap
+  } else if (is_broken || numbers_lost) {
+    end_sequence(log_lacks_batches ? may_take_numbers : may_hold_numbers, out.lost);
     out.wants_epoch = true;
-  } else if (hole) {
-    KAFKA_ASSERT(std::none_of(line_.begin() + static_cast<std::ptrdiff_t>(behind_hole), line_.end(), may_be_written),
+  } else if (left.hole) {
+    KAFKA_ASSERT(std::none_of(behind_hole, line_.end(), may_hold_numbers),
                  "a batch that may have been written is not renumbered");
-    renumber_from(behind_hole, *hole);
+    renumber_from(left.behind_hole, *left.hole);
   }
   return out;
 }

@@ -18,13 +18,17 @@ namespace kafka::client {
 /// So no batch overtakes another, whatever the kind of failure.
 ///
 /// A batch that may have been written is never split, renumbered or sent under another epoch, because the broker would
-/// not recognize it as a duplicate. The only exception is a recreated topic, because its log is empty; see restart().
+/// not recognize it as a duplicate. The only exception is another log: a recreated topic, or one of another cluster.
+///
+/// Every change of the leader leaves batches with an append_doubt, so these have milder rules. They keep their numbers,
+/// also when they are split or an earlier batch fails, until a leader acknowledges them or shows that it lacks them.
 ///
 /// A batch whose result was reported to the user (expired, purged, refused) stays in line as long as its numbers
 /// matter:
 /// - It was written after all: nothing needs to be done.
 /// - It was certainly not written: the next batches take its numbers. That works only if they were certainly not
-///   written either.
+///   written either. Java and librdkafka begin another epoch instead, unless they are transactional. But each error
+///   that counts as certain comes from a check before the append, and another epoch would slow down all partitions.
 /// - Its outcome is unknown: the numbers are lost, and so are those of all later batches whose outcome is unknown.
 ///   Sequences start again under another epoch. Batches of unknown outcome are never sent under it, since they might
 ///   then be written twice.
@@ -69,12 +73,19 @@ class partition_line {
   void replace(const batch_ptr& batch, const std::vector<batch_ptr>& parts, bool same_numbers);
   /// The numbers are lost: the broker expects others.
   void lose_numbers() noexcept { numbers_lost_ = renumbering_is_due_ = true; }
+  /// The same, because the oldest batch is out of sequence. The leader would have recognized it as a duplicate, so its
+  /// log has neither that batch nor those behind it.
+  void out_of_sequence() noexcept;
   /// A request named the topic without its id. So its batches may have been written to a topic that was recreated under
-  /// that name before the new id was known. restart() then begins another epoch: under the same one, records for the
-  /// new topic would get the numbers of those batches, and the broker would take them for duplicates.
+  /// that name before the new id was known. After restart(), the sequence then continues: if it began again, records
+  /// for the new topic would get the numbers of those batches, and the broker would take them for duplicates.
   void sent_by_name() noexcept { by_name_ = true; }
   /// The topic was recreated: its log knows no numbers of ours, unless something was sent by name.
   void restart() noexcept { restarting_ = renumbering_is_due_ = true; }
+  /// The log may be one that this line has written to before, but its numbers there are not known any more.
+  void revisit() noexcept { revisiting_ = renumbering_is_due_ = true; }
+  /// The log is in another cluster, where the producer has a new id. That id may equal the old one.
+  void change_cluster() noexcept { changes_cluster_ = renumbering_is_due_ = true; }
 
   struct renumbering {
     /// Removed from the line; their results were reported before.
@@ -99,14 +110,29 @@ class partition_line {
 
   void ended(producer_batch& batch) noexcept;
   void remove(const batch_ptr& batch);
+  /// What the reported batches leave behind.
+  struct gaps {
+    /// One of them has numbers, and may have been written.
+    bool is_unknown = false;
+    /// The first number that was certainly not written, and the index of the batch behind it.
+    std::optional<std::int32_t> hole;
+    std::size_t behind_hole = 0;
+  };
+
+  gaps release_reported(std::vector<batch_ptr>& released);
   void renumber_from(std::size_t index, std::int32_t sequence);
+  /// Ends the sequence. The batches for which `is_lost` holds leave the line, and the others lose their numbers.
+  void end_sequence(bool (*is_lost)(const batch_ptr&), std::vector<batch_ptr>& lost);
 
   bool sequenced_;
   std::deque<batch_ptr> line_;
   std::size_t under_way_ = 0;
   bool renumbering_is_due_ = false;
   bool numbers_lost_ = false;
+  bool log_lacks_batches_ = false;  // see out_of_sequence()
   bool restarting_ = false;
+  bool revisiting_ = false;
+  bool changes_cluster_ = false;
   bool by_name_ = false;  // since the current numbers began
   /// Batches from this number on need new numbers, because one of them has fewer records than before.
   std::optional<std::int32_t> recut_at_;

@@ -74,6 +74,16 @@ void produce_machine::recall(const producer_batch& batch, steady_time now) {
   }
 }
 
+void produce_machine::on_new_cluster(metadata& cluster, steady_time now) {
+  for (const request_id id : requests_to(any_node)) recall(id, now);
+  if (!sequenced_) return;
+  identity_.abandon();
+  for (auto& [queue, state] : states_) state->has_moved = true;
+  moved_at_ = now;
+  disturb_all_ = true;
+  cluster.invalidate();
+}
+
 void produce_machine::on_batch_failed(const error& why) {
   if (transaction_) transaction_->on_batch_failed(why);
   if (records_.rules().stops_at_gap && leaves_gap(why)) stopped_ = {client_errc::cancelled, "an earlier record failed"};
@@ -81,10 +91,10 @@ void produce_machine::on_batch_failed(const error& why) {
 
 void produce_machine::give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now) {
   recall(*batch, now);
-  why =
-      why.with_context("produce to " + to_string(batch->partition))
-          .with_partition(batch->partition)
-          .with_outcome(batch->maybe_written || batch->under_way ? write_outcome::unknown : write_outcome::not_written);
+  const bool is_unknown = batch->under_way || (state.is_deleted ? batch->maybe_written : batch->may_be_in_log());
+  why = why.with_context("produce to " + to_string(batch->partition))
+            .with_partition(batch->partition)
+            .with_outcome(is_unknown ? write_outcome::unknown : write_outcome::not_written);
   on_batch_failed(why);
   if (state.line.reported(batch)) records_.release(*batch);
   records_.forget(*batch);
@@ -175,30 +185,46 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
   }
 }
 
+void produce_machine::follow_topic(produce_state& state, const uuid& id) {
+  const uuid before = std::exchange(state.topic_id, id);
+  const bool is_other = !before.is_zero() && !id.is_zero() && before != id;
+  const bool has_moved = std::exchange(state.has_moved, false);
+  if (!is_other && !has_moved) return;
+  // A former id returns with the first cluster, or after a broker has reported a deleted topic. Without another id, a
+  // topic of another cluster may be a copy of the log.
+  const bool is_new_log = is_other && std::erase(state.former_ids, id) == 0;
+  if (is_other) state.former_ids.push_back(before);
+  if (has_moved) state.line.change_cluster();
+  is_new_log ? state.line.restart() : state.line.revisit();
+}
+
 const partition_view* produce_machine::leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                   steady_time now) {
   const topic_partition& where = state.queue.partition();
   const topic_view* topic = cluster.view().find(where.topic);
-  // If the topic was refused before this batch was opened, it may be allowed now.
-  if (topic && topic->is_hopeless(records_.rules().missing_topic_max) && topic->failure_as_of >= batch->opened_at) {
-    give_up(state, batch, topic->failure, now);
-    return nullptr;
-  }
   const partition_view* found = cluster.view().find(where.topic, where.partition);
   // The topic was recreated with fewer partitions.
   const bool is_gone = !found && topic && !topic->failure && !topic->partitions.empty();
+  const bool is_hopeless = topic && topic->is_hopeless(records_.rules().missing_topic_max);
+  state.is_deleted = is_gone || (is_hopeless && !is_refusal(topic->failure));
+  // If the topic was refused before this batch was opened, it may be allowed now.
+  if (is_hopeless && topic->failure_as_of >= batch->opened_at) {
+    give_up(state, batch, topic->failure, now);
+    return nullptr;
+  }
   if (is_gone && records_.rules().missing_topic_max && cluster.as_of() >= batch->opened_at) {
     give_up(state, batch, {broker_errc::unknown_topic_or_partition, "the topic has no such partition"}, now);
     return nullptr;
   }
   const std::uint64_t version = cluster.view().version;
   KAFKA_ASSERT(state.waits_for_metadata_after <= version, "the next version of the metadata ends the wait");
-  if (found && found->leader >= 0 && state.waits_for_metadata_after < version) {
+  const bool is_current =
+      state.waits_for_metadata_after < version && (!state.has_moved || cluster.as_of() >= moved_at_);
+  if (found && found->leader >= 0 && is_current) {
     state.waits_for_metadata_after = 0;
     cluster.use(where.topic, now);
-    const uuid before = std::exchange(state.topic_id, topic->id);
-    // Deleted and recreated under the same name: the new log does not know our sequence.
-    if (!before.is_zero() && !topic->id.is_zero() && before != topic->id) state.line.restart();
+    state.is_deleted = false;
+    follow_topic(state, topic->id);
     return found;
   }
   if (state.waits_for_metadata_after == 0 || state.waits_for_metadata_after < version) {
@@ -262,7 +288,7 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
     const partition_view* leader = leader_for(state, batch, cluster, now);
     state.rests = leader != nullptr;
     if (!leader && batch->reported) continue;       // given up; the next ones will be too
-    if (leader && state.line.is_stuck()) continue;  // the topic was recreated
+    if (leader && state.line.is_stuck()) continue;  // the topic has another log
     if (!leader || !state.line.may_send(config_.in_flight_max)) break;
     if (state.line.under_way() > 0 && leader->leader != state.node_id) break;  // batches could overtake each other
     // One batch per turn: the other partitions fill a request before this one begins the next.

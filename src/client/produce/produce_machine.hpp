@@ -55,6 +55,9 @@ class produce_machine {
   void take_back_with(std::function<bool(request_id)> take_back) { take_back_ = std::move(take_back); }
   /// Sends what can be sent now.
   void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out);
+  /// The client has moved to another cluster, where its producer id may belong to another producer. Call it before any
+  /// further request leaves.
+  void on_new_cluster(metadata& cluster, steady_time now);
   /// Handles the reply to a request; returns brokers that it named (KIP-951).
   std::vector<node> on_reply(reply& answer, metadata& cluster, steady_time now);
 
@@ -89,6 +92,12 @@ class produce_machine {
     bool active = false;
     std::int32_t node_id = -1;  // the broker that the batches in flight went to
     uuid topic_id;
+    /// The ids that the topic had before.
+    std::vector<uuid> former_ids;
+    /// The line still belongs to the cluster that the client has left.
+    bool has_moved = false;
+    /// The partition certainly does not exist, so no batch that a leader has rejected is in its log.
+    bool is_deleted = false;
     unsigned failures = 0;
     steady_time retry_at{};
     steady_time acknowledged_at{};
@@ -180,6 +189,8 @@ class produce_machine {
   [[nodiscard]] bool may_send(produce_state& state, const producer_batch& batch, steady_time now);
   [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);
+  /// Tells the line if the topic's log is not the one that its numbers belong to.
+  static void follow_topic(produce_state& state, const uuid& id);
   void add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now, broker_plan& out);
   [[nodiscard]] outgoing make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster,
                                       steady_time now);
@@ -257,6 +268,8 @@ class produce_machine {
   bool disturb_all_ = false;
   /// The version of the view in the last step.
   std::uint64_t view_version_ = 0;
+  /// When the client last moved to another cluster. Older metadata may describe the one that it has left.
+  steady_time moved_at_{};
   /// Batches with ids below this waited for a producer id when brokers last refused one.
   std::uint64_t refused_before_ = 0;
   /// Why nothing is sent any more; see produce_rules::stops_at_gap.

@@ -45,6 +45,7 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
   if (sent.batch->stamped())
     state.next_sequence = sequence_after(sent.batch->stamp.base_sequence, sent.batch->record_count());
   state.line.acknowledged(sent.batch);
+  if (transaction_) transaction_->on_batch_written();
   records_.release(*sent.batch);
   if (sent.batch->reported) return;
   records_.forget(*sent.batch);
@@ -95,7 +96,7 @@ void produce_machine::on_out_of_order(sent_batch& sent, produce_verdict verdict,
     identity_.reset();
   }
   on_again(sent, produce_verdict::again, std::move(why), cluster, now);
-  state.line.lose_numbers();
+  fenced ? state.line.lose_numbers() : state.line.out_of_sequence();
 }
 
 void produce_machine::split(sent_batch& sent, const error& why, steady_time now) {
@@ -138,7 +139,7 @@ void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce
   state.line.replace(sent.batch, {parts.first}, false);
   error reported = why.with_context("produce to " + to_string(sent.batch->partition))
                        .with_partition(sent.batch->partition)
-                       .with_outcome(write_outcome::not_written);
+                       .with_outcome(sent.batch->may_be_in_log() ? write_outcome::unknown : write_outcome::not_written);
   on_batch_failed(reported);
   completed_.push_back({parts.second, std::move(reported), -1, -1, now});
   records_.forget(*sent.batch);
@@ -155,6 +156,7 @@ void produce_machine::on_answer(sent_batch& sent, const protocol::produce_respon
   }
   produce_state& state = *sent.state;
   error why = answered(answer, whole.broker);
+  if (may_follow_append(code)) sent.batch->doubt = std::max(sent.batch->doubt, append_doubt::whole);
   const topic_partition& where = sent.batch->partition;
   cluster.learn_leader(where.topic, where.partition, answer.current_leader.leader_id,
                        answer.current_leader.leader_epoch);

@@ -11,7 +11,7 @@ bool is_unexplained(broker_errc code) noexcept {
 produce_verdict judge(broker_errc code, std::int64_t base_offset) noexcept {
   switch (code) {
     case broker_errc::none:
-    case broker_errc::duplicate_sequence_number:
+    case broker_errc::duplicate_sequence_number:  // as in Java and librdkafka
       return produce_verdict::written;
     case broker_errc::request_timed_out:
     case broker_errc::not_enough_replicas_after_append:
@@ -35,6 +35,22 @@ produce_verdict judge(broker_errc code, std::int64_t base_offset) noexcept {
   if (base_offset >= 0) return produce_verdict::unknown;
   if (is_unexplained(code)) return produce_verdict::unknown;
   return is_retriable(code) ? produce_verdict::again : produce_verdict::refused;
+}
+
+bool may_follow_append(broker_errc code) noexcept {
+  // Not UNKNOWN_TOPIC_ID: a broker that has appended to a topic forgets its id only when the log is deleted.
+  switch (code) {
+    case broker_errc::not_leader_or_follower:
+    case broker_errc::leader_not_available:
+    case broker_errc::unknown_topic_or_partition:
+    case broker_errc::fenced_leader_epoch:
+    case broker_errc::unknown_leader_epoch:
+    case broker_errc::broker_not_available:
+    case broker_errc::replica_not_available:
+      return true;
+    default:
+      return false;
+  }
 }
 
 bool means_stale_metadata(broker_errc code) noexcept {

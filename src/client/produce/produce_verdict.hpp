@@ -8,12 +8,12 @@
 
 namespace kafka::client {
 
-/// What a broker's response means for a batch.
+/// What a broker's response means for a batch. "Not written" holds unless the error may_follow_append().
 enum class produce_verdict : std::uint8_t {
   written,        ///< It is in the log, from this attempt or an earlier one.
-  again,          ///< Certainly not written; may be sent again.
+  again,          ///< Not written; may be sent again.
   unknown,        ///< May be written; the same bytes may be sent again.
-  refused,        ///< Certainly not written, and never will be.
+  refused,        ///< Not written, and never will be.
   too_large,      ///< Not written; smaller parts may be.
   bad_records,    ///< Not written because of some of its records; the others may be.
   out_of_order,   ///< Not written: the broker expects another sequence number, or knows none.
@@ -23,6 +23,11 @@ enum class produce_verdict : std::uint8_t {
 /// Interprets a response. `base_offset` comes from it: a broker that appended the batch, but whose replicas did not
 /// follow in time, returns both an error and the offset.
 [[nodiscard]] produce_verdict judge(broker_errc code, std::int64_t base_offset) noexcept;
+
+/// Whether a broker may return this error both before and after it has appended the batch. Apache Kafka does so when it
+/// loses the partition while it waits for the replicas (KAFKA-13574). It then adds the base offset, but other brokers
+/// do not.
+[[nodiscard]] bool may_follow_append(broker_errc code) noexcept;
 
 /// Whether the response shows that our metadata is wrong.
 [[nodiscard]] bool means_stale_metadata(broker_errc code) noexcept;

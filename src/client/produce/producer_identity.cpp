@@ -47,6 +47,7 @@ bool producer_identity::on_reply(reply& answer, steady_time now) {
   last_error_ = why;
   if (!why) {
     set(response->producer_id, response->producer_epoch);
+    source_ = answer.connection;
     failures_ = 0;
     return true;
   }

@@ -47,6 +47,13 @@ class producer_identity {
   }
   /// Requests another producer id.
   void reset() noexcept { set(-1, -1); }
+  /// The same, and ignores the response to a request in flight.
+  void abandon() noexcept {
+    reset();
+    asked_ = 0;
+  }
+  /// The connection on which this object has received its id; 0 if it has not.
+  [[nodiscard]] connection_id source() const noexcept { return source_; }
 
   /// Requests an id if there is none.
   void step(request_id& next_id, steady_time now, std::vector<outgoing>& out);
@@ -63,6 +70,7 @@ class producer_identity {
   std::int64_t producer_id_ = -1;
   std::int16_t epoch_ = -1;
   request_id asked_ = 0;
+  connection_id source_ = 0;
   unsigned failures_ = 0;
   steady_time retry_at_{};
   error refusal_;

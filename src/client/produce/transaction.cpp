@@ -128,7 +128,7 @@ void transaction::start_begin() {
   to_add_.clear();
   groups_added_.clear();
   offsets_unheard_.clear();
-  touched_ = false;
+  touched_ = has_content_ = abort_decides_ = false;
   finish();
 }
 
@@ -212,6 +212,25 @@ write_outcome transaction::outcome_so_far() {
   return !withdraw(asked::end) || may_be_ended_ ? write_outcome::unknown : write_outcome::not_written;
 }
 
+void transaction::on_new_cluster(bool awaits_batches) {
+  const bool is_running = in_transaction() || state_ == state::aborting;
+  const bool may_be_committed = is_running && (outcome_so_far() == write_outcome::unknown || abort_decides_);
+  if (asked_ != asked::nothing) withdraw(asked_);
+  asked_ = asked::nothing;
+  coordinator_ = group_coordinator_ = -1;
+  ending_ = touched_ = needs_epoch_ = false;  // the old coordinator aborts the transaction at its timeout
+  added_.clear();
+  groups_added_.clear();
+  offsets_unheard_.clear();
+  // The code with which the new coordinator would reject the old id.
+  const error why(broker_errc::invalid_producer_id_mapping,
+                  "the client has moved to another cluster during the transaction");
+  if (may_be_committed)
+    return fail_fatally(why.with_context("it is unknown whether the transaction was committed"),
+                        write_outcome::unknown);
+  if (in_transaction() && (has_content_ || awaits_batches)) must_abort(why);
+}
+
 void transaction::fail_all(const error& why) {
   fatal_ = why;
   init_failed_ = false;
@@ -224,7 +243,7 @@ void transaction::fail_all(const error& why) {
 // --- for produce_machine
 
 bool transaction::admits(const topic_partition& partition) {
-  if (!in_transaction() || abort_reason_ || ending_) return false;
+  if (!in_transaction() || abort_reason_ || ending_ || !identity_->ready()) return false;
   if (second_version_) {
     touched_ = true;
     return true;
@@ -248,6 +267,12 @@ void transaction::on_batch_failed(const error& why) {
   // which.
   if (why == broker_errc::invalid_producer_epoch) needs_epoch_ = true;
   must_abort(why);
+}
+
+void transaction::on_numbers_lost() {
+  needs_epoch_ = true;
+  if (!in_transaction() || abort_reason_) return;
+  must_abort({broker_errc::out_of_order_sequence_number, "the sequence numbers of a partition are no longer known"});
 }
 
 // --- requests
@@ -361,22 +386,15 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
     finish_early(names_cause ? id_error_.with_severity(error_class::retriable) : late);
   }
   if (asked_ != asked::nothing || now < retry_at_) return;
-  switch (state_) {
-    case state::fresh:
-    case state::ready:
-    case state::failed:
-      return;
-    case state::initializing:
-    case state::renewing:
-      if (!ask_for_coordinator(next_id, now, out)) ask_for_producer_id(next_id, now, out);
-      return;
-    case state::open:
-    case state::committing:
-      if (to_add_.empty() && (!offsets_ || offsets_cancelled_)) break;
-      if (ask_for_coordinator(next_id, now, out)) return;
-      return to_add_.empty() ? ask_for_offsets(next_id, now, out) : ask_to_add(next_id, now, out);
-    case state::aborting:
-      break;
+  if (state_ == state::fresh || state_ == state::failed) return;
+  if (state_ == state::initializing || state_ == state::renewing || !identity_->ready()) {
+    if (!ask_for_coordinator(next_id, now, out)) ask_for_producer_id(next_id, now, out);
+    return;
+  }
+  if (state_ == state::ready) return;
+  if (in_transaction() && (!to_add_.empty() || (offsets_ && !offsets_cancelled_))) {
+    if (ask_for_coordinator(next_id, now, out)) return;
+    return to_add_.empty() ? ask_for_offsets(next_id, now, out) : ask_to_add(next_id, now, out);
   }
   // An abort waits too: a batch that another thread is still sealing must not outlive its transaction.
   if (state_ == state::open || records.oldest_batch < end_before_ || !records.idle) return;

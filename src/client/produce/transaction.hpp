@@ -35,6 +35,9 @@ namespace kafka::client {
 /// transaction, or add its partitions or offsets to it. So the next transaction gets another epoch. The second version
 /// of transactions changes the epoch for each transaction. With the first version, the producer requests another epoch
 /// after a transaction with such a request.
+///
+/// In another cluster, the producer initializes itself again. An open transaction continues there only if the old
+/// cluster has accepted none of its records and offsets.
 class transaction {
  public:
   transaction(const producer_config& config, std::uint64_t seed, const produce_rules& rules = {});
@@ -50,6 +53,9 @@ class transaction {
   void on_record_rejected(const error& why) {
     if (state_ == state::open) on_batch_failed(why);
   }
+  /// The client has moved to another cluster, and the producer has no id any more. `awaits_batches`: the old cluster
+  /// may still acknowledge some.
+  void on_new_cluster(bool awaits_batches);
   /// `oldest_batch`: the results of all batches with lower ids are known. `idle`: no batch is in flight.
   struct progress {
     std::uint64_t oldest_batch = 0;
@@ -71,8 +77,9 @@ class transaction {
   [[nodiscard]] bool adds_by_producing() const noexcept { return second_version_; }
   /// A batch failed: the transaction cannot be committed any more.
   void on_batch_failed(const error& why);
-  /// Sequence numbers must start again after this transaction.
-  void on_numbers_lost() noexcept { needs_epoch_ = true; }
+  void on_batch_written() noexcept { has_content_ = true; }
+  /// Sequence numbers must start again, which needs another epoch and so the end of this transaction.
+  void on_numbers_lost();
   /// Whether queued batches must be given up, because their transaction is being aborted or can only be aborted.
   [[nodiscard]] bool wants_purge() const noexcept {
     return state_ == state::aborting ? !ending_ : in_transaction() && abort_reason_;
@@ -158,6 +165,8 @@ class transaction {
   bool ending_ = false;
   /// One such request may have been applied: it got no response, or an error that may come after the write to the log.
   bool may_be_ended_ = false;
+  /// With librdkafka's rules: the commit has failed with an unknown outcome, which the abort is to reveal.
+  bool abort_decides_ = false;
   bool commit_ = false;
   std::uint64_t end_before_ = 0;
   error abort_reason_;  // in a transaction: why it can only be aborted
@@ -168,7 +177,8 @@ class transaction {
   error last_error_;
   error id_error_;  // of the last response to InitProducerId
   bool needs_epoch_ = false;
-  bool touched_ = false;  // the coordinator may know of this transaction
+  bool touched_ = false;      // the coordinator may know of this transaction
+  bool has_content_ = false;  // a broker has accepted records or offsets of it
   steady_time opened_at_{};
 
   std::set<topic_partition> added_;

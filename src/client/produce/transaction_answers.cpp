@@ -94,6 +94,7 @@ bool transaction::retried(asked what, broker_errc code, const error& why, steady
 }
 
 void transaction::refused(asked what, broker_errc code, error why, steady_time now) {
+  if (!identity_->ready()) return fail_fatally(why);
   const bool overdue = now - opened_at_ >= config_.transaction_timeout;
   if (what == asked::end && state_ == state::aborting) {
     if (code == broker_errc::invalid_txn_state && !second_version_ && added_.empty() && groups_added_.empty()) {
@@ -113,8 +114,9 @@ void transaction::refused(asked what, broker_errc code, error why, steady_time n
     }
   }
   // With librdkafka the application aborts then. The coordinator rejects that if it has committed.
-  const bool is_unclear = what == asked::end && !means_not_committed(code) && !librdkafka_retries_;
-  if (state_ == state::committing && (may_be_ended_ || is_unclear)) {
+  const bool is_unclear = state_ == state::committing && what == asked::end && !means_not_committed(code);
+  abort_decides_ = abort_decides_ || (is_unclear && librdkafka_retries_);
+  if (state_ == state::committing && (may_be_ended_ || (is_unclear && !librdkafka_retries_))) {
     // The cause of this error may have arisen after an earlier request was applied.
     why = why.with_context("it is unknown whether the transaction was committed");
     return fail_fatally(why, write_outcome::unknown);
@@ -176,6 +178,7 @@ void transaction::on_producer_id(const protocol::init_producer_id_response& resp
   second_version_ = whole.second_transactions;
   needs_epoch_ = false;
   const bool first = state_ == state::initializing;
+  if (!first && state_ != state::renewing) return;  // after a move to another cluster; no call waits for this
   state_ = state::ready;
   succeed(first ? unclaimed::init : ended());
 }
@@ -247,6 +250,7 @@ void transaction::on_offsets(const protocol::txn_offset_commit_response& respons
                                                             " of group " + offsets_->group.group_id +
                                                             " has lost its partitions since it read the records"});
   }
+  has_content_ = true;
   offsets_.reset();
   finish();
 }

@@ -68,7 +68,11 @@ delivery_outcome outcome_of(const client::completed_batch& done) {
   const error& why = done.failure;
   if (batch.partition.partition < 0) return {unplaced_code_of(why, true), why.message()};
   const bool is_open = why ? why.outcome() != write_outcome::not_written : done.base_offset < 0 && !batch.stamped();
-  return {why == broker_errc::unknown_topic_or_partition ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION : delivery_code_of(why),
+  // A purge takes a rejected batch from the queue, although it may be in the log.
+  const bool is_queued = why && batch.doubt != client::append_doubt::none && !batch.maybe_written && !batch.under_way;
+  return {why == broker_errc::unknown_topic_or_partition
+              ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
+              : delivery_code_of(is_queued ? why.with_outcome(write_outcome::not_written) : why),
           why.message(),
           is_open ? RD_KAFKA_MSG_STATUS_POSSIBLY_PERSISTED
           : why   ? RD_KAFKA_MSG_STATUS_NOT_PERSISTED

@@ -143,8 +143,8 @@ void faults::disturb_requests() {
   if (plan_.applies_late && chance(20)) verdict.what = one_of({delay, drop_then_apply});
   std::function<void()> on_rejection;
   if (key == api_key::produce && chance(15)) {
-    verdict = {apply_then_fail,
-               one_of({broker_errc::request_timed_out, broker_errc::not_enough_replicas_after_append})};
+    verdict = {apply_then_fail, one_of({broker_errc::request_timed_out, broker_errc::not_enough_replicas_after_append,
+                                        broker_errc::not_leader_or_follower})};
   } else if (key == api_key::produce && plan_.rejects_records && chance(20)) {
     verdict = {fail, one_of({broker_errc::topic_authorization_failed, broker_errc::invalid_timestamp})};
     on_rejection = plan_.on_rejection;

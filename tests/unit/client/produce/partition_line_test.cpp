@@ -307,21 +307,20 @@ TEST_CASE_METHOD(fixture, "a topic that was made anew begins at 0 under the same
   REQUIRE(waiting->stamp.base_sequence == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a topic that was made anew begins under another epoch if something was sent by its name") {
+TEST_CASE_METHOD(fixture, "a topic that was made anew continues the sequence if something was sent by its name") {
   const batches sent = under_way(2);
+  const numbers before = sequences(sent);
   line.sent_by_name();
   line.maybe_written(*sent[0]);
   line.not_written(*sent[1]);
   line.restart();
   const auto renumbered = line.renumber();
-  REQUIRE(renumbered.wants_epoch);
-  REQUIRE(renumbered.lost == batches{sent[0]});
-  line.use(id, 1);
+  REQUIRE_FALSE(renumbered.wants_epoch);
+  REQUIRE(renumbered.lost.empty());
+  REQUIRE(send_all() == batches{sent[0]});
+  line.acknowledged(sent[0]);
   REQUIRE(send_all() == batches{sent[1]});
-  REQUIRE(sent[1]->stamp == protocol::producer_stamp{id, 1, 0, false});
-  line.acknowledged(sent[1]);
-  line.restart();
-  REQUIRE_FALSE(line.renumber().wants_epoch);  // nothing was sent by name since
+  REQUIRE(sequences(sent) == before);
 }
 
 TEST_CASE_METHOD(fixture, "the parts of a batch share its numbers, and what is behind keeps its own") {

@@ -41,7 +41,7 @@ const std::map<broker_errc, produce_verdict>& verdicts() {
       {errc::unknown_producer_id, verdict::out_of_order},
       {errc::invalid_producer_epoch, verdict::epoch_refused},
 
-      // Refused before anything was appended, for a reason that passes.
+      // Refused for a reason that passes; see also may_follow_append().
       {errc::corrupt_message, verdict::again},
       {errc::unknown_topic_or_partition, verdict::again},
       {errc::leader_not_available, verdict::again},
