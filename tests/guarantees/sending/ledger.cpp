@@ -63,14 +63,23 @@ bool ledger::has_failure(std::span<const message> records) {
 
 void ledger::delete_topic() {
   read_log();
-  cluster_.delete_topic(topic);
+  cluster_->delete_topic(topic);
   const std::lock_guard lock(mutex_);
   for (entry& one : entries_) one.is_deleted = one.place.has_value();
 }
 
+void ledger::leave_cluster() {
+  read_log();
+  const std::lock_guard lock(mutex_);
+  for (entry& one : entries_) {
+    one.former_place = std::exchange(one.place, std::nullopt);
+    one.is_deleted = one.is_committed.has_value();  // an open transaction can be committed only in the next cluster
+  }
+}
+
 void ledger::read_log() {
   for (std::int32_t partition = 0; partition < partitions; ++partition) {
-    const std::vector<fake_record> log = cluster_.records(topic, partition);
+    const std::vector<fake_record> log = cluster_->records(topic, partition);
     const std::lock_guard lock(mutex_);
     std::map<int, std::size_t> last_of_thread;
     for (const fake_record& record : log) {
@@ -89,7 +98,8 @@ void ledger::check(bool may_fail) {
   if (has_transactions_) check_transactions();
   const std::lock_guard lock(mutex_);
   for (std::size_t id = 0; id < entries_.size(); ++id) {
-    const entry& one = entries_[id];
+    entry& one = entries_[id];
+    if (!one.place) one.place = one.former_place;
     if (!one.place && !may_fail) broken(guarantee::written_once_and_in_order, text("record ", id, " is not written"));
     if (!one.place && one.is_flushed)
       broken(guarantee::flush_tells, text("record ", id, " is not written, but its sender's flush has succeeded"));
@@ -107,7 +117,7 @@ void ledger::check(bool may_fail) {
 
 void ledger::check_transactions() {
   std::set<std::size_t> visible;
-  consumer client({.bootstrap_servers = cluster_.bootstrap_servers(), .read_committed = true});
+  consumer client({.bootstrap_servers = cluster_->bootstrap_servers(), .read_committed = true});
   for (std::int32_t partition = 0; partition < partitions; ++partition) {
     client.assign({{topic, partition, position::oldest()}});
     while (!client.is_at_end({topic, partition})) {

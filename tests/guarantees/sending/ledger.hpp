@@ -22,7 +22,8 @@ class ledger {
   static constexpr const char* topic = "payments";
   static constexpr std::int32_t partitions = 2;
 
-  ledger(fake_cluster& cluster, told_by outcomes) : cluster_(cluster), outcomes_(outcomes) {}
+  /// `cluster` is never empty, but a failover replaces it.
+  ledger(std::optional<fake_cluster>& cluster, told_by outcomes) : cluster_(cluster), outcomes_(outcomes) {}
 
   /// Records with consecutive ids, for the partitions in turn. They are valid as long as the ledger.
   [[nodiscard]] std::vector<message> make(int thread, std::size_t count, std::size_t size);
@@ -34,6 +35,8 @@ class ledger {
   [[nodiscard]] bool has_failure(std::span<const message> records);
   /// Remembers what the topic holds, and deletes it.
   void delete_topic();
+  /// Remembers what the topic holds in a cluster whose nodes have stopped for good.
+  void leave_cluster();
   /// Checks all that can be checked only at the end. `may_fail`: whether the event is a reason for a record to fail.
   void check(bool may_fail);
 
@@ -48,13 +51,15 @@ class ledger {
     std::optional<bool> is_committed = {};
     /// Where it was found in the log.
     std::optional<delivery> place = {};
+    /// The same in the cluster before a failover.
+    std::optional<delivery> former_place = {};
     bool is_deleted = false;
   };
 
   void read_log();
   void check_transactions();
 
-  fake_cluster& cluster_;
+  std::optional<fake_cluster>& cluster_;
   told_by outcomes_;
   std::mutex mutex_;
   std::deque<entry> entries_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The scenario of the guarantees about sending: three rounds of records, of which the second meets the event.
 #include <atomic>
+#include <optional>
 #include <thread>
 
 #include "guarantees/promises.hpp"
@@ -11,10 +12,14 @@ namespace {
 
 constexpr millis delivery_timeout = 8s;
 
+fake_cluster_options cluster_options(std::uint64_t seed) {
+  return {.nodes = 2, .port = 9092, .auto_create_topics = false, .default_replication_factor = 2, .seed = seed};
+}
+
 struct sending_stage {
-  sending_stage(const form& how, bool has_transactions) : records(cluster, how.outcomes) {
-    cluster.create_topic(ledger::topic, ledger::partitions);
-    config.bootstrap_servers = cluster.bootstrap_servers();
+  sending_stage(const form& its_form, bool has_transactions) : how(its_form), records(cluster, how.outcomes) {
+    cluster->create_topic(ledger::topic, ledger::partitions);
+    config.bootstrap_servers = cluster->bootstrap_servers();
     config.connection.request_timeout = 3s;
     config.linger = 20ms;
     config.batch_bytes_max = 16 << 10;
@@ -23,13 +28,20 @@ struct sending_stage {
     config.delivery_timeout = delivery_timeout;
     config.transactional_id = has_transactions ? "payer" : "";
     config.log = log_of("the producer");
-    client = how.make(config, [this](std::uint64_t id, const delivery_result& result) { records.report(id, result); });
+    client = make_sender(config);
   }
 
-  fake_cluster cluster{{.nodes = 2, .auto_create_topics = false, .default_replication_factor = 2}};
+  std::unique_ptr<sender> make_sender(const producer_config& settings) {
+    return how.make(settings, [this](std::uint64_t id, const delivery_result& result) { records.report(id, result); });
+  }
+
+  const form& how;
+  std::optional<fake_cluster> cluster{std::in_place, cluster_options(1)};
   ledger records;
   producer_config config;
   std::unique_ptr<sender> client;
+  /// A producer that starts in the cluster after a failover.
+  std::unique_ptr<sender> newcomer;
   /// What each thread sends in a round.
   std::atomic<std::size_t> count = 6;
   std::atomic<std::size_t> size = 10;
@@ -89,30 +101,52 @@ constexpr sending_mode sending_modes[] = {
 
 template <fake_verdict::kind What, std::size_t Times, broker_errc Code = broker_errc::none>
 void disturb_produce(sending_stage& on) {
-  on.cluster.control(api_key::produce, [](fake_request&) { return fake_verdict{What, Code, 1s}; }, Times);
+  on.cluster->control(api_key::produce, [](fake_request&) { return fake_verdict{What, Code, 1s}; }, Times);
 }
 
 void lose_end_txn_response(sending_stage& on) {
-  on.cluster.control(api_key::end_txn, [](fake_request& request) { return request.apply_then_drop(); }, 2);
+  on.cluster->control(api_key::end_txn, [](fake_request& request) { return request.apply_then_drop(); }, 2);
 }
 
 /// Returns when the round's first records are in flight.
 void await_requests(sending_stage& on) {
-  on.cluster.control(api_key::produce, [](fake_request& request) { return request.apply_then_delay(1s); }, 2);
+  on.cluster->control(api_key::produce, [](fake_request& request) { return request.apply_then_delay(1s); }, 2);
   pass(100ms);
 }
 
 void move_leaders(sending_stage& on) {
   await_requests(on);
   for (std::int32_t partition = 0; partition < ledger::partitions; ++partition)
-    on.cluster.move_leader(ledger::topic, partition, 3 - on.cluster.leader(ledger::topic, partition));
+    on.cluster->move_leader(ledger::topic, partition, 3 - on.cluster->leader(ledger::topic, partition));
 }
 
 void stop_broker(sending_stage& on) {
   await_requests(on);
-  on.cluster.stop_node(1);
+  on.cluster->stop_node(1);
   pass(2s);
-  on.cluster.start_node(1);
+  on.cluster->start_node(1);
+}
+
+/// Another cluster takes over the addresses. A new producer there gets the id that the first one had in the old
+/// cluster, and sends batches of the same sizes.
+void fail_over(sending_stage& on) {
+  for (const std::int32_t node : {1, 2}) on.cluster->stop_node(node);
+  on.records.leave_cluster();
+  on.cluster.emplace(cluster_options(2));
+  on.cluster->create_topic(ledger::topic, ledger::partitions);
+  producer_config config = on.config;
+  config.transactional_id.clear();
+  on.newcomer = on.make_sender(config);
+  const std::vector<message> records = on.records.make(2, on.count, on.size);
+  on.newcomer->send(records);
+  on.records.flushed(records, on.newcomer->close(1min));
+}
+
+/// The old cluster has acknowledged some of the round's records, and has written others without a response.
+void fail_over_in_flight(sending_stage& on) {
+  on.cluster->control(api_key::produce, [](fake_request& request) { return request.apply_then_swallow(); }, 1);
+  pass(100ms);
+  fail_over(on);
 }
 
 void fill_buffer(sending_stage& on) {
@@ -127,11 +161,11 @@ void send_huge_records(sending_stage& on) {
 }
 
 void delete_sent_topic(sending_stage& on, millis until_recreation) {
-  on.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(1s); }, 2);
+  on.cluster->control(api_key::produce, [](fake_request& request) { return request.delay(1s); }, 2);
   pass(100ms);
   on.records.delete_topic();
   pass(until_recreation);
-  on.cluster.create_topic(ledger::topic, ledger::partitions);
+  on.cluster->create_topic(ledger::topic, ledger::partitions);
 }
 
 void purge_records(sending_stage& on) {
@@ -161,6 +195,7 @@ struct sending_event {
 
 using verdict = fake_verdict::kind;
 constexpr std::size_t always = fake_cluster::always;
+constexpr broker_errc not_leader = broker_errc::not_leader_or_follower;
 
 constexpr sending_event sending_events[] = {
     {"nothing", [](sending_stage&) {}},
@@ -168,13 +203,17 @@ constexpr sending_event sending_events[] = {
     {"lose_responses", disturb_produce<verdict::apply_then_drop, 3>},
     {"apply_late", disturb_produce<verdict::drop_then_apply, 2>},
     {"reject_briefly", disturb_produce<verdict::fail, 3, broker_errc::not_enough_replicas>},
+    {"reject_after_append", disturb_produce<verdict::apply_then_fail, 3, not_leader>},
     {"move_leaders", move_leaders},
+    {"fail_over", fail_over},
     {"stop_broker", stop_broker},
     {"lose_end_txn_response", lose_end_txn_response, needs_transactions},
     {"fill_buffer", fill_buffer, fails_records},
     {"huge_records", send_huge_records, fails_records},
     {"reject_once", disturb_produce<verdict::fail, 1, broker_errc::invalid_record>, fails_records},
     {"reject_until_timeout", disturb_produce<verdict::fail, always, broker_errc::not_enough_replicas>, fails_records},
+    {"reject_after_append_until_timeout", disturb_produce<verdict::apply_then_fail, always, not_leader>, fails_records},
+    {"fail_over_in_flight", fail_over_in_flight, fails_records},
     {"never_respond", disturb_produce<verdict::apply_then_swallow, always>, fails_records},
     {"delete_topic", [](sending_stage& on) { delete_sent_topic(on, 2 * delivery_timeout); }, fails_records},
     {"recreate_topic", [](sending_stage& on) { delete_sent_topic(on, 0ms); }, fails_records},
@@ -196,7 +235,7 @@ constexpr sending_event sending_events[] = {
   });
   what.happen(on);
   disturbed.join();
-  on.cluster.remove_all_controls();
+  on.cluster->remove_all_controls();
   pass(2s);
 
   note("the event is over");
