@@ -94,7 +94,7 @@ struct processing_fixture {
     }
     return out;
   }
-  [[nodiscard]] bool until(const std::function<bool()>& done) const {
+  [[nodiscard]] static bool until(const std::function<bool()>& done) {
     const auto end = std::chrono::steady_clock::now() + 40s;
     while (!done() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
     return done();
@@ -678,6 +678,44 @@ TEST_CASE_METHOD(processing_fixture, "a producer at its end is replaced, whateve
   REQUIRE_FALSE(one.stop());
   REQUIRE(ended >= 5);
   REQUIRE(seen() == expected());
+}
+
+TEST_CASE("a processor copies each record once in the cluster that takes over during a transaction") {
+  std::optional<fake_cluster> old(std::in_place);
+  const std::uint16_t port = old->port(1);
+  const auto fill = [](fake_cluster& cluster) {
+    for (const char* topic : {"in", "out"}) cluster.create_topic(topic);
+    for (const char* value : {"a", "b", "c"}) cluster.append("in", 0, {{-1, 1000, std::nullopt, value, {}}});
+  };
+  fill(*old);
+  barrier in_transaction;
+  running one({.consumer = {.bootstrap_servers = old->bootstrap_servers(),
+                            .group_id = "g",
+                            .offset_reset = offset_reset::earliest},
+               .producer = {.bootstrap_servers = old->bootstrap_servers(), .transactional_id = "p1"},
+               .topics = {"in"},
+               .batch_records_max = 3,
+               .batch_time_max = 50s},
+              [&](const record_view& record, transactional_output& output) {
+                if (record.offset() == 1) in_transaction.wait();
+                processing_fixture::copy(record, output);
+              });
+  const open_at_end opener(in_transaction);
+  REQUIRE(processing_fixture::until([&] { return old->end_offset("out", 0) == 1; }));
+  old.reset();
+  fake_cluster next({.port = port, .seed = 7});
+  fill(next);
+  in_transaction.open();
+  REQUIRE(processing_fixture::until([&] { return next.committed_offset("g", "in", 0) == 3; }));
+  REQUIRE_FALSE(one.stop());
+  consumer reader({.bootstrap_servers = next.bootstrap_servers(), .read_committed = true});
+  reader.assign({{"out", 0, position::oldest()}});
+  std::string seen;
+  REQUIRE(processing_fixture::until([&] {
+    for (const record_view& record : reader.poll(20ms)) seen += record.value().str();
+    return reader.is_at_end({"out", 0});
+  }));
+  REQUIRE(seen == "abc");
 }
 
 TEST_CASE_METHOD(processing_fixture, "a fatal error of the producer is thrown") {
