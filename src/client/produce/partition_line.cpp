@@ -10,6 +10,10 @@ namespace kafka::client {
 
 namespace {
 
+bool is_before(std::int32_t sequence, std::int32_t other) {
+  return sequence != other && sequence_after(other, -sequence) <= INT32_MAX / 2;
+}
+
 bool may_hold_numbers(const batch_ptr& batch) {
   return batch->stamped() && batch->may_be_in_log();
 }
@@ -73,12 +77,20 @@ void partition_line::remove(const batch_ptr& batch) {
   if (found != line_.end()) line_.erase(found);
 }
 
+void partition_line::note_ahead(const producer_batch& batch) noexcept {
+  const std::int32_t sequence = batch.stamp.base_sequence;
+  if (!sequences_.ahead || is_before(*sequences_.ahead, sequence)) sequences_.ahead = sequence;
+}
+
 void partition_line::acknowledged(const batch_ptr& batch) {
   ended(*batch);
-  // A broker recognizes only the last five batches as duplicates. So an earlier one that is still open goes alone.
-  if (batch->stamped() && uses(batch->stamp.producer_id, batch->stamp.producer_epoch))
-    sequences_.established = line_.front() == batch;
+  const bool is_oldest = line_.front() == batch;
   remove(batch);
+  if (!batch->stamped() || !uses(batch->stamp.producer_id, batch->stamp.producer_epoch)) return;
+  if (!is_oldest) note_ahead(*batch);
+  sequences_.established = !sequences_.ahead || line_.empty() || !line_.front()->stamped() ||
+                           !is_before(line_.front()->stamp.base_sequence, *sequences_.ahead);
+  if (sequences_.established) sequences_.ahead.reset();
 }
 
 void partition_line::not_written(producer_batch& batch) {
@@ -138,7 +150,10 @@ partition_line::gaps partition_line::release_reported(std::vector<batch_ptr>& re
   std::deque<batch_ptr> kept;
   for (batch_ptr& batch : line_) {
     const bool open_end = batch->reported && batch->stamped();
-    if (open_end && batch->may_be_in_log()) out.is_unknown = true;
+    if (open_end && batch->may_be_in_log()) {
+      out.is_unknown = true;
+      if (!kept.empty()) note_ahead(*batch);
+    }
     const bool is_recut = recut && batch->stamped() && batch->stamp.base_sequence == *recut;
     if (!out.hole && (is_recut || (open_end && !batch->may_be_in_log()))) {
       out.hole = batch->stamp.base_sequence;
@@ -184,6 +199,7 @@ partition_line::renumbering partition_line::renumber() {
   const bool is_broken = left.is_unknown || (left.hole && std::any_of(behind_hole, line_.end(), may_hold_numbers));
   if (restarts && !by_name_) {  // the new log is empty, so renumbered records cannot become duplicates
     renumber_from(0, 0);
+    sequences_.ahead.reset();
   } else if (is_broken && !numbers_lost && std::ranges::any_of(line_, has_doubtful_numbers)) {
     begin_anew();  // the response to the next batch shows whether the sequence has a gap
   } else if (is_broken || numbers_lost) {

@@ -106,10 +106,14 @@ class partition_line {
     std::int16_t epoch = -1;
     std::int32_t next = 0;
     bool established = false;  // the broker has acknowledged one of them
+    /// The last batch that may be in the log and has left the line before an earlier one. A broker recognizes only its
+    /// last five batches as duplicates, so those before this one are sent one at a time.
+    std::optional<std::int32_t> ahead = {};
   };
 
   void ended(producer_batch& batch) noexcept;
   void remove(const batch_ptr& batch);
+  void note_ahead(const producer_batch& batch) noexcept;
   /// What the reported batches leave behind.
   struct gaps {
     /// One of them has numbers, and may have been written.
