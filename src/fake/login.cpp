@@ -44,14 +44,14 @@ void login::sent_versions() noexcept {
   if (at_ == stage::opening) at_ = stage::handshake;
 }
 
-void login::begin(const std::string& mechanism, bool is_bare, cluster_state& state) {
+void login::begin(const std::string& mechanism, bool is_bare, const sasl_accounts& accounts, cluster_state& state) {
   if (is_renewal_ && mechanism != mechanism_) {
     at_ = stage::other_mechanism;
     return;
   }
   mechanism_ = mechanism;
   is_bare_ = is_bare;
-  exchange_ = make_sasl_server(mechanism, state.accounts(), std::to_string(state.random().next()), is_renewal_);
+  exchange_ = make_sasl_server(mechanism, accounts, std::to_string(state.random().next()), is_renewal_);
   at_ = stage::exchanging;
 }
 

@@ -60,8 +60,8 @@ class login {
   [[nodiscard]] bool is_known() const noexcept { return at_ == stage::done; }
   [[nodiscard]] bool expects_handshake() const noexcept { return at_ == stage::opening || at_ == stage::handshake; }
   [[nodiscard]] bool expects_token() const noexcept { return at_ == stage::exchanging; }
-  /// Starts the login with a mechanism that the cluster offers.
-  void begin(const std::string& mechanism, bool is_bare, cluster_state& state);
+  /// Starts the login with a mechanism that the cluster offers. `accounts` must outlive this.
+  void begin(const std::string& mechanism, bool is_bare, const sasl_accounts& accounts, cluster_state& state);
   struct answer {
     refusal refused = {};
     std::string bytes = {};

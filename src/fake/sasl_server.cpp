@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/everlasting.hpp"
 #include "fake/scram_server.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 
@@ -106,6 +107,18 @@ sasl_server::step refuse_login(std::string_view mechanism, bool is_again) {
   text += is_again ? "re-authentication" : "authentication";
   text += " due to invalid credentials with SASL mechanism ";
   return refuse(text.append(mechanism));
+}
+
+void sasl_accounts::reject_until(steady_time until, std::int32_t node) {
+  if (node == 0) rejected_until.clear();
+  rejected_until[node] = until;
+}
+
+/// Kafka has no error code for a login that may succeed later. A broker that has not loaded a user's credentials yet
+/// responds as it does to an unknown user, with SASL_AUTHENTICATION_FAILED, and closes the connection.
+const sasl_accounts& sasl_accounts::known_to(std::int32_t node, steady_time now) const {
+  const auto found = rejected_until.find(rejected_until.contains(node) ? node : 0);
+  return found != rejected_until.end() && now < found->second ? everlasting<sasl_accounts>() : *this;
 }
 
 std::optional<scram_credential> sasl_accounts::scram_of(const std::string& user, const std::string& mechanism) const {

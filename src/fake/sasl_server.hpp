@@ -15,6 +15,8 @@
 #include <kafka/broker_errc.hpp>
 #include <kafka/secret.hpp>
 
+#include "base/time.hpp"
+
 namespace kafka::fake {
 
 /// The result of checking an OAUTHBEARER token.
@@ -42,7 +44,13 @@ struct sasl_accounts {
   /// What AlterUserScramCredentials set, by user and mechanism; without a value: deleted. All others follow from the
   /// passwords.
   std::map<std::pair<std::string, std::string>, std::optional<scram_credential>> altered = {};
+  /// Until when a node acts as if it knew no user and no token; node 0 stands for all that have no entry.
+  std::map<std::int32_t, steady_time> rejected_until = {};
 
+  /// See fake_cluster::reject_logins.
+  void reject_until(steady_time until, std::int32_t node);
+  /// The accounts with which this node checks a login that begins now.
+  [[nodiscard]] const sasl_accounts& known_to(std::int32_t node, steady_time now) const;
   /// Nothing if the user cannot log in with this mechanism.
   [[nodiscard]] std::optional<scram_credential> scram_of(const std::string& user, const std::string& mechanism) const;
   /// The users that have or had a password, for SCRAM at least.

@@ -30,7 +30,8 @@ void handle_sasl_handshake(call& one) {
       std::find(response.mechanisms.begin(), response.mechanisms.end(), request.mechanism) != response.mechanisms.end();
   if (refused == broker_errc::none && !is_offered) refused = broker_errc::unsupported_sasl_mechanism;
   if (refused == broker_errc::none) {
-    one.client().begin(request.mechanism, one.version() == 0, one.state());
+    const sasl_accounts& accounts = one.state().accounts().known_to(one.node(), one.now().steady);
+    one.client().begin(request.mechanism, one.version() == 0, accounts, one.state());
   } else {
     response.error_code = static_cast<std::int16_t>(refused);
     one.end_connection();
