@@ -16,6 +16,9 @@ kafka_add_test(sim_client
     transaction_sim_test.cpp
   LIBS kafka_test_simulation)
 
+# Brokers that reject valid logins for a while.
+kafka_add_test(sim_logins SOURCES login_sim_test.cpp LIBS kafka_test_simulation)
+
 # One client at a time, step by step.
 kafka_add_test(sim_core
   SOURCES
@@ -78,4 +81,4 @@ kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simu
 # The exchanges that precede the first request of a connection.
 kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
 
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_flow sim_link sim_parallel sim_progress sim_responses sim_share sim_telemetry)
+kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_flow sim_link sim_logins sim_parallel sim_progress sim_responses sim_share sim_telemetry)

@@ -124,7 +124,10 @@ class producer_fixture : public cluster_fixture {
  public:
   explicit producer_fixture(producer_config settings = {}, std::int32_t count = 1, const std::string& version = "4.3",
                             const client::produce_rules& rules = {})
-      : cluster_fixture(count, version),
+      : producer_fixture(std::move(settings), nodes(count, version), rules) {}
+  producer_fixture(producer_config settings, const fake_cluster_options& options,
+                   const client::produce_rules& rules = {})
+      : cluster_fixture(options),
         config(std::move(settings)),
         records(config, pool, {[] {}, [this] { return client.now().steady; }}, rules),
         core(core_settings()),
