@@ -8,6 +8,7 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/broker_directory.cpp
   cluster/broker_directory_identity.cpp
   cluster/login_gate.cpp
+  cluster/login_pacer.cpp
   cluster/metadata.cpp
   cluster/outage_reporter.cpp
   cluster/pacer.cpp

@@ -34,6 +34,7 @@ void core::on_user_call(steady_time now) {
 void core::take(event::bootstrap_changed& event, steady_time now) {
   on_user_call(now);
   router_.directory().set_bootstrap(std::move(event.servers), out_);
+  if (event.was_accepted) router_.directory().on_accepted_elsewhere();
   if (event.connects) metadata_.invalidate();
 }
 

@@ -40,6 +40,8 @@ struct bootstrap_changed {
   std::vector<node> servers;
   /// Asks for metadata at once, although nobody waits for them.
   bool connects = false;
+  /// A broker has accepted another client with the same settings.
+  bool was_accepted = false;
 };
 struct admin_call_started {
   operation_id operation = 0;

@@ -14,7 +14,7 @@ namespace {
 
 /// A broker whose response is later than this counts as hanging.
 constexpr auto silence_max = std::chrono::seconds(2);
-/// How long a broker that refused this client is left alone while other brokers accept it.
+/// How long a broker that refused a new client is left alone while other brokers are tried.
 constexpr auto refused_pause = std::chrono::seconds(10);
 /// How long an early connection waits for its first request. Joining a new group takes three seconds by default.
 constexpr auto unused_max = std::chrono::seconds(10);
@@ -48,6 +48,7 @@ void broker_directory::set_bootstrap(std::vector<node> bootstrap, network_action
     }
     close_all(one->second, "the address is no longer a bootstrap server", out);
     changed_.erase(one->first);
+    logins_.forget(one->first);
     one = brokers_.erase(one);
   }
   // A random start spreads the clients of one configuration over its bootstrap servers.
@@ -74,6 +75,7 @@ void broker_directory::add(const node& address, network_actions& out) {
   if (!moved) return;
   entry.failures = 0;
   entry.retry_at = {};
+  logins_.forget(address.id);
   close_all(entry, "the broker's address changed", out);
 }
 
@@ -158,6 +160,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   made.id = next_connection_++;
   if (on != lane::telemetry) entry.last_tried = now;
   bootstrap_timeout_.begin(now);
+  logins_.begin(node_id, now);
   lanes_[made.id] = {node_id, on};
   action::open_connection open_it{made.id, entry.address.host, entry.address.port};
   identify({node_id, on}, made, open_it, now);
@@ -301,8 +304,12 @@ bool broker_directory::gives_names_up(const error& why, steady_time now) {
   return limit.count() > 0 && *unresolved_since_ != never && now - *unresolved_since_ >= limit;
 }
 
+steady_time broker_directory::next_attempt(const broker& entry) const noexcept {
+  return std::max(entry.retry_at, logins_.turn_of(entry.address.id));
+}
+
 bool broker_directory::backing_off(const broker& entry, steady_time now) const noexcept {
-  return entry.retry_at > now && !(gate_.is_in_doubt() && entry.refused_for);
+  return next_attempt(entry) > now && !(gate_.is_in_doubt() && entry.refused_for);
 }
 
 bool broker_directory::is_trying_again() const noexcept {
@@ -315,7 +322,11 @@ const error& broker_directory::why_refused(std::int32_t node_id, steady_time now
   const error& everywhere = gate_.closed(now);
   if (everywhere || gate_.is_in_doubt()) return everywhere;
   const auto found = brokers_.find(node_id);
-  return found != brokers_.end() && found->second.retry_at > now ? found->second.refused_for : everlasting<error>();
+  if (found == brokers_.end() || next_attempt(found->second) <= now) return everlasting<error>();
+  // Requests wait for the result of an attempt that is in progress.
+  const auto is_opening = [](const auto& one) { return !one.second.ready && serves_application(one); };
+  if (was_accepted_ && std::ranges::any_of(found->second.links, is_opening)) return everlasting<error>();
+  return found->second.refused_for;
 }
 
 void broker_directory::user_called(steady_time now) {
@@ -324,11 +335,28 @@ void broker_directory::user_called(steady_time now) {
   if (!gate_.closed(now)) last_failure_ = {};  // so that the next failure is reported even if it is the same
 }
 
+void broker_directory::end_login_pauses() noexcept {
+  logins_.release();
+  for (auto& [id, entry] : brokers_) {
+    if (entry.refused_for) entry.retry_at = {};
+  }
+}
+
+void broker_directory::on_accepted_elsewhere() {
+  if (std::exchange(was_accepted_, true)) return;
+  gate_.accepted();
+  end_login_pauses();
+}
+
 void broker_directory::on_refusal(broker& entry, refusal refused, const error& why, steady_time now) {
   entry.refused_for = why;
-  entry.retry_at = now + refused_pause;
   // The address may have passed to another cluster, which rejects the client before it can be identified.
   has_misrouting_ = has_misrouting_ || entry.address.id >= 0;
+  if (was_accepted_) {
+    gate_.accepted();
+    return logins_.rejected(entry.address.id, now, random_);
+  }
+  entry.retry_at = now + refused_pause;
   bool others = false;
   for (const auto& [id, one] : brokers_) {
     const bool is_ready = std::ranges::any_of(one.links, is_ready_for_application);
@@ -346,6 +374,7 @@ void broker_directory::expect_answer(link& from, steady_time deadline, steady_ti
 }
 
 void broker_directory::heard(connection_id connection, steady_time now) {
+  was_accepted_ = true;
   const auto where = find(connection);
   if (!where) return;
   broker& entry = brokers_.at(where->node_id);
@@ -429,6 +458,10 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
   unresolved_since_ = never;
   bootstrap_timeout_.made();
   gate_.accepted();
+  logins_.accepted(where->node_id);
+  // A listener that requires SASL also completes the handshake of a client without it. Only a response is proof then.
+  const security_protocol layers = config_.security.protocol;
+  was_accepted_ = was_accepted_ || layers == security_protocol::sasl_plaintext || layers == security_protocol::sasl_ssl;
 }
 
 std::optional<broker_directory::broker_lane> broker_directory::closed(connection_id connection, const error& why,
@@ -464,7 +497,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
     last_failure_ = bootstrap_timeout_.is_made() ? reported : with_advice(reported);
   }
   entry.refused_for = {};  // who only cannot be reached is tried again after the usual pauses
-  if (is_refused) on_refusal(entry, refused, why, now);
+  is_refused ? on_refusal(entry, refused, why, now) : logins_.forget(where->node_id);
   if (gives_names_up(why, now)) give_up(for_good(last_failure_), now);
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason
@@ -545,7 +578,7 @@ const error& broker_directory::why_unreachable(std::int32_t node_id) const {
 steady_time broker_directory::retry_at(std::int32_t node_id, lane on) const {
   const auto found = brokers_.find(node_id);
   if (found == brokers_.end() || found->second.links.contains(on) || is_trying_again()) return never;
-  return found->second.retry_at;
+  return next_attempt(found->second);
 }
 
 steady_time broker_directory::next_retry(lane on) const {
@@ -555,7 +588,7 @@ steady_time broker_directory::next_retry(lane on) const {
   for (const auto& [id, entry] : brokers_) {
     if (entry.outdated || (past_bootstrap && id < 0)) continue;
     if (entry.links.contains(on)) return never;
-    if (id < 0 || entry.in_metadata) first = std::min(first, entry.retry_at);
+    if (id < 0 || entry.in_metadata) first = std::min(first, next_attempt(entry));
   }
   return first;
 }

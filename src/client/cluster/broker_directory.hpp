@@ -19,6 +19,7 @@
 #include "base/time.hpp"
 #include "client/cluster/bootstrap_timeout.hpp"
 #include "client/cluster/login_gate.hpp"
+#include "client/cluster/login_pacer.hpp"
 #include "client/cluster/outage_log.hpp"
 #include "client/cluster/wire.hpp"
 
@@ -33,6 +34,10 @@ namespace kafka::client {
 /// An address may pass to another broker. Such a connection fails like any other, before it carries a request. The
 /// client moves to another cluster only if it has lost its own, and a bootstrap server belongs to the other one.
 /// broker_directory_identity.cpp has these rules, and those for brokers whose metadata lags.
+///
+/// A rejected login or certificate is final only for a client that no broker has ever accepted, because its settings
+/// are probably wrong. Later, it cannot be told from a broker that is overloaded or starting, or from a rotation in
+/// progress.
 class broker_directory {
  public:
   enum class state : std::uint8_t {
@@ -129,9 +134,17 @@ class broker_directory {
   [[nodiscard]] std::optional<std::int32_t> choose(lane on, steady_time now);
 
   /// Why no request may go to this broker at present, or to any broker (any_node). No error if requests may be sent.
+  /// Once the client has been accepted, the error is retriable, and there is none for any_node.
   [[nodiscard]] const error& why_refused(std::int32_t node_id, steady_time now) const;
   /// The user made a call: brokers that refused this client may be tried once more.
   void user_called(steady_time now);
+  /// A broker has accepted another client with the same settings.
+  void on_accepted_elsewhere();
+  /// The error for requests that waited for a connection which ended with `why`. It is retriable once the client has
+  /// been accepted.
+  [[nodiscard]] error judge(const error& why) const {
+    return was_accepted_ && why ? why.with_severity(error_class::retriable) : why;
+  }
 
   /// A request was sent. If the broker may hold the response, its deadline is the request timeout after that time.
   void expect_answer(link& from, steady_time deadline, steady_time now);
@@ -248,12 +261,15 @@ class broker_directory {
   void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);
   /// Gives a broker the connection of the bootstrap server at its address. False: there is none that can be used.
   bool take_over(broker& entry, lane from, lane to, steady_time now);
+  [[nodiscard]] steady_time next_attempt(const broker& entry) const noexcept;
   [[nodiscard]] bool backing_off(const broker& entry, steady_time now) const noexcept;
   void on_refusal(broker& entry, refusal refused, const error& why, steady_time now);
   /// Whether host names have failed to resolve for as long as the user allows (bootstrap_resolve_timeout).
   [[nodiscard]] bool gives_names_up(const error& why, steady_time now);
   /// Lets all calls fail with this error until the next attempt; does nothing without an error.
   void give_up(error why, steady_time now);
+  /// Lets the brokers that have rejected the client be tried at once.
+  void end_login_pauses() noexcept;
   /// Whether an attempt is in progress after a refusal. Only one is made at a time.
   [[nodiscard]] bool is_trying_again() const noexcept;
   /// Whether the bootstrap servers are no longer used.
@@ -276,7 +292,9 @@ class broker_directory {
   steady_time unused_at_ = never;
   error last_failure_;
   error awaited_login_;
+  bool was_accepted_ = false;
   login_gate gate_;
+  login_pacer logins_;
   bootstrap_timeout bootstrap_timeout_;
   outage_log outages_;
   std::set<std::int32_t> changed_;

@@ -7,8 +7,9 @@
 
 namespace kafka::client {
 
-/// Decides when a client may try again after brokers refused it. Brokers count failed logins, and many directories lock
-/// an account after a few of them; a client opens one connection per broker and lane. Pure.
+/// Decides when a client that no broker has ever accepted may try again after brokers refused it. Brokers count failed
+/// logins, and many directories lock an account after a few of them; a client opens one connection per broker and lane.
+/// For the other clients, see login_pacer. Pure.
 class login_gate {
  public:
   /// No broker accepts this client.

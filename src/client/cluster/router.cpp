@@ -114,6 +114,7 @@ void router::pause(connection_id connection, broker_directory::broker_lane where
 
 void router::handle(connection_id connection, net::event::closed& closed, steady_time now) {
   if (closed.why == broker_errc::rebootstrap_required) closed.why = as_misrouting(closed.why);
+  closed.why = directory_.judge(closed.why);
   const auto where = directory_.closed(connection, closed.why, now, out_, closed.refused);
   if (!where) return;
   // Requests that wait for this connection fail at once, because another broker may be better than waiting for the
@@ -291,7 +292,8 @@ void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
       ++next;
       continue;
     }
-    const error& last = directory_.last_failure();
+    const error& own = directory_.why_unreachable(node_id);
+    const error& last = own == client_errc::authentication_failed ? own : directory_.last_failure();
     const char* otherwise = muted_until_.contains({node_id, next->lane})
                                 ? "the broker is throttling this client (quota exceeded)"
                                 : "no connection became ready in time";

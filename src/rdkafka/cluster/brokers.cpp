@@ -63,7 +63,8 @@ class broker_table::observer final : public client::runtime_observer {
   client::any_event on_start() override {
     thread_.emplace(client_, RD_KAFKA_THREAD_BROKER, "brokers");
     const std::lock_guard lock(table_.mutex_);
-    return client::event::bootstrap_changed{table_.bootstrap_, on_step_ && !table_.bootstrap_.empty()};
+    return client::event::bootstrap_changed{table_.bootstrap_, on_step_ && !table_.bootstrap_.empty(),
+                                            table_.was_accepted_};
   }
   void on_end() override { thread_.reset(); }
 
@@ -233,6 +234,7 @@ class broker_table::observer final : public client::runtime_observer {
     table_.update_state(on.to, notices_);
   }
   void take(link& on, const net::event::response& response) {
+    if (!std::exchange(table_.was_accepted_, true)) notices_.emplace_back([this] { table_.share_acceptance(); });
     ++on.to.received;
     on.to.received_bytes += response.body.size();
     on.to.received_at = std::chrono::steady_clock::now();
@@ -318,6 +320,15 @@ void broker_table::reconnect() {
   const std::lock_guard lock(mutex_);
   for (const auto& [one, connects] : runtimes_) {
     if (const auto running = one.lock()) running->post(client::event::bootstrap_changed{bootstrap_, connects});
+  }
+}
+
+void broker_table::share_acceptance() {
+  const std::lock_guard lock(mutex_);
+  if (runtimes_.size() == 1) return;
+  for (const auto& [one, connects] : runtimes_) {
+    if (const auto running = one.lock())
+      running->post(client::event::bootstrap_changed{.servers = bootstrap_, .was_accepted = true});
   }
 }
 

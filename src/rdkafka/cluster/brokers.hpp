@@ -82,6 +82,8 @@ class broker_table {
   using notices = std::vector<std::function<void()>>;
 
   [[nodiscard]] broker_state& at(const std::string& host, std::int32_t port);
+  /// Tells the runtimes that a broker has accepted one of them, because they are one client to the application.
+  void share_acceptance();
   void update_state(broker_state& broker, notices& out);
   void on_failure(broker_state& broker, const net::event::closed& end, bool was_idle, notices& out);
 
@@ -92,6 +94,7 @@ class broker_table {
   std::vector<node> bootstrap_;
   std::vector<std::pair<std::weak_ptr<client::runtime>, bool>> runtimes_;  // and whether it connects at once
   cluster_facts cluster_;
+  bool was_accepted_ = false;
   steady_time all_down_again_at_{};
 };
 
