@@ -68,7 +68,7 @@ std::vector<node> group_session::on_coordinator(const reply& answer, steady_time
     // An error that somebody must fix, such as a missing ACL or a refused login, is reported to the waiting calls at
     // once.
     const bool is_refusal = answer.failure ? why == client_errc::authentication_failed : needs_help(why);
-    if (is_refusal) fail_waiting(why);
+    if (is_refusal && !why.retriable()) fail_waiting(why);
     return {};
   }
   // A JoinGroup may wait at the former coordinator for minutes, in vain.
@@ -142,7 +142,7 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
                                  answer.broker, now);
       break;
   }
-  if (answer.failure == client_errc::authentication_failed) fail_waiting(answer.failure);
+  if (answer.failure == client_errc::authentication_failed && !answer.failure.retriable()) fail_waiting(answer.failure);
   if (stored.topics_changed) subscription_.on_unknown_topic_id();
   if (stored.refused != broker_errc::none) member_->on_commit_refused(stored.refused, now);
   if (moved || stored.coordinator_moved) {

@@ -9,6 +9,7 @@ namespace {
 
 /// Whether the error is about this client, and not about a temporary state of the broker.
 bool is_definite(const error& why) noexcept {
+  if (why.retriable()) return false;
   return why == broker_errc::cluster_authorization_failed ||
          why == broker_errc::transactional_id_authorization_failed || why == broker_errc::unsupported_version ||
          why == client_errc::unsupported_version || why == client_errc::authentication_failed;
