@@ -332,6 +332,9 @@ void router::send_to_any(steady_time now) {
     const bool waits = node_id && is_paused({*node_id, where.lane}, waiting, now);
     fail_late(waiting, any_node, now);
     if (const error& why = directory_.why_refused(any_node, now)) fail_all(waiting, {}, why);
+    // While all brokers pause after rejected logins, the machines retry, so that they can report that reason.
+    const error& last = directory_.last_failure();
+    if (!node_id && last == client_errc::authentication_failed && last.retriable()) fail_all(waiting, {}, last);
     if (waiting.empty() || !node_id) continue;
     const auto state = directory_.acquire(*node_id, where.lane, now, out_);
     if (state != broker_directory::state::ready || waits) continue;
