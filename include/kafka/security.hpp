@@ -32,13 +32,25 @@ struct token_request {
   std::int32_t port = 0;
 };
 
-/// Receives a token, or the reason why there is none. After a retriable error the client retries; any other error is
-/// reported to all waiting calls. Any thread may call this, once; later calls have no effect.
+/// Receives a token, or the reason why there is none. After a retriable error the client retries. Any other error
+/// counts as a rejected authentication, which fails all waiting calls if no broker has accepted the client yet. Any
+/// thread may call this, once; later calls have no effect.
 using token_answer = std::function<void(const error& why, bearer_token token)>;
 
 /// Gets tokens from the application. Called where the client does its IO, whenever a token is needed now or soon. Must
 /// not block. It may deliver the token at once or later.
 using token_provider = std::function<void(const token_request& request, token_answer answer)>;
+
+/// A user name and its password, for PLAIN and SCRAM.
+struct sasl_credentials {
+  std::string username = {};
+  secret password = {};
+};
+
+/// Returns the current credentials. Called where the client does its IO, for each authentication. While brokers reject
+/// the client, it is also called several times a second, so that new credentials are tried at once. Must not block. An
+/// exception counts as a rejected authentication.
+using credentials_provider = std::function<sasl_credentials()>;
 
 /// The OAuth grant with which the client requests tokens from an OpenID provider.
 enum class oauth_grant : std::uint8_t {
@@ -174,6 +186,12 @@ struct security_config {
   /// A keytab file, with which the client obtains and refreshes its own tickets. Empty: the client uses the ticket
   /// cache that `kinit` has filled.
   std::string kerberos_keytab = {};
+
+  // --- credentials that change while the client runs
+
+  /// The source of the user name and password for PLAIN and SCRAM. If set, it replaces username and password, and those
+  /// in jaas_config.
+  kafka::credentials_provider credentials_provider = {};
 };
 
 }  // namespace kafka

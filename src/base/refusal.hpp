@@ -14,4 +14,9 @@ enum class refusal : std::uint8_t {
   renewal,     ///< The reauthentication of a connection was rejected. The next login will show whether that lasts.
 };
 
+/// Whether one side did not accept the other on a new connection.
+[[nodiscard]] constexpr bool is_rejection(refusal refused) noexcept {
+  return refused == refusal::protection || refused == refusal::login;
+}
+
 }  // namespace kafka

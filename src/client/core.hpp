@@ -105,6 +105,7 @@ class core {
   void take(event::login_awaited& event, steady_time now) {
     router_.directory().login_awaited(event.why, event.has_failed, now);
   }
+  void take(event::credentials_changed&, steady_time) { router_.directory().credentials_changed(); }
   void take(event::bootstrap_changed& event, steady_time now);
   void take(event::admin_call_started& event, steady_time now);
   void take(event::operation_cancelled& event, steady_time now);

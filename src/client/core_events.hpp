@@ -35,6 +35,8 @@ struct login_awaited {
   /// Whether an attempt has failed. Otherwise it only takes its time.
   bool has_failed = false;
 };
+/// The password or the certificate files are no longer those of the last attempt to connect, which was rejected.
+struct credentials_changed {};
 /// Replaces the bootstrap servers; there may be none.
 struct bootstrap_changed {
   std::vector<node> servers;
@@ -164,9 +166,9 @@ struct last_push_wanted {
 }  // namespace event
 
 using event_types =
-    one_of<event::tick, event::login_awaited, event::bootstrap_changed, event::admin_call_started,
-           event::operation_cancelled, event::topic_wanted, event::flush_requested, event::transaction_asked,
-           event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
+    one_of<event::tick, event::login_awaited, event::credentials_changed, event::bootstrap_changed,
+           event::admin_call_started, event::operation_cancelled, event::topic_wanted, event::flush_requested,
+           event::transaction_asked, event::partitions_assigned, event::whole_topics_assigned, event::partitions_added,
            event::partitions_given_up, event::topics_subscribed, event::user_polled, event::commit_requested,
            event::stored_offsets_wanted, event::group_left, event::position_sought, event::partitions_paused,
            event::revocation_confirmed, event::partition_stopped, event::transaction_cancelled, event::record_rejected,

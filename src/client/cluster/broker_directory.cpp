@@ -342,6 +342,12 @@ void broker_directory::end_login_pauses() noexcept {
   }
 }
 
+void broker_directory::credentials_changed() {
+  if (gate_.is_in_doubt()) last_failure_ = {};  // as in user_called()
+  gate_.credentials_changed();
+  end_login_pauses();
+}
+
 void broker_directory::on_accepted_elsewhere() {
   if (std::exchange(was_accepted_, true)) return;
   gate_.accepted();
@@ -480,7 +486,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   // away, all its connections end together, which counts as one failure.
   const bool idle = open.in_flight == 0 && !open.let_down;
   if (open.ready && (idle || entry.failures > 0)) return where;
-  const bool is_refused = refused == refusal::protection || refused == refusal::login;
+  const bool is_refused = is_rejection(refused);
   if (open.unused_until != never && !is_refused) return where;
   const backoff pause{config_.reconnect_backoff, config_.reconnect_backoff_max};
   entry.retry_at = now + pause.wait(entry.failures, random_);

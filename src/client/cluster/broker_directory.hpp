@@ -138,6 +138,8 @@ class broker_directory {
   [[nodiscard]] const error& why_refused(std::int32_t node_id, steady_time now) const;
   /// The user made a call: brokers that refused this client may be tried once more.
   void user_called(steady_time now);
+  /// The next login has another password or other certificates, so it does not wait for the pause after a rejection.
+  void credentials_changed();
   /// A broker has accepted another client with the same settings.
   void on_accepted_elsewhere();
   /// The error for requests that waited for a connection which ended with `why`. It is retriable once the client has

@@ -18,6 +18,8 @@ class login_gate {
   void accepted() noexcept { *this = {}; }
   /// The user made a call. That justifies another attempt, but not for each of several calls in quick succession.
   void user_called(steady_time now);
+  /// The client has other credentials now, which justify an attempt at once.
+  void credentials_changed() noexcept { opens_at_ = {}; }
 
   /// Why no connection may be opened now. No error: connections may be opened, but only one at a time if is_in_doubt().
   [[nodiscard]] const error& closed(steady_time now) const noexcept;

@@ -153,6 +153,7 @@ class login_reader {
     if (const auto found = options_.find("tokenauth"); found != options_.end() && found->second == secret("true")) {
       return wrong_setting("tokenauth in sasl.jaas.config: this client does not support delegation tokens");
     }
+    if (config_.credentials_provider) return {};
     if (error why = require("sasl.username", config_.username, "username", out.username)) return why;
     return require("sasl.password", config_.password, "password", out.password);
   }

@@ -55,6 +55,7 @@ struct kerberos_settings {
 struct login_settings {
   /// Empty: the client does not log in to brokers, and nothing else is set. OAUTHBEARER for AWS_MSK_IAM.
   std::string mechanism = {};
+  /// Both are empty if the user's credentials_provider is set.
   std::string username = {};
   secret password = {};
   /// One of these with OAUTHBEARER, unless the user's own token provider is set.

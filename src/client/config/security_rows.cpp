@@ -166,6 +166,8 @@ constexpr std::array security_rows{
         0,
         {},
         of_librdkafka},
+    security_row{"", "credentials_provider", &security_config::credentials_provider,
+                 "The source of a user name and password that may change while the client runs."},
     security_row{"", "token_provider", &security_config::token_provider, "The source of tokens for OAUTHBEARER."},
     security_row{"sasl.oauthbearer.token.endpoint.url", "token_endpoint_url", &security_config::token_endpoint_url,
                  "The URL at which an OpenID provider issues tokens for OAUTHBEARER, or a file with a token: "

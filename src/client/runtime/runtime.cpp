@@ -12,6 +12,7 @@
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
 #include "client/runtime/canonical_names.hpp"
+#include "client/runtime/credentials_watch.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/system_resources.hpp"
@@ -41,6 +42,9 @@ class driver final : public runtime, public net::connection_observer, public std
         meter_(options_.client_id, options_.connection.on_request, options_.log, monitor_) {
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
+    credentials_.watch([tls = connecting_.options.tls, has_new_password = std::move(connecting_.has_new_password)] {
+      return (tls && tls->has_changed()) || (has_new_password && has_new_password());
+    });
   }
 
   void sweep(buffer_pool& pool) override { sweeper_.add(pool); }
@@ -149,6 +153,8 @@ class driver final : public runtime, public net::connection_observer, public std
     if (!is_closed_) meter_.on_event(connection, what);
     const steady_time now = std::chrono::steady_clock::now();
     monitor_.on_event(connection, what, now);
+    const auto* const closed = std::get_if<net::event::closed>(&what);
+    if (closed && is_rejection(closed->refused)) credentials_.on_rejection(now);
     step_at(now, connection, what);
   }
 
@@ -182,6 +188,7 @@ class driver final : public runtime, public net::connection_observer, public std
     last_push_.reset();
     pool_.reset();
     connecting_.tokens.reset();
+    credentials_ = {};
     core_.reset();
     alarm_->stop();
     sink_ = nullptr;
@@ -204,6 +211,11 @@ class driver final : public runtime, public net::connection_observer, public std
   void begin(any_event event) {
     if (!pool_ || (is_closed_ && !holds<event::tick>(event))) return;
     pool_->hold();
+    if (credentials_.deadline() != never && !holds<event::tick>(event)) {
+      // A call that follows a change of the credentials must not fail for the old ones.
+      const steady_time now = std::chrono::steady_clock::now();
+      if (core_->brokers().why_refused(any_node, now)) check_credentials(now);
+    }
     step(std::move(event));
     if (pool_) pool_->release();
   }
@@ -215,6 +227,7 @@ class driver final : public runtime, public net::connection_observer, public std
   void step_at(steady_time now, Event&&... event) {
     if (!core_) return;
     carry_out(core_->next(std::forward<Event>(event)..., now), now);
+    if (now >= credentials_.deadline()) check_credentials(now);
     if (now >= monitor_.deadline()) {
       network_actions checks = monitor_.check(core_->brokers(), now);
       pass_to_connections(checks);
@@ -223,6 +236,10 @@ class driver final : public runtime, public net::connection_observer, public std
     alarm_->ring_by(deadline());
     if (!is_closed_ || core_->is_pushing_last()) return;
     if (const auto pushing = last_push_.lock()) pushing->timer->cancel();
+  }
+
+  void check_credentials(steady_time now) {
+    if (credentials_.check(now) && !is_closed_) carry_out(core_->next(event::credentials_changed{}, now), now);
   }
 
   void pass_to_connections(network_actions& wanted) {
@@ -257,7 +274,7 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   [[nodiscard]] steady_time deadline() const {
-    return std::min({core_->deadline(), sink_due_, sweeper_.deadline(), monitor_.deadline()});
+    return std::min({core_->deadline(), sink_due_, sweeper_.deadline(), monitor_.deadline(), credentials_.deadline()});
   }
 
   io::executor_ptr strand_;
@@ -265,6 +282,7 @@ class driver final : public runtime, public net::connection_observer, public std
   broker_monitor monitor_;
   traffic_meter meter_;
   connection_supply connecting_;  // the options until start
+  credentials_watch credentials_;
   std::shared_ptr<alarm> alarm_;
   pool_sweeper sweeper_;
   steady_time sink_due_ = never;

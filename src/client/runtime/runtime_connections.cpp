@@ -117,7 +117,7 @@ connection_supply make_connection_supply(const runtime_options& options, const i
   if (options.log) {
     out.warn = [log = options.log](const error& why) { log(log_level::warning, why.message()); };
   }
-  return {std::move(out), std::move(logins.tokens), std::move(on_thread_start)};
+  return {std::move(out), std::move(logins.tokens), std::move(on_thread_start), std::move(logins.has_new_password)};
 }
 
 }  // namespace kafka::client

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "client/runtime/runtime.hpp"
@@ -17,6 +18,8 @@ struct connection_supply {
   /// The application's handler. Threads that may outlive the client only borrow it, because its code may be unloaded
   /// after the client is gone.
   std::shared_ptr<const thread_start_handler> on_thread_start = {};
+  /// See login_supply.
+  std::function<bool()> has_new_password = {};
 };
 
 /// For the connections of a client, which are used on `strand`. Throws kafka::error for certificates or logins that

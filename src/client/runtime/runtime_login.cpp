@@ -55,6 +55,53 @@ void answer_with(const net::credentials& who, const login_done& done) {
   done(failure, std::move(login));
 }
 
+net::credentials with_password(const std::string& mechanism, sasl_credentials account) {
+  return {.mechanism = mechanism,
+          .username = std::move(account.username),
+          .password = std::move(account.password),
+          .salted = std::make_shared<net::salted_password>()};
+}
+
+/// The logins with the user's credentials_provider. On the strand.
+class password_service {
+ public:
+  password_service(std::string mechanism, credentials_provider provider)
+      : provider_(std::move(provider)), used_{.mechanism = std::move(mechanism)} {}
+
+  void want(const login_done& done) {
+    sasl_credentials current;
+    const error failure = ask(current);
+    // Otherwise SCRAM keeps the key that it has derived from the password.
+    if (differs(current)) used_ = with_password(used_.mechanism, std::move(current));
+    failure ? done(failure, {}) : answer_with(used_, done);
+  }
+
+  [[nodiscard]] bool has_changed() const {
+    sasl_credentials current;
+    return !ask(current) && differs(current);
+  }
+
+ private:
+  error ask(sasl_credentials& out) const {
+    const std::string threw = "the credentials provider threw an exception";
+    try {
+      out = provider_();
+      return {};
+    } catch (const std::exception& thrown) {
+      return {client_errc::authentication_failed, threw + ": " + thrown.what()};
+    } catch (...) {
+      return {client_errc::authentication_failed, threw};
+    }
+  }
+
+  [[nodiscard]] bool differs(const sasl_credentials& current) const {
+    return current.username != used_.username || current.password != used_.password;
+  }
+
+  credentials_provider provider_;
+  net::credentials used_;
+};
+
 /// Runs a token_source: requests tokens from the user's provider or an OpenID provider, and passes them to the
 /// connections. On the strand, except for answers of the user's provider.
 class token_service final : public token_supply, public std::enable_shared_from_this<token_service> {
@@ -307,15 +354,13 @@ login_supply make_login_supply(const security_config& config, const io::executor
     };
     return {source, std::move(service)};
   }
-  return {password_login(std::move(settings.mechanism), std::move(settings.username), std::move(settings.password))};
-}
-
-net::login_source password_login(std::string mechanism, std::string username, secret password) {
-  return [who = net::credentials{.mechanism = std::move(mechanism),
-                                 .username = std::move(username),
-                                 .password = std::move(password),
-                                 .salted = std::make_shared<net::salted_password>()}](
-             const net::login_request&, const login_done& done) { answer_with(who, done); };
+  if (!config.credentials_provider) {
+    return {[who = with_password(settings.mechanism, {std::move(settings.username), std::move(settings.password)})](
+                const net::login_request&, const login_done& done) { answer_with(who, done); }};
+  }
+  const auto passwords = std::make_shared<password_service>(std::move(settings.mechanism), config.credentials_provider);
+  return {.source = [passwords](const net::login_request&, const login_done& done) { passwords->want(done); },
+          .has_new_password = [passwords] { return passwords->has_changed(); }};
 }
 
 }  // namespace kafka::client

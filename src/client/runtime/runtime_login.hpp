@@ -29,6 +29,8 @@ struct login_supply {
   net::login_source source = {};
   /// Null without OAUTHBEARER or GSSAPI.
   std::shared_ptr<token_supply> tokens = {};
+  /// Whether the credentials_provider now returns other credentials than for the last login. Null without a provider.
+  std::function<bool()> has_new_password = {};
 };
 
 /// The logins for the connections of one client. Used on `strand`, where all answers are delivered. Throws kafka::error
@@ -38,7 +40,5 @@ struct login_supply {
 /// The part of a login's lifetime after which to authenticate again. It is random, so that connections do not all do
 /// so at once.
 [[nodiscard]] double random_renewal_point();
-/// The logins with PLAIN or SCRAM. For one strand.
-[[nodiscard]] net::login_source password_login(std::string mechanism, std::string username, secret password);
 
 }  // namespace kafka::client

@@ -65,6 +65,8 @@ class tls_source {
 
   /// Sets `warning`, once per change, when changed files cannot be used.
   [[nodiscard]] std::shared_ptr<const tls_context> current(steady_time now, error& warning);
+  /// Whether the files have changed since current() last looked at them. If so, its next call does that again.
+  [[nodiscard]] bool has_changed();
 
  private:
   struct file_state;

@@ -53,6 +53,10 @@ tls_source::tls_source(std::shared_ptr<const tls_context> context)
     : peer_(context->peer()), context_(std::move(context)) {}
 tls_source::~tls_source() = default;
 
+bool tls_source::has_changed() {
+  return false;
+}
+
 std::shared_ptr<const tls_context> tls_source::current(steady_time, error& warning) {
   warning = no_tls();
   return nullptr;

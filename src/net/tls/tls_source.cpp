@@ -36,6 +36,12 @@ std::vector<tls_source::file_state> tls_source::look() const {
   return states;
 }
 
+bool tls_source::has_changed() {
+  if (look() == seen_) return false;
+  looked_at_ = {};
+  return true;
+}
+
 std::shared_ptr<const tls_context> tls_source::current(steady_time now, error& warning) {
   warning = {};
   if (now - looked_at_ < look_again_after) return context_;

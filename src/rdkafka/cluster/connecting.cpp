@@ -4,7 +4,6 @@
 #include <string>
 #include <utility>
 
-#include "client/runtime/runtime_login.hpp"
 #include "net/connection_pool.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/config/certificates.hpp"
@@ -121,16 +120,6 @@ void connector::prepare(net::connection_options& options) {
   const bool keeps = !conf.resolve || conf.texts.is_set("broker.address.ttl");
   options.resolve = [self = shared_from_this(), ask = options.resolve, keeps](const std::string& name) {
     return keeps ? self->look_up(name, ask) : ask(name);
-  };
-  const std::string mechanism = conf.texts.get("sasl.mechanisms");
-  if (!options.login || mechanism == "OAUTHBEARER" || mechanism == "GSSAPI") return;
-  options.login = [&client, source = options.login, used = std::shared_ptr<const logins::account>()](
-                      const net::login_request& broker, auto done) mutable {
-    if (const auto now = logins_of(client).changed_account(); now != used) {
-      used = now;
-      source = client::password_login(client.conf->texts.get("sasl.mechanisms"), now->user, now->password);
-    }
-    source(broker, std::move(done));
   };
 }
 

@@ -151,12 +151,12 @@ void logins::end() {
   if (questions_ != client_.main) questions_->close();
 }
 
-void logins::change_account(account to) {
+void logins::change_account(sasl_credentials to) {
   const std::lock_guard lock(mutex_);
-  account_ = std::make_shared<const account>(std::move(to));
+  account_ = std::move(to);
 }
 
-std::shared_ptr<const logins::account> logins::changed_account() {
+std::optional<sasl_credentials> logins::changed_account() {
   const std::lock_guard lock(mutex_);
   return account_;
 }

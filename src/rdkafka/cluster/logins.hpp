@@ -2,8 +2,8 @@
 // Tokens and passwords, which the application may set at any time.
 #pragma once
 
-#include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,13 +32,9 @@ class logins {
   void set_failure(const std::string& text);
   void end();
 
-  struct account {
-    std::string user;
-    secret password;
-  };
-  void change_account(account to);
-  /// Null: that of the configuration holds.
-  [[nodiscard]] std::shared_ptr<const account> changed_account();
+  void change_account(sasl_credentials to);
+  /// Empty: that of the configuration holds.
+  [[nodiscard]] std::optional<sasl_credentials> changed_account();
 
  private:
   void make_unsecured_token();
@@ -52,7 +48,7 @@ class logins {
   std::string failure_;
   steady_time ask_at_;
   std::vector<token_answer> waiting_;
-  std::shared_ptr<const account> account_;
+  std::optional<sasl_credentials> account_;
 };
 
 }  // namespace kafka::rdkafka

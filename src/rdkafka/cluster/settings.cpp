@@ -81,6 +81,14 @@ bool lacks_keytab_file(const property_texts& texts) {
   return uses_keytab(texts) && !kafka::system::open_for_reading(path);
 }
 
+/// For rd_kafka_sasl_set_credentials. As in librdkafka, the configuration must have a user and a password all the same.
+void allow_new_account(rd_kafka_t& client, security_config& security) {
+  if (security.username.empty() || security.password.empty()) return;
+  security.credentials_provider = [&client, configured = sasl_credentials{security.username, security.password}] {
+    return logins_of(client).changed_account().value_or(configured);
+  };
+}
+
 /// TLS is not among these settings: the client's connector adds it to each connection.
 template <class Config>
 void set_login(rd_kafka_t& client, Config& config) {
@@ -104,7 +112,10 @@ void set_login(rd_kafka_t& client, Config& config) {
       security.jaas_config = secret("com.sun.security.auth.module.Krb5LoginModule required useTicketCache=true;");
     return take({"sasl.kerberos.service.name"});
   }
-  if (security.mechanism != "OAUTHBEARER") return take({"sasl.username", "sasl.password"});
+  if (security.mechanism != "OAUTHBEARER") {
+    take({"sasl.username", "sasl.password"});
+    return allow_new_account(client, security);
+  }
   if (logins_of(client).has_own_tokens()) {
     security.token_provider = [&client](const token_request&, token_answer answer) {
       logins_of(client).want_token(std::move(answer));
