@@ -213,11 +213,16 @@ void transactional_loop::make_ready() {
   if (!initialized_) {
     const error failure = insist(0s, [this](error& reported) { producer_->init_transactions(reported, attempt); });
     if (is_open_outcome(failure)) return;  // run() is ending
+    if (failure == client_errc::authentication_failed && was_accepted_) {
+      // A new producer does not know that its credentials have worked.
+      report(failure);
+      return pause();
+    }
     if (failure) {
       fatal_ = failure;
       throw error(failure);
     }
-    initialized_ = true;
+    initialized_ = was_accepted_ = true;
   }
   if (!restart_.empty() && !ask_where_to_go_on()) return pause();
   ready_ = true;

@@ -114,8 +114,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   const transactional_processor_config config_;
   std::optional<producer> producer_;
   std::shared_ptr<consumer_facade> consumer_;
-  bool initialized_ = false;  // producer_ has ended what its predecessor left open
-  bool ready_ = false;        // and the consumer is at the stored positions
+  bool initialized_ = false;   // producer_ has ended what its predecessor left open
+  bool ready_ = false;         // and the consumer is at the stored positions
+  bool was_accepted_ = false;  // an earlier producer was initialized
   bool closed_ = false;
   bool is_abandoned_ = false;
 
