@@ -79,6 +79,10 @@ class core::consumer_machines final : public consumer_part {
     core_.outages_.ask_again(now);
     if (!group_) return;
     if (event.topics.empty() && event.pattern.empty()) fetcher_.let_go();
+    // Applications subscribe again to get partitions that were added. A pattern is always looked up again.
+    for (const std::string& topic : event.topics) {
+      if (core_.metadata_.view().find(topic)) core_.metadata_.want(topic, now, now);
+    }
     if (event.pattern.empty()) return group_->subscribe(std::move(event.topics), core_.metadata_, now);
     group_->subscribe_matching(event.pattern, core_.metadata_, now, std::move(event.matcher));
   }
