@@ -95,32 +95,24 @@ TEST_CASE_METHOD(two_brokers, "produce does not announce an abort if the outcome
   CHECK_THAT(failure.message(), !Catch::Matchers::Contains("abort"));
 }
 
-TEST_CASE_METHOD(with_logins, "rejected authentication while consuming in a group is not reported as an outage") {
+TEST_CASE_METHOD(with_logins, "consuming in a group continues after rejected logins, which are not called an outage") {
   cluster.set_coordinator("g", 1);
-  // The connections that were opened since the password has changed; empty before that.
-  const auto reconnects = std::make_shared<std::optional<int>>();
-  cluster.control(api_key::fetch, [this, reconnects](fake_request& one) {
-    cluster.set_password("alice", secret("two"));
-    *reconnects = reconnects->value_or(0);
+  // How many logins are still to be rejected; empty before the first fetch.
+  const auto left = std::make_shared<std::optional<int>>();
+  cluster.control(api_key::fetch, [left](fake_request& one) {
+    *left = left->value_or(3);
     return one.pass();
   });
-  cluster.control(api_key::api_versions, [reconnects](fake_request& one) {
-    if (*reconnects) ++**reconnects;
-    return one.pass();
-  });
-  const std::size_t logins = cluster.login_count();
-  // Reauthentication is rejected at once, and so is the first new connection, or none. The others keep the command
-  // waiting.
-  const int quick = GENERATE(1, 0);
-  CAPTURE(quick);
-  cluster.control(api_key::sasl_authenticate, [reconnects, quick](fake_request& one) {
-    return reconnects->value_or(0) > quick ? one.delay(std::chrono::milliseconds(900)) : one.pass();
+  cluster.control(api_key::sasl_authenticate, [this, left](fake_request& one) {
+    if (left->value_or(0) == 0) return one.pass();
+    if (--**left == 0) cluster.append("t", 0, {{.value = "d"}});
+    return one.fail(broker_errc::sasl_authentication_failed);
   });
   const captured_errors reported;
-  run({"consume", "t", "-g", "g", "-X", "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=PLAIN", "-X",
-       "sasl.username=alice", "-X", "sasl.password=one", "-X", "max.poll.interval.ms=2000"});
-  CHECK(cluster.login_count() > logins);
-  CHECK(failure == client_errc::authentication_failed);
+  CHECK(run({"consume", "t", "-g", "g", "-n", "4", "-X", "auto.offset.reset=earliest", "-X",
+             "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=PLAIN", "-X", "sasl.username=alice", "-X",
+             "sasl.password=one"}) == "a\nb\nc\nd\n");
+  CHECK(failure == error());
   CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
 }
 

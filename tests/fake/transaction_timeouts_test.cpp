@@ -110,7 +110,7 @@ TEST_CASE("a commit that times out before its records are written has an unknown
   CHECK_FALSE(self.commit(patient));
 }
 
-TEST_CASE("a commit that ends with a rejected login has an unknown outcome, and can be retried") {
+TEST_CASE("a commit that times out during rejected logins has an unknown outcome, and can be retried") {
   constexpr auto protocol = security_protocol::sasl_plaintext;
   fake_cluster cluster(
       {.security = {.protocol = protocol, .mechanisms = {"PLAIN"}, .users = {{"alice", secret("one")}}}});
@@ -125,16 +125,14 @@ TEST_CASE("a commit that ends with a rejected login has an unknown outcome, and 
   REQUIRE_FALSE(sender.flush());
   cluster.set_password("alice", secret("two"));
   cluster.drop_connections(1);
-  // A request on a dropped connection makes the outcome unknown in any case, so wait for a new connection to fail.
   error failure;
-  while (failure != client_errc::authentication_failed) failure = sender.wait_ready({"t"});
-  sender.commit(failure);
-  REQUIRE(failure == client_errc::authentication_failed);
-  CHECK(failure.outcome() == write_outcome::unknown);
-  cluster.set_password("alice", secret("one"));
   do {
-    sender.commit(failure);
-  } while (failure == client_errc::authentication_failed);
+    sender.commit(failure, brief);
+    REQUIRE(failure == client_errc::timed_out);
+    CHECK(failure.outcome() == write_outcome::unknown);
+  } while (failure.message().find("authentication_failed") == std::string::npos);
+  cluster.set_password("alice", secret("one"));
+  sender.commit(failure);
   CHECK_FALSE(failure);
 }
 

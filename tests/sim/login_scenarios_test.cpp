@@ -80,14 +80,38 @@ std::optional<error> commit_soon(guarded_fixture& self) {
   return result;
 }
 
-TEST_CASE("a commit fails as soon as authentication is rejected") {
+TEST_CASE("a commit fails at once if the credentials have never worked") {
+  guarded_fixture self(guarded(), "wrong", {.group_id = "g"});
+  CHECK(commit_soon(self) == client_errc::authentication_failed);
+}
+
+TEST_CASE("a commit waits for its deadline and names the rejection if the credentials have worked") {
   guarded_fixture self(guarded(10s), "sesame", {.group_id = "g"});
   REQUIRE(self.run_until_received(1));
   self.cluster.state().accounts().passwords.insert_or_assign("alice", "other");
   self.client.run_for(10s);
-  CHECK(commit_soon(self) == client_errc::authentication_failed);
-  guarded_fixture wrong(guarded(), "wrong", {.group_id = "g"});
-  CHECK(commit_soon(wrong) == client_errc::authentication_failed);
+  REQUIRE_FALSE(commit_soon(self).has_value());
+  self.client.run_for(56s);
+  const error why = self.client.results().commits.at(0).failure;
+  CHECK(why == client_errc::timed_out);
+  CHECK_THAT(why.message(), Catch::Matchers::Contains("Invalid username or password"));
+}
+
+TEST_CASE("a revoked password causes about one login in ten seconds, and a new one is used without that pause") {
+  guarded_fixture self(guarded(10s));
+  REQUIRE(self.run_until_received(1));
+  self.cluster.state().accounts().passwords.insert_or_assign("alice", "other");
+  self.client.run_for(5min);
+  const auto attempts = [&] { return self.requests(api_key::sasl_authenticate); };
+  const std::size_t before = attempts();
+  self.client.run_for(1h);
+  CHECK(attempts() - before <= 370);
+  self.write("t", {"second"});
+  REQUIRE(self.client.run_until([&, last = attempts()] { return attempts() > last; }));
+  self.client.run_for(500ms);
+  self.client.log_in_with({.mechanism = "PLAIN", .username = "alice", .password = "other"});
+  self.client.post(client::event::credentials_changed{});
+  CHECK(self.run_until_received(2, 2500ms));
 }
 
 }  // namespace

@@ -133,10 +133,10 @@ TEST_CASE("a producer finds the next leader when a cluster that rejects its logi
   self.client.network().add_cluster(other.cluster);
   self.client.nudge();
   self.client.run_for(1s);
-  self.send("t", "rejected");
-  REQUIRE(self.run_until_completed(2, 5s));
-  REQUIRE(self.done[1].failure == client_errc::authentication_failed);
-  self.client.run_for(1s);
+  self.send("t", "waits");
+  self.client.run_for(2s);
+  REQUIRE(other.requests(api_key::sasl_authenticate) > 0);
+  CHECK(self.completed().size() == 1);
   CHECK(self.core.view().find("t", 0)->leader == self.partition("t").leader);
 }
 

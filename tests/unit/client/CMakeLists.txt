@@ -20,6 +20,7 @@ kafka_add_test(unit_client
   APART cluster/broker_directory_test.cpp cluster/metadata_test.cpp cluster/outage_reporter_test.cpp
   LIBS kafka_test_simulation)
 kafka_add_test(unit_login SOURCES config/bootstrap_servers_test.cpp diagnosis/diagnosis_test.cpp config/jaas_test.cpp runtime/token_source_test.cpp
+    cluster/login_pacer_test.cpp runtime/credentials_watch_test.cpp
   APART config/login_settings_test.cpp)
 kafka_add_test(unit_kerberos SOURCES config/kerberos_settings_test.cpp runtime/kerberos_test.cpp)
 kafka_add_test(unit_schedule SOURCES consume/processed_ranges_test.cpp consume/key_schedule_test.cpp consume/offset_lookups_test.cpp loops/claimed_records_test.cpp)

@@ -191,6 +191,25 @@ TEST_CASE("a failure during reauthentication is reported as such") {
   CHECK(cluster.is_closed(client));
 }
 
+TEST_CASE("a node that rejects logins for a while responds as to a wrong password, and serves those logged in") {
+  script cluster(with_users());
+  const auto earlier = cluster.connect();
+  REQUIRE(log_in(cluster, earlier).error_code == 0);
+  const sasl_authenticate_response wrong = log_in(cluster, cluster.connect(), "alice", "wrong");
+  sasl_accounts& accounts = cluster.core.state().accounts();
+  accounts.reject_until(never, 2);
+  CHECK(log_in(cluster, cluster.connect()).error_code == 0);
+  accounts.reject_until(cluster.now.steady + 1s, GENERATE(0, 1));
+  const auto client = cluster.connect();
+  const sasl_authenticate_response rejected = log_in(cluster, client);
+  CHECK(code_of(rejected.error_code) == broker_errc::sasl_authentication_failed);
+  CHECK(rejected.error_message == wrong.error_message);
+  CHECK(cluster.is_closed(client));
+  CHECK(cluster.ask(earlier, protocol::metadata_request{}).brokers.size() == 1);
+  cluster.pass(1s);
+  CHECK(log_in(cluster, cluster.connect()).error_code == 0);
+}
+
 TEST_CASE("reauthentication is rejected if sessions never expire, or twice within a second") {
   script for_ever(with_users());
   const auto client = for_ever.connect();
