@@ -71,6 +71,18 @@ struct growth_fixture : group_cluster {
   values seen;
 };
 
+TEST_CASE_METHOD(growth_fixture, "a member that subscribes again reads an added partition before its metadata ages") {
+  with_both_protocols();
+  with_names_and_patterns();
+  consumer_config config = latest();
+  config.connection.metadata_max_age = 1h;
+  consumer member = subscriber(config);
+  REQUIRE(poll_until({&member}, [&] { return stored() == 1; }));
+  grow();
+  by_pattern ? member.subscribe_matching("t.*") : member.subscribe({"t"});
+  require_added_record({&member});
+}
+
 TEST_CASE_METHOD(growth_fixture, "a member that starts after a topic has grown from one partition reads the new one") {
   with_both_protocols();
   with_names_and_patterns();

@@ -51,6 +51,8 @@ if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
     LIBS asio_kafka_rdkafka ${CMAKE_DL_LIBS})
 endif()
 
+kafka_add_test(rdkafka_changes SOURCES rejected_logins_test.cpp subscribing_test.cpp LIBS asio_kafka_rdkafka)
+
 kafka_add_test(rdkafka_telemetry SOURCES pushed_metrics_test.cpp LIBS asio_kafka_rdkafka)
 
 # Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.
