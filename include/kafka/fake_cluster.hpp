@@ -129,6 +129,10 @@ class fake_cluster {
   void renew_certificate(fake_certificate kind = fake_certificate::valid);
   /// Adds a user, or changes the password of an existing one. Authenticated clients stay authenticated.
   void set_password(std::string_view user, const secret& password);
+  /// For this long, the node rejects every SASL authentication and reauthentication as if its credentials were wrong.
+  /// Authenticated clients stay authenticated. Node 0: all nodes. Replaces an earlier call, so zero ends the
+  /// rejections.
+  void reject_logins(std::chrono::milliseconds duration, std::int32_t node = 0);
   /// Applies to later authentications.
   void set_session_lifetime(std::chrono::milliseconds lifetime);
   /// The number of successful authentications so far, including reauthentications.

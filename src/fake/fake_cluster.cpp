@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <type_traits>
 
+#include "base/deadline.hpp"
 #include "fake/broker_settings.hpp"
 #include "fake/certificates.hpp"
 #include "fake/log/records.hpp"
@@ -139,6 +140,13 @@ void fake_cluster::renew_certificate(fake_certificate kind) {
 void fake_cluster::set_password(std::string_view user, const secret& password) {
   impl_->on_thread([&](fake::cluster& core, instant) {
     core.state().accounts().passwords.insert_or_assign(std::string(user), password);
+  });
+}
+
+void fake_cluster::reject_logins(std::chrono::milliseconds duration, std::int32_t node) {
+  impl_->on_thread([&](fake::cluster& core, instant now) {
+    core.state().accounts().reject_until(deadline_after(now.steady, duration),
+                                         node == 0 ? 0 : node_or_throw(core, node).id);
   });
 }
 
