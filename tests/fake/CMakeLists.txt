@@ -88,6 +88,7 @@ kafka_add_test(fake_cluster SOURCES
     fake_cluster_tcp_test.cpp)
 if(KAFKA_HAVE_TLS)
   kafka_add_test(fake_tls SOURCES client_security_test.cpp fake_cluster_tls_test.cpp)
+  kafka_add_test(fake_logins SOURCES rejected_logins_test.cpp)
 endif()
 # Replaces operator new, so it stands alone.
 kafka_add_test(fake_volume SOURCES
