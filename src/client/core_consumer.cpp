@@ -237,7 +237,7 @@ class core::consumer_machines final : public consumer_part {
     core_.metadata_.learn_cluster(core_.router_.directory().cluster_id());
     const cluster_view& view = core_.metadata_.view();
     if (std::exchange(cluster_number_, view.cluster_number) == view.cluster_number || core_.closed_) return;
-    fetcher_.on_new_cluster();
+    fetcher_.on_new_cluster(view);
     if (group_) group_->on_new_cluster(view, now, [this](request_id id) { return core_.router_.take_back(id); });
     core_.group_has_news_ = true;
     core_.out_.new_cluster = {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Members that subscribe to the same topics again.
+// Members that subscribe to the same topics again, or join again in another cluster.
 #include <string>
 
 #include "administering.hpp"
@@ -26,6 +26,33 @@ TEST_CASE("a member that subscribes to the same topics again reads a partition t
   brokers.append("t", 1, {{.value = "added"}});
   REQUIRE(rd_kafka_subscribe(client.get(), topics.get()) == no_error);
   CHECK(next_message(client.get())->partition == 1);
+}
+
+TEST_CASE("a member that moves to a cluster without its offset skips no record, whatever auto.offset.reset says") {
+  const std::string protocol = GENERATE("classic", "consumer");
+  fake_cluster primary;
+  fake_cluster standby({.seed = 2});
+  for (fake_cluster* one : {&primary, &standby}) one->create_topic("t");
+  standby.append("t", 0, {{.value = "only here"}});
+  standby.stop_node(1);
+  const std::string both = primary.bootstrap_servers() + "," + standby.bootstrap_servers();
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf_for(primary, {{"bootstrap.servers", both},
+                                                                        {"group.id", "g"},
+                                                                        {"group.protocol", protocol},
+                                                                        {"auto.offset.reset", "latest"},
+                                                                        {"enable.partition.eof", "true"}}));
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{RD_KAFKA_PARTITION_UA, 0}}, "t").get()) == no_error);
+  owned<rd_kafka_message_t> next;
+  const auto has_message_or_end = [&] {
+    next = owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 100));
+    return next && (next->err == no_error || next->err == RD_KAFKA_RESP_ERR__PARTITION_EOF);
+  };
+  REQUIRE(eventually(has_message_or_end));
+  primary.stop_node(1);
+  standby.start_node(1);
+  REQUIRE(eventually(has_message_or_end));
+  CHECK(next->err == no_error);
+  CHECK(next->offset == 0);
 }
 
 }  // namespace

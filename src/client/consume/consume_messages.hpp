@@ -33,6 +33,8 @@ struct fetch_start {
   /// The partition was read in a cluster that this one has replaced. `from` is the group's offset here, or stored();
   /// any other position means that there is none. Without a usable offset, the topic counts as recreated.
   bool follows_failover = false;
+  /// `from` is an offset that the group has committed.
+  bool is_group_offset = false;
 };
 
 /// See whole_topics.

@@ -74,7 +74,10 @@ void fetch_machine::remove(const std::vector<topic_partition>& partitions) {
 void fetch_machine::add(const std::vector<assigned>& partitions, metadata& cluster, steady_time now) {
   rearranged();
   letting_go_ = letting_go_ && partitions.empty();
-  for (const assigned& one : partitions) {
+  for (assigned one : partitions) {
+    const auto moved = moved_topics_.find(one.partition.topic);
+    const bool is_unread = moved != moved_topics_.end() && !moved->second.contains(one.partition.partition);
+    one.follows_failover = is_unread && (one.is_group_offset || (one.from.is_stored() && !config_.group_id.empty()));
     start(states_[one.partition], one);
     cluster.want(one.partition.topic, never, now);
   }
@@ -121,8 +124,9 @@ void fetch_machine::stop(const topic_partition& partition, std::uint64_t version
   if (found != states_.end() && found->second.version == version) found->second.state.now = phase::stopped;
 }
 
-void fetch_machine::on_new_cluster() {
+void fetch_machine::on_new_cluster(const cluster_view& view) {
   rearranged();
+  for (const auto& [name, topic] : view.topics) moved_topics_[name].clear();
   for (auto& [where, partition] : states_) {
     fetch_state& state = partition.state;
     if (state.now == phase::fetching || state.now == phase::checking) state.now = phase::stopped;

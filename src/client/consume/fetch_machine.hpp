@@ -68,7 +68,7 @@ class fetch_machine {
   void set_reset(const std::string& topic, offset_reset policy) { own_resets_[topic] = policy; }
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
   /// Another cluster has replaced the client's. Partitions with an offset stop until they are moved.
-  void on_new_cluster();
+  void on_new_cluster(const cluster_view& view);
   /// Nothing more will be read for now: closes the fetch sessions as soon as there are no partitions.
   void let_go() noexcept {
     letting_go_ = true;
@@ -461,6 +461,8 @@ class fetch_machine {
   std::vector<topic_partition> without_position_;
   std::vector<fetched> fetched_;
   std::map<std::string, offset_reset> own_resets_;
+  /// The topics that were known at a failover, with the partitions that have been fetched since.
+  std::map<std::string, std::set<std::int32_t>> moved_topics_;
   std::vector<observed_request> observed_;
   std::vector<action::write_log> log_;
 };

@@ -409,6 +409,8 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
   state.follows_failover = false;
+  if (const auto moved = moved_topics_.find(partition.first.topic); moved != moved_topics_.end())
+    moved->second.insert(partition.first.partition);
   state.reported_end = true;
   state.end = response.high_watermark;
   state.stable_end = response.last_stable_offset;

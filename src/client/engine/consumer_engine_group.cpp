@@ -145,7 +145,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
                                   .from = from,
                                   .version = made.version,
                                   .is_stopped = known.cluster != partitions_.cluster_number(),
-                                  .follows_failover = known.offset >= 0 && partitions_.awaits_assignment()});
+                                  .is_group_offset = known.offset >= 0});
     }
     if (!news.stored.empty() && news.stored.begin()->second.cluster == partitions_.cluster_number())
       partitions_.on_assignment();

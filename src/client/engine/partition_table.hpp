@@ -239,8 +239,7 @@ class partition_table {
   [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
   /// The group takes this partition away. If it comes back at another offset, that is reported as a move.
   void leave_with_group(const topic_partition& where, assigned_partition& one);
-  /// Whether the group has not assigned partitions since the failover, and the end of that.
-  [[nodiscard]] bool awaits_assignment() const noexcept { return former_positions_.has_value(); }
+  /// The group has assigned partitions in the new cluster. Those that come later were read by others meanwhile.
   void on_assignment() noexcept { former_positions_.reset(); }
   /// Replaces the position of a manually assigned partition, which is one of the former cluster. Returns where to fetch
   /// from; nothing if there was no position yet.
