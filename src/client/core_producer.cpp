@@ -142,18 +142,22 @@ class core::producer_machines final : public producer_part {
   /// Every cluster assigns producer ids from the same first number, so an id is valid only where it comes from.
   void follow_cluster(steady_time now) {
     const broker_directory& brokers = core_.router_.directory();
-    if (brokers.cluster_id() == cluster_id_) return;
+    const std::uint64_t number = core_.metadata_.view().cluster_number;
+    const bool has_other_logs = std::exchange(cluster_number_, number) != number;
+    if (brokers.cluster_id() == cluster_id_ && !(has_other_logs && !checks_cluster_)) return;
     if (std::exchange(cluster_id_, brokers.cluster_id()).empty()) {
       // An idempotent producer asks for its id before it needs metadata, and that cluster may have gone since.
       producer_identity& identity = producer_->identity();
       if (identity.source() != 0 && !brokers.find(identity.source())) identity.reset();
       return;
     }
+    if (!checks_cluster_ && !has_other_logs) return;
     producer_->on_new_cluster(core_.metadata_, now);
     if (transaction_) transaction_->on_new_cluster(!producer_->idle());
   }
 
   void make_producer(const producer_config& config, buffer_pool& pool, bool transactional) {
+    checks_cluster_ = config.connection.check_cluster;
     if (transactional) transaction_.emplace(config, core_.config_.seed + 5, records_.rules());
     producer_.emplace(config, records_, pool, transaction_ ? &*transaction_ : nullptr, core_.config_.seed + 3);
     producer_->explain_with(core_.router_.directory().last_failure());
@@ -177,6 +181,9 @@ class core::producer_machines final : public producer_part {
   std::vector<flush> flushes_;
   /// The cluster that the machines work with; empty while it is not known.
   std::string cluster_id_;
+  std::uint64_t cluster_number_ = 0;
+  /// If not, a proxy may report changing ids for one cluster, and only other topic ids show a move.
+  bool checks_cluster_ = true;
 };
 
 void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {

@@ -92,6 +92,35 @@ TEST_CASE("a producer gets a new id in each cluster that it moves to, and no wai
   CHECK(self.names(self.second.values("t")) == lines{"b"});
 }
 
+TEST_CASE("without the cluster check, a producer gets a new id only if its topic has another id too") {
+  const topic_ids ids = GENERATE(topic_ids::other, topic_ids::same);
+  producer_config settings = watched_producer::one_record_a_batch();
+  settings.connection.check_cluster = false;
+  moving_producer self("4.4", ids, settings);
+  self.acknowledge_one("a");
+  self.fail_over();
+  self.acknowledge_one("b");
+  CHECK(self.second.requests(api_key::init_producer_id) == (ids == topic_ids::other ? 1U : 0U));
+}
+
+TEST_CASE("a batch that the old cluster may have is not reported as not_written if the new one lacks its partition") {
+  producer_config settings = watched_producer::one_record_a_batch();
+  settings.delivery_timeout = 40s;
+  moving_producer self("4.4", topic_ids::other, settings);
+  self.create_topic("wide", 2);
+  self.second.cluster.start_node(1);
+  self.second.create_topic("wide", 1);
+  self.second.cluster.stop_node(1);
+  self.misfortune("a", kind::apply_then_fail, broker_errc::not_leader_or_follower);
+  self.misfortune("a", fake_verdict{kind::fail, broker_errc::not_leader_or_follower, {}}, SIZE_MAX);
+  self.send_together({"a"}, 1, "wide");
+  self.client.run_for(1s);
+  REQUIRE(self.log_names(1, "wide") == lines{"a"});
+  self.fail_over();
+  REQUIRE(self.run_until_completed(1, 1min));
+  CHECK(self.done[0].failure.outcome() == write_outcome::unknown);
+}
+
 TEST_CASE("a producer does not use the id of a cluster that has gone before the first record") {
   moving_producer self("4.4");
   self.client.post(event::tick{});
@@ -199,6 +228,23 @@ TEST_CASE("a transaction whose records or offsets are in the old cluster can onl
   REQUIRE_FALSE(self.transact(abandon));
   self.commit_next("c");
   CHECK(self.names(self.second.values("t")) == lines{"c"});
+}
+
+TEST_CASE("offsets without a member reach a new cluster only after an abort") {
+  moving_transactions self(GENERATE("3.9", "4.4"));
+  const call::send_offsets offsets{{{.partition = {"t", 0}, .offset = 7}}, {.group_id = "readers"}};
+  self.fail_over();
+  if (GENERATE(false, true)) {
+    self.send_together({"a"});
+    REQUIRE_FALSE(self.transact(commit));
+    REQUIRE_FALSE(self.transact(call::begin{}));
+  }
+  CHECK(self.transact(offsets).severity() == error_class::abortable);
+  CHECK(self.second.requests(api_key::txn_offset_commit) == 0);
+  REQUIRE_FALSE(self.transact(abandon));
+  REQUIRE_FALSE(self.transact(call::begin{}));
+  CHECK_FALSE(self.transact(offsets));
+  CHECK_FALSE(self.transact(commit));
 }
 
 TEST_CASE("a commit that the old cluster has not confirmed fails with an unknown outcome") {

@@ -347,7 +347,12 @@ void metadata::begin_merge(const protocol::metadata_response& response, const re
     const topic_view* const known = topic.topic_id.is_zero() ? nullptr : view_.find(topic.topic_id);
     return topic.error_code == 0 && known && !known->is_of_former_cluster;
   });
-  enter_cluster(*response.cluster_id, has_same_logs);
+  const bool has_other_logs = std::ranges::any_of(response.topics, [this](const auto& topic) {
+    const topic_view* const known = topic.name && !topic.topic_id.is_zero() ? view_.find(*topic.name) : nullptr;
+    return known && !known->id.is_zero() && known->id != topic.topic_id;
+  });
+  // Without the check, the user has said that cluster ids prove nothing.
+  enter_cluster(*response.cluster_id, has_same_logs || (!config_.check_cluster && !has_other_logs));
 }
 
 void metadata::learn_cluster(const std::string& id) {

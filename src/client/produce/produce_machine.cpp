@@ -76,10 +76,10 @@ void produce_machine::recall(const producer_batch& batch, steady_time now) {
 
 void produce_machine::on_new_cluster(metadata& cluster, steady_time now) {
   for (const request_id id : requests_to(any_node)) recall(id, now);
+  moved_at_ = now;
   if (!sequenced_) return;
   identity_.abandon();
   for (auto& [queue, state] : states_) state->has_moved = true;
-  moved_at_ = now;
   disturb_all_ = true;
   cluster.invalidate();
 }
@@ -91,7 +91,8 @@ void produce_machine::on_batch_failed(const error& why) {
 
 void produce_machine::give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now) {
   recall(*batch, now);
-  const bool is_unknown = batch->under_way || (state.is_deleted ? batch->maybe_written : batch->may_be_in_log());
+  const bool has_no_log = state.is_deleted && batch->first_sent_at > moved_at_;
+  const bool is_unknown = batch->under_way || (has_no_log ? batch->maybe_written : batch->may_be_in_log());
   why = why.with_context("produce to " + to_string(batch->partition))
             .with_partition(batch->partition)
             .with_outcome(is_unknown ? write_outcome::unknown : write_outcome::not_written);

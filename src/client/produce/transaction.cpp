@@ -144,6 +144,11 @@ void transaction::start_offsets(transaction_call::send_offsets&& call) {
     return finish({client_errc::invalid_argument, "send_offsets: " + std::to_string(one.offset) + " for partition " +
                                                       to_string(one.partition) + " is not a valid position"});
   }
+  // The new coordinator rejects a member of the old cluster, but accepts any offset without a member.
+  if (doubts_offsets_ && call.group.member_id.empty()) {
+    return must_abort({broker_errc::invalid_producer_id_mapping,
+                       "send_offsets: the client has moved to another cluster, and the offsets may be of the old one"});
+  }
   // The response to an earlier call, which timed out or was cancelled, says nothing about other offsets.
   if (offsets_ && !is_same(*offsets_, call) && !(withdraw(asked::offsets_added) && withdraw(asked::offsets))) {
     may_come_late(std::exchange(asked_, asked::nothing));
@@ -181,6 +186,7 @@ void transaction::start_end(const transaction_call::end& call) {
     purge_reason_ = {client_errc::cancelled, "the transaction was aborted"};
     to_add_.clear();
     offsets_.reset();
+    doubts_offsets_ = false;
   }
 }
 
@@ -228,7 +234,8 @@ void transaction::on_new_cluster(bool awaits_batches) {
   if (may_be_committed)
     return fail_fatally(why.with_context("it is unknown whether the transaction was committed"),
                         write_outcome::unknown);
-  if (in_transaction() && (has_content_ || awaits_batches)) must_abort(why);
+  doubts_offsets_ = true;
+  if (in_transaction() && (has_content_ || awaits_batches || offsets_)) must_abort(why);
 }
 
 void transaction::fail_all(const error& why) {

@@ -167,6 +167,8 @@ class transaction {
   bool may_be_ended_ = false;
   /// With librdkafka's rules: the commit has failed with an unknown outcome, which the abort is to reveal.
   bool abort_decides_ = false;
+  /// The client has moved to another cluster, and no abort has made the application go back to committed offsets since.
+  bool doubts_offsets_ = false;
   bool commit_ = false;
   std::uint64_t end_before_ = 0;
   error abort_reason_;  // in a transaction: why it can only be aborted
