@@ -63,9 +63,11 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/RollingRestart integration/${integration_newest}/Following integration/${integration_newest}/Faults
     PROPERTIES COST 300 RESOURCE_LOCK nodes_b)
   set_tests_properties(integration/${integration_newest}/RollingRestart PROPERTIES TIMEOUT 900)
+  disturb(integration/${integration_newest}/Failover failover kafka-${integration_newest}-failover ${integration_newest} Failover)
+  set_tests_properties(integration/${integration_newest}/Failover PROPERTIES COST 200)
   disturb(integration/${integration_newest}/Kerberos kerberos kafka-${integration_newest}-kerberos ${integration_newest} Kerberos)
   set_tests_properties(integration/${integration_newest}/Kerberos PROPERTIES COST 200 ENVIRONMENT "${integration_kerberos_programs}")
-  mark_slow(integration/${integration_newest} Nodes RollingRestart Following Kerberos)
+  mark_slow(integration/${integration_newest} Nodes RollingRestart Following Failover Kerberos)
   if(NOT "$ENV{KAFKA_TEST_CHAOS}" STREQUAL "")
     disturb(chaos/${integration_newest}/KerberosLong kerberos kafka-${integration_newest}-kerberos-long ${integration_newest} KerberosLong)
     set_tests_properties(chaos/${integration_newest}/KerberosLong

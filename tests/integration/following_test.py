@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Three nodes in three racks: reading from a follower nearby, going back to the leader when it is gone, a log that an unclean
-election has cut, and groups whose members are in these racks."""
+"""Three nodes in three racks: reading from a follower nearby, going back to the leader when it is gone or rebuilt, a log that an
+unclean election has cut, and groups whose members are in these racks."""
 
 import json
 import os
+import shutil
+import subprocess
+import threading
 import unittest
+from pathlib import Path
 
 from chaos import ChaosTest
 from group_members import JAVA_ASSIGNORS, MembersTest
-from support import main
+from support import PATIENCE, main
 
 
 def setUpModule():
@@ -77,6 +81,45 @@ class Following(ChaosTest):
         reader.process.terminate()
         told = reader.finish()[1]
         self.assertIn(f"left-0 is now fetched from node {follower}, the preferred read replica", told)
+
+    def start_held(self, *command):
+        """A reader that gets only as far as its output is read. Returns a function that reads so many offsets from it."""
+        process = subprocess.Popen([*command, "-b", self.brokers], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        self.addCleanup(self.put_away, process)
+        watch = threading.Timer(3 * PATIENCE, process.kill)
+        watch.start()
+        self.addCleanup(watch.cancel)
+        return lambda count: [int(process.stdout.readline() or -1) for _ in range(count)]
+
+    def test_a_follower_that_is_being_rebuilt_moves_no_position(self):
+        partition = self.replicated("rebuilt", "min.insync.replicas=1", "leader.replication.throttled.replicas=*", copies=2)
+        leader, follower = partition["leader"], self.follower_of(partition)
+        before, count = 10_000, 30_000
+        self.run_cli("produce", "rebuilt", "-X", "batch.size=50000", "-X", "compression.type=none",
+                     stdin=b"".join(b"%-1000d\n" % number for number in range(count)))
+        settings = [word for each in (f"client.rack=rack-{follower}", "queued.max.messages.kbytes=100", "fetch.max.bytes=1000000")
+                    for word in ("-X", each)]
+        readers = {"kafka-cli": self.start_held(self.cli, "consume", "rebuilt", *settings)}
+        if (launcher := Path(self.cli).with_name("asio-kafka-run")).exists():
+            readers["kcat"] = self.start_held(launcher, "kcat", "-C", "-u", "-t", "rebuilt", *settings)
+        for name, read in readers.items():
+            self.assert_same(read(before), range(before), name)
+
+        def copied():
+            files = (self.cluster.data_folder(follower) / "rebuilt-0").glob("*.log")
+            return sum(path.stat().st_size for path in files)
+
+        self.run_cli("configs", "set", f"broker:{leader}", "leader.replication.throttled.rate=20000")
+        self.addCleanup(self.run_cli, "configs", "set", f"broker:{leader}", "leader.replication.throttled.rate=1000000000")
+        # Not by a reassignment, whose new leader epoch would send the readers to the leader.
+        self.cluster.act("kill", follower)
+        shutil.rmtree(self.cluster.data_folder(follower) / "rebuilt-0")
+        self.cluster.act("restart", follower)
+        self.wait_until(copied, "the follower has its first records")
+        for name, read in readers.items():
+            with self.subTest(name):
+                self.assert_same(read(count - before), range(before, count))
+        self.assertLess(copied(), before * 1000, "the follower's log has ended before the readers' position")
 
     def test_a_log_that_was_cut_is_noticed_and_read_on_from_the_cut(self):
         partition = self.replicated("cut", "unclean.leader.election.enable=true", "min.insync.replicas=1", copies=2)
