@@ -13,6 +13,7 @@
 #include "base/shared_bytes.hpp"
 #include "net/request.hpp"
 #include "protocol/api.hpp"
+#include "protocol/cluster_id.hpp"
 #include "system/socket.hpp"
 
 namespace kafka::net {
@@ -73,10 +74,7 @@ struct closed {
 using connection_event = std::variant<event::ready, event::response, event::progress, event::written_out,
                                       event::request_failed, event::login_wanted, event::closed>;
 
-/// Whether the id in a Metadata response identifies a cluster. A new Redpanda cluster reports a placeholder at first.
-[[nodiscard]] inline bool identifies_cluster(const std::string& id) noexcept {
-  return !id.empty() && id != "redpanda.initializing";
-}
+using protocol::identifies_cluster;
 
 /// Why a connection ends whose broker belongs to another cluster.
 [[nodiscard]] inline error foreign_cluster(const std::string& found, const std::string& expected) {
