@@ -231,8 +231,8 @@ struct position_move {
   /// as when the group assigns a recreated topic anew.
   std::int64_t from = -1;
   std::int64_t to = -1;
-  /// offset_out_of_range if `from` is not in the log, for example because of retention; log_truncated; or
-  /// topic_recreated.
+  /// offset_out_of_range if `from` is not in the log, for example because of retention; log_truncated;
+  /// topic_recreated; or inconsistent_cluster_id if `from` belongs to a cluster that another one has replaced.
   error cause = {};
 };
 using position_move_handler = std::function<void(const position_move& move)>;
