@@ -23,6 +23,7 @@ constexpr std::string_view seek_and_pause_apply_at_once = "seek-and-pause-apply-
 constexpr std::string_view partitions_are_independent = "partitions-are-independent";
 constexpr std::string_view latest_skips_the_past = "latest-skips-the-past";
 constexpr std::string_view latest_misses_nothing_new = "latest-misses-nothing-new";
+constexpr std::string_view rejected_logins_are_retried = "rejected-logins-are-retried";
 constexpr std::string_view the_end_comes_last = "the-end-comes-last";
 constexpr std::string_view moves_are_reported = "moves-are-reported";
 constexpr std::string_view stalls_are_real = "stalls-are-real";

@@ -22,6 +22,12 @@ inline rd_kafka_t* new_rdkafka_client(rd_kafka_type_t type, rdkafka_properties p
                                       void (*prepare)(rd_kafka_conf_t*)) {
   properties["topic.metadata.refresh.interval.ms"] = text(connection.metadata_max_age.count());
   properties["retry.backoff.max.ms"] = text(connection.retry_backoff_max.count());
+  if (!connection.security.username.empty()) {
+    properties["security.protocol"] = "sasl_plaintext";
+    properties["sasl.mechanism"] = connection.security.mechanism;
+    properties["sasl.username"] = connection.security.username;
+    properties["sasl.password"] = connection.security.password.reveal();
+  }
   char reason[512] = "";
   rd_kafka_conf_t* conf = rd_kafka_conf_new();
   for (const auto& [name, value] : properties) {

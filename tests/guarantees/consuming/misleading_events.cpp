@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-// Events that look like a truncated log or a recreated topic, and are neither. Each starts the application.
+// Events that look like a truncated log, a recreated topic or a wrong password, and are not. Each starts the
+// application.
 #include <algorithm>
 
 #include <kafka/consumer.hpp>
 
 #include "guarantees/consuming/stage.hpp"
+#include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
 
 namespace kafka::test {
@@ -78,11 +80,20 @@ void fail_over_with_backlog(stage& on) {
     broken(guarantee::moves_are_reported, text("the move of ", misled, " is not reported"));
 }
 
+void reject_logins(stage& on) {
+  on.start();
+  on.catch_up();
+  on.completeness = guarantee::rejected_logins_are_retried;
+  reject_logins_briefly(on.cluster);
+  expect_no_move(on);
+}
+
 constexpr event misleading_table[] = {
     {"rebuilt_follower", rebuild_follower},
     {"copied_offsets", copy_offsets},
     {"failover", fail_over_when_committed},
     {"failover_with_backlog", fail_over_with_backlog},
+    {.name = "rejected_logins", .happen = reject_logins, .has_login = true},
 };
 
 }  // namespace

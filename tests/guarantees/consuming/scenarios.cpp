@@ -48,7 +48,7 @@ std::vector<cell> consuming_cells() {
           const unsigned traits = traits_of(how, assigned_by);
           if ((assigned_by.traits & mode_traits & ~how.traits) != 0 || (what.needs & ~traits) != 0) continue;
           out.push_back({plot.name, how.name, assigned_by.name, what.name, [&plot, &what, &how, &assigned_by] {
-                           stage on(how, assigned_by, what.times);
+                           stage on(how, assigned_by, what.times, what.has_login);
                            plot.prepare(on);
                            note(text("the event ", what.name, " begins"));
                            what.happen(on);

@@ -3,12 +3,13 @@
 
 #include <kafka/consumer.hpp>
 
+#include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
 
 namespace kafka::test {
 namespace {
 
-fake_cluster_options cluster_options(const timing& times) {
+fake_cluster_options cluster_options(const timing& times, bool has_login = false) {
   return {.nodes = 2,
           .auto_create_topics = false,
           .default_replication_factor = 2,
@@ -16,14 +17,15 @@ fake_cluster_options cluster_options(const timing& times) {
                              {"group.consumer.session.timeout.ms", text(times.session_timeout.count())},
                              {"replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"}},
           .racks = {"far", stage::rack_of_second_node},
-          .recorded_requests_max = 1};
+          .recorded_requests_max = 1,
+          .security = listener_security(has_login)};
 }
 
 }  // namespace
 
-stage::stage(const way& how, const mode& assigned_by, const timing& given)
+stage::stage(const way& how, const mode& assigned_by, const timing& given, bool has_login)
     : times(given),
-      cluster(cluster_options(given)),
+      cluster(cluster_options(given, has_login)),
       records(cluster, how.traits & is_parallel),
       completeness(guarantee::at_least_once),
       way_(how),
@@ -31,6 +33,7 @@ stage::stage(const way& how, const mode& assigned_by, const timing& given)
   config.bootstrap_servers = cluster.bootstrap_servers();
   config.connection.metadata_max_age = times.metadata_max_age;
   config.connection.retry_backoff_max = times.retry_backoff_max;
+  config.connection.security = client_security(has_login);
   config.group_id = group_name;
   config.group_protocol = mode_.protocol;
   if (mode_.protocol == group_protocol::classic) {
@@ -158,7 +161,9 @@ void stage::finish() {
 
 std::vector<std::string> stage::committed_outputs() {
   const topic_partition output{std::string(output_topic), 0};
-  consumer client({.bootstrap_servers = records.cluster().bootstrap_servers(), .read_committed = true});
+  consumer client({.bootstrap_servers = records.cluster().bootstrap_servers(),
+                   .connection = config.connection,
+                   .read_committed = true});
   client.assign({{output.topic, 0, position::oldest()}});
   std::vector<std::string> out;
   while (client.position_of(output) != records.cluster().end_offset(output.topic, 0)) {

@@ -35,7 +35,7 @@ class stage {
   static constexpr int first_records = 30;
   static constexpr const char* rack_of_second_node = "near";
 
-  stage(const way& how, const mode& assigned_by, const timing& times);
+  stage(const way& how, const mode& assigned_by, const timing& times, bool has_login);
 
   [[nodiscard]] bool has(trait wanted) const { return (traits_of(way_, mode_) & wanted) != 0; }
   /// The application that was started last in the first place.
@@ -92,6 +92,7 @@ struct event {
   /// The traits that the way and mode must have.
   unsigned needs = 0;
   timing times = {};
+  bool has_login = false;
 };
 
 /// Each scenario has its own events.

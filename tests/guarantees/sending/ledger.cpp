@@ -93,9 +93,9 @@ void ledger::read_log() {
   }
 }
 
-void ledger::check(bool may_fail) {
+void ledger::check(bool may_fail, const connection_config& connection) {
   read_log();
-  if (has_transactions_) check_transactions();
+  if (has_transactions_) check_transactions(connection);
   const std::lock_guard lock(mutex_);
   for (std::size_t id = 0; id < entries_.size(); ++id) {
     entry& one = entries_[id];
@@ -115,9 +115,10 @@ void ledger::check(bool may_fail) {
   }
 }
 
-void ledger::check_transactions() {
+void ledger::check_transactions(const connection_config& connection) {
   std::set<std::size_t> visible;
-  consumer client({.bootstrap_servers = cluster_->bootstrap_servers(), .read_committed = true});
+  consumer client(
+      {.bootstrap_servers = cluster_->bootstrap_servers(), .connection = connection, .read_committed = true});
   for (std::int32_t partition = 0; partition < partitions; ++partition) {
     client.assign({{topic, partition, position::oldest()}});
     while (!client.is_at_end({topic, partition})) {

@@ -38,7 +38,7 @@ class ledger {
   /// Remembers what the topic holds in a cluster whose nodes have stopped for good.
   void leave_cluster();
   /// Checks all that can be checked only at the end. `may_fail`: whether the event is a reason for a record to fail.
-  void check(bool may_fail);
+  void check(bool may_fail, const connection_config& connection);
 
  private:
   struct entry {
@@ -57,7 +57,7 @@ class ledger {
   };
 
   void read_log();
-  void check_transactions();
+  void check_transactions(const connection_config& connection);
 
   std::optional<fake_cluster>& cluster_;
   told_by outcomes_;

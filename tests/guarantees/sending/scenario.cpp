@@ -4,6 +4,7 @@
 #include <optional>
 #include <thread>
 
+#include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
 #include "guarantees/sending/ledger.hpp"
 
@@ -12,15 +13,22 @@ namespace {
 
 constexpr millis delivery_timeout = 8s;
 
-fake_cluster_options cluster_options(std::uint64_t seed) {
-  return {.nodes = 2, .port = 9092, .auto_create_topics = false, .default_replication_factor = 2, .seed = seed};
+fake_cluster_options cluster_options(std::uint64_t seed, bool has_login = false) {
+  return {.nodes = 2,
+          .port = 9092,
+          .auto_create_topics = false,
+          .default_replication_factor = 2,
+          .seed = seed,
+          .security = listener_security(has_login)};
 }
 
 struct sending_stage {
-  sending_stage(const form& its_form, bool has_transactions) : how(its_form), records(cluster, how.outcomes) {
+  sending_stage(const form& its_form, bool has_transactions, bool has_login)
+      : how(its_form), cluster(std::in_place, cluster_options(1, has_login)), records(cluster, how.outcomes) {
     cluster->create_topic(ledger::topic, ledger::partitions);
     config.bootstrap_servers = cluster->bootstrap_servers();
     config.connection.request_timeout = 3s;
+    config.connection.security = client_security(has_login);
     config.linger = 20ms;
     config.batch_bytes_max = 16 << 10;
     config.buffer_memory = 256 << 10;
@@ -36,7 +44,7 @@ struct sending_stage {
   }
 
   const form& how;
-  std::optional<fake_cluster> cluster{std::in_place, cluster_options(1)};
+  std::optional<fake_cluster> cluster;
   ledger records;
   producer_config config;
   std::unique_ptr<sender> client;
@@ -185,7 +193,12 @@ void fence_producer(sending_stage& on) {
   producer(on.config).init_transactions();
 }
 
-enum sending_trait : unsigned { is_harmless = 0, fails_records = 1U << 0U, needs_transactions = 1U << 1U };
+enum sending_trait : unsigned {
+  is_harmless = 0,
+  fails_records = 1U << 0U,
+  needs_transactions = 1U << 1U,
+  needs_login = 1U << 2U
+};
 
 struct sending_event {
   std::string_view name;
@@ -207,6 +220,7 @@ constexpr sending_event sending_events[] = {
     {"move_leaders", move_leaders},
     {"fail_over", fail_over},
     {"stop_broker", stop_broker},
+    {"reject_logins", [](sending_stage& on) { reject_logins_briefly(*on.cluster); }, needs_login},
     {"lose_end_txn_response", lose_end_txn_response, needs_transactions},
     {"fill_buffer", fill_buffer, fails_records},
     {"huge_records", send_huge_records, fails_records},
@@ -223,7 +237,7 @@ constexpr sending_event sending_events[] = {
 };
 
 [[noreturn]] void run_sending(const form& how, const sending_mode& who, const sending_event& what) {
-  sending_stage on(how, who.has_transactions);
+  sending_stage on(how, who.has_transactions, (what.traits & needs_login) != 0);
   if (who.has_transactions) (void)on.client->transact(transaction_call::init);
   who.round(on);
 
@@ -243,7 +257,7 @@ constexpr sending_event sending_events[] = {
   on.size = usual_size;
   who.round(on);
   (void)on.client->close(1min);
-  on.records.check(what.traits & fails_records);
+  on.records.check(what.traits & fails_records, on.config.connection);
   end_cell();
 }
 
