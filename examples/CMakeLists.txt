@@ -116,6 +116,7 @@ kafka_example(configured_by_file EXPECT "offset 0")
 if(KAFKA_HAVE_TLS)
   kafka_example(secured_cluster EXPECT "offset 0" LIBS asio_kafka::fake)
 endif()
+kafka_example(changing_password EXPECT "offset 0.*offset 1" LIBS asio_kafka::fake)
 kafka_example(documented_producing EXPECT
   "written: offset 0.*written: offset 1.*written: offset 2.*not written: cancelled.*unit: celsius.*trace: null.*3 records read")
 kafka_example(documented_errors EXPECT
