@@ -71,6 +71,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       look_up_wanted_(std::move(look_up_wanted)),
       timer_(options.duration, options.idle_timeout, clock::now()),
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
+      lacks_reset_(by_hand_ && config.offset_reset == offset_reset::none),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
       watch_(options.cluster, warnings_, watched()) {
@@ -422,12 +423,16 @@ records member_reading::next() {
 
 void member_reading::get_over(const error& why) {
   if (from_.is_refused() || !is_passing_poll(why)) throw error(why);
+  // Without a reset policy, the consumer has stopped there for good.
+  if (why == client_errc::topic_recreated && lacks_reset_) throw error(why);
   // A deleted topic has no end to wait for. This throws if brokers do not know it at all.
   if (drains() && !options_.pattern && why == broker_errc::unknown_topic_or_partition) {
     admin_session admin(options_.cluster, work_.interrupted);
     (void)look_up_wanted_(admin);
   }
-  if (!watch_.sees_outage() && !watch_.explains(why) && why.code() != poll_failure_.code())
+  const bool is_from_broker = why == client_errc::authentication_failed || why == client_errc::topic_recreated;
+  const bool is_covered = (watch_.sees_outage() && !is_from_broker) || watch_.explains(why);
+  if (!is_covered && why.code() != poll_failure_.code())
     notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
   poll_failure_ = why;
   work_.interrupted.wait_until(clock::now() + interval_);

@@ -145,6 +145,7 @@ class member_reading {
   /// Whether reading continues at the oldest record after unread ones were deleted. --from only says where a group
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;
+  const bool lacks_reset_;
   clock::time_point positions_due_{};
   /// When this member lost partitions of each topic, until misses_topic has seen that the topic exists.
   std::map<std::string, clock::time_point> lost_topics_;

@@ -95,6 +95,33 @@ TEST_CASE_METHOD(two_brokers, "produce does not announce an abort if the outcome
   CHECK_THAT(failure.message(), !Catch::Matchers::Contains("abort"));
 }
 
+TEST_CASE_METHOD(with_logins, "consuming in a group reports a rejected login that follows an outage") {
+  const captured_errors reported;
+  const auto has_said = [&](const char* text) { return reported.file.text().find(text) != std::string::npos; };
+  bool has_fetched = false;
+  cluster.control(api_key::fetch, [&](fake_request& one) { return has_fetched = true, one.drop_connection(); }, 1);
+  cluster.control(api_key::sasl_authenticate, [&](fake_request& one) {
+    if (!has_fetched) return one.pass();
+    if (!has_said("unreachable")) return one.drop_connection();
+    return has_said("authentication_failed") ? one.pass() : one.fail(broker_errc::sasl_authentication_failed);
+  });
+  CHECK(run({"consume", "t", "-g", "g", "-n", "3", "--duration", "40s", "-X", "auto.offset.reset=earliest", "-X",
+             "security.protocol=SASL_PLAINTEXT", "-X", "sasl.mechanism=PLAIN", "-X", "sasl.username=alice", "-X",
+             "sasl.password=one"}) == "a\nb\nc\n");
+  cluster.remove_all_controls();
+}
+
+TEST_CASE_METHOD(two_brokers, "consuming given partitions in a group ends if their topic is recreated") {
+  const auto recreate = [this](fake_request& one) {
+    cluster.delete_topic("t");
+    cluster.create_topic("t", 2);
+    return one.pass();
+  };
+  cluster.control(api_key::offset_commit, recreate, 1);
+  run({"consume", "t", "-g", "g", "-p", "0", "-o", "0", "--duration", "20s"});
+  CHECK(failure == client_errc::topic_recreated);
+}
+
 TEST_CASE_METHOD(with_logins, "consuming in a group continues after rejected logins, which are not called an outage") {
   cluster.set_coordinator("g", 1);
   // How many logins are still to be rejected; empty before the first fetch.
