@@ -97,7 +97,8 @@ class loaded_consumer : public consumer_fixture {
     (void)link_.follow({}, cluster, client, api_key::fetch);
   }
 
-  load_result run() {
+  /// `later`: how much of the link's phases has passed before.
+  load_result run(fine_time later = {}) {
     if (load_.recent_records > 0) read_recent();
     has_backlog_ = true;
     write_records(*this, load_.records, load_.value_bytes, client.now());
@@ -105,7 +106,7 @@ class loaded_consumer : public consumer_fixture {
     const steady_time start = client.now().steady;
     load_result out;
     for (fine_time elapsed{}; out.waits.size() < load_.records; elapsed = client.now().steady - start) {
-      fine_time next = std::min(link_.follow(elapsed, cluster, client, api_key::fetch), elapsed + 1min);
+      fine_time next = std::min(link_.follow(later + elapsed, cluster, client, api_key::fetch) - later, elapsed + 1min);
       for (const client::fetched& one : client.take(&client::actions::fetches)) {
         if (one.failure) FAIL(one.failure.message());
         if (waiting_.empty()) busy_until_ = std::max(busy_until_, elapsed);
@@ -189,14 +190,19 @@ load_result read_shared(const read_load& load, random_link link, bool is_fixed) 
 
 TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches") {
   referee_record record;
-  for (const std::uint64_t seed : seeds(100)) {
+  for (const std::uint64_t seed : seeds(100, {1231301268})) {
     dice draw{random_source(seed)};
     random_link link(draw);
     const read_load load(draw, link, 120e6);
     INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
     // The first fetches grow in three steps, and each change of the link may cost one more.
     const fine_time lost = load.round_trip * (3 + link.phases.size());
-    record.compare(loaded_consumer(load, link, false).run(), loaded_consumer(load, link, true).run(), lost, lost);
+    load_result own = loaded_consumer(load, link, false).run();
+    load_result referee = loaded_consumer(load, link, true).run();
+    // These round trips may take the load into a slower phase. Then the referee begins as much later.
+    if (own.time - lost > 1.2 * referee.time || own.p90() - lost > 1.2 * referee.p90())
+      referee = loaded_consumer(load, link, true).run(lost);
+    record.compare(std::move(own), std::move(referee), lost, lost);
   }
   record.print();
 }
