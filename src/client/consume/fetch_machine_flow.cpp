@@ -69,9 +69,12 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   seen.starves = std::cmp_less(served, from.backlogs);
   from.size.on_response(seen);
   if (bytes > 0) idle_time_ = from.size.idle_time();
-  // An application that has waited for this response needs records to work on while the next one takes as long.
+  // An application that has waited for this response needs records to work on while the next one takes as long. Other
+  // brokers may share the link, and then their responses arrive with it.
   const bool is_slow = had_backlog && seen.timing.wait + seen.timing.transfer >= long_stop;
-  if (is_slow && budget_->used() <= bytes) budget_->widen_to(2 * bytes);
+  if (!is_slow || budget_->used() > bytes) return;
+  const auto brokers = std::ranges::count_if(sources_, [](const auto& one) { return one.second.backlogs > 0; });
+  budget_->widen_to(2 * bytes * std::max<std::size_t>(static_cast<std::size_t>(brokers), 1));
 }
 
 }  // namespace kafka::client
