@@ -25,7 +25,9 @@ partition_log::segment& partition_log::segment_for(std::size_t bytes) {
   if (!segments_.empty() && segments_.back().bytes.size() - segments_.back().used >= bytes) return segments_.back();
   const std::size_t capacity = std::max(bytes, next_segment_bytes_);
   next_segment_bytes_ = std::min(segment_bytes_max, next_segment_bytes_ * 2);
-  return begin_segment(capacity);
+  segment& made = begin_segment(capacity);
+  made.joins_next = next_segment_bytes_ < segment_bytes_max;
+  return made;
 }
 
 partition_log::segment& partition_log::begin_segment(std::size_t capacity) {
@@ -100,16 +102,14 @@ shared_bytes partition_log::read(std::int64_t offset, std::int64_t limit, std::s
   const auto first = find(offset);
   if (!first) return {};
   const segment& from = segments_[first->segment];
-  // Kafka's reads end at its segments, but these are far larger than the first ones here.
-  const bool may_span = from.bytes.size() < segment_bytes_max;
   std::size_t bytes = 0;
   batch_position where = *first;
   do {
     const stored_batch& batch = at(where);
-    if (batch.last_offset >= limit || (where.segment != first->segment && !may_span)) break;
+    if (batch.last_offset >= limit) break;
     if (bytes + batch.size > bytes_max && !(at_least_one && bytes == 0)) break;
     bytes += batch.size;
-  } while (step(where));
+  } while (step(where) && (where.batch > 0 || segments_[where.segment - 1].joins_next));
   const std::size_t begin = at(*first).position;
   if (begin + bytes <= from.batches.back().position + from.batches.back().size) return from.bytes.slice(begin, bytes);
   unique_buffer joined(bytes);

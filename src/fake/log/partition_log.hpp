@@ -75,8 +75,8 @@ class partition_log {
                       std::optional<timestamp_ms> log_append_time);
 
   /// Returns whole batches, beginning with the one that holds `offset`. All offsets are below `limit`, and the size is
-  /// at most `bytes_max`. With `at_least_one`, the first batch may be larger. Stops at the end of a
-  /// segment of full size; smaller ones are joined by copying.
+  /// at most `bytes_max`. With `at_least_one`, the first batch may be larger. Stops at the end of a segment,
+  /// but joins a log's small first segments by copying.
   [[nodiscard]] shared_bytes read(std::int64_t offset, std::int64_t limit, std::size_t bytes_max,
                                   bool at_least_one) const;
   /// How many bytes lie in [offset, limit); counting stops at `enough`.
@@ -112,6 +112,7 @@ class partition_log {
     std::size_t used = 0;             // where the next batch goes
     std::size_t live = 0;             // bytes of `batches`
     std::vector<stored_batch> batches;
+    bool joins_next = false;  // it is one of a log's small first segments, where a read of Kafka would not end
   };
   struct epoch_start {
     std::int32_t epoch;
