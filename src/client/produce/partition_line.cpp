@@ -84,10 +84,10 @@ void partition_line::note_ahead(const producer_batch& batch) noexcept {
 
 void partition_line::acknowledged(const batch_ptr& batch) {
   ended(*batch);
-  const bool is_oldest = line_.front() == batch;
-  remove(batch);
-  if (!batch->stamped() || !uses(batch->stamp.producer_id, batch->stamp.producer_epoch)) return;
-  if (!is_oldest) note_ahead(*batch);
+  const bool is_in_sequence = batch->stamped() && uses(batch->stamp.producer_id, batch->stamp.producer_epoch);
+  if (is_in_sequence && line_.front() != batch) note_ahead(*batch);
+  remove(batch);  // which may have been its last owner
+  if (!is_in_sequence) return;
   sequences_.established = !sequences_.ahead || line_.empty() || !line_.front()->stamped() ||
                            !is_before(line_.front()->stamp.base_sequence, *sequences_.ahead);
   if (sequences_.established) sequences_.ahead.reset();
