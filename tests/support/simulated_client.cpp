@@ -9,6 +9,7 @@
 #include <variant>
 
 #include "support/catch.hpp"
+#include "support/wire_trace.hpp"
 
 namespace kafka::test {
 
@@ -69,7 +70,7 @@ void simulated_client::carry_out(client::actions& step) {
     const auto found = links_.find(connection);
     return found == links_.end() ? nullptr : found->second.session.get();
   };
-  for (auto& line : step.log) log_.push_back(std::move(line.line));
+  for (auto& line : step.log) wire_trace::logged(this, log_.emplace_back(std::move(line.line)), now().steady);
   for (const auto& [connection, why] : step.close) {
     if (net::session* const session = session_of(connection)) session->close(why);
   }
@@ -81,6 +82,7 @@ void simulated_client::carry_out(client::actions& step) {
     net::session* const session = session_of(connection);
     if (!session) continue;
     watch_.sent(request, links_.at(connection).address, now().steady);
+    wire_trace::sent(this, request, links_.at(connection).address, now().steady);
     session->send(std::move(request), now().steady);
   }
   static_cast<client::network_actions&>(step) = {};
@@ -196,6 +198,7 @@ bool simulated_client::pump_link(client::connection_id id, link& one) {
   net::connection_event event;
   while (session.next(event)) {
     moved = true;
+    wire_trace::heard(this, event, one.address, now().steady);
     if (std::holds_alternative<net::event::login_wanted>(event)) {
       session.log_in(make_login(), now().steady);
       continue;
