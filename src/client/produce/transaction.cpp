@@ -395,7 +395,7 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
   if (asked_ != asked::nothing || now < retry_at_) return;
   if (state_ == state::fresh || state_ == state::failed) return;
   if (state_ == state::initializing || state_ == state::renewing || !identity_->ready()) {
-    if (!ask_for_coordinator(next_id, now, out)) ask_for_producer_id(next_id, now, out);
+    if (!ask_for_coordinator(next_id, now, out) && records.knows_cluster) ask_for_producer_id(next_id, now, out);
     return;
   }
   if (state_ == state::ready) return;
