@@ -401,6 +401,17 @@ class reader_world : private standby_cluster, public consumer_fixture {
   std::int32_t sequence_ = 0;
 };
 
+TEST_CASE("a partition at its end is reported in time if a fetch without it hangs, or an empty response was late") {
+  const std::uint64_t seed = GENERATE(1231507031U, 1231504852U);
+  reader_plan plan(seed);
+  plan.draw_cluster_events();
+  const rule_set rules = seed % 2 == 0 ? rule_set::librdkafka : rule_set::native;
+  reader_world world(std::move(plan), consumer_rules_of(rules, seed));
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.verdict, Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("a reader gets each visible record once and in order, whatever happens to brokers, transactions and topics") {
   const seeds tried(1000, /*once_failed=*/{1166, 93002065});
   std::size_t received = 0;

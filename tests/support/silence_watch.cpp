@@ -74,6 +74,13 @@ void silence_watch::said(const client::actions& step, steady_time now) {
     const bool has_more = one.high_watermark > one.next_offset;
     if (!std::exchange(found->second.knows_more, has_more) && has_more) found->second.since = now;
   }
+  for (const client::observed_request& done : step.requests) {
+    // The response to a fetch from before the first unread record is progress, however late it arrives.
+    for (auto& [where, one] : partitions_) {
+      if (!done.failed && !one.knows_more && one.leader == done.node_id && now - done.latency <= one.unread_since)
+        one.since = now;
+    }
+  }
   for (const client::outage& reported : step.outages) {
     reported_at_ = now;
     if (reported.why) {
@@ -129,6 +136,8 @@ std::string silence_watch::judge(fake::cluster& cluster, bool is_alone, steady_t
     fake::topic_state* topic = cluster.state().find_topic(where.topic);
     const fake::partition_state* partition = topic ? topic->find_partition(where.partition) : nullptr;
     const bool is_at_end = partition && one.next_offset >= 0 && partition->log.high_watermark() <= one.next_offset;
+    one.leader = partition ? partition->leader : -1;
+    if (is_at_end) one.unread_since = now;
     if (is_silent(!is_at_end && !one.paused && !is_full, one.since, now) && !is_explained(where)) {
       // A response has room for some partitions. Those that it left out have their turn in the next ones.
       // On a thin link, each of the others may need a response of its own first.

@@ -44,6 +44,9 @@ class silence_watch {
     steady_time moved_at{};
     /// How often the leader answered with records of other partitions, and the wait began anew.
     std::size_t others_first = 0;
+    /// When the client last had all records.
+    steady_time unread_since{};
+    std::int32_t leader = -1;
   };
 
   void begin(const client::fetch_machine::assigned& one, steady_time now);

@@ -7,8 +7,8 @@
 namespace kafka::client {
 
 steady_time fetch_machine::answer_due(const fetch_state& state) const {
-  if (state.asked_by == 0) return never;
   if (state.now == phase::fetching) {
+    // A partition that is not in its broker's fetch waits for the response too.
     const auto from = sources_.find(state.source);
     return from != sources_.end() && from->second.busy ? from->second.asked_at + config_.fetch_wait_max : never;
   }
