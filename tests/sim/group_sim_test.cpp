@@ -37,6 +37,16 @@ TEST_CASE("a member that a new group admits after eight seconds of coordinator e
   REQUIRE(world.judge.verdict().empty());
 }
 
+TEST_CASE("a member that starts after a failover reads a topic that has only its first partition's offset there") {
+  group_plan plan(1231500097);
+  plan.draw_topic_changes();
+  plan.events.draw(plan.random);
+  group_world world(std::move(plan), group_kind::consumer, {});
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("a commit that a member's own JoinGroup overtakes does not move the group back") {
   group_plan plan(86008890);
   plan.draw_topic_changes();

@@ -328,18 +328,23 @@ class group_world : private standby_cluster, public cluster_fixture {
       if (found) standby.state().offsets().commit(judge.group(), {"t", index}, copied, network.now());
       judge.inherits({"t", index}, copied.offset);
     }
+    copies_only_first_ = !standby.state().offsets().find(judge.group(), {"t", 1});
     memberships_.clear();
     unconfirmed_.clear();
     for (const auto& one : members) unaware_.insert(one->name());
     network.pump();
   }
+  static bool has_moved(simulated_member& one) {
+    return std::ranges::any_of(one.process().log(), [](const std::string& line) {
+      return line.find("has replaced cluster") != std::string::npos;
+    });
+  }
+  /// To a member that starts in the mirror, a copied offset for only the first partition looks like one that an
+  /// operator has set (docs/failover.md).
+  bool may_take_for_old(simulated_member& one) const { return copies_only_first_ && !has_moved(one); }
   /// Whether the member's generation may still be one of the first cluster.
   bool is_unaware(simulated_member& one) {
-    const auto has_moved = [](const std::string& line) {
-      return line.find("has replaced cluster") != std::string::npos;
-    };
-    if (unaware_.contains(one.name()) && std::ranges::any_of(one.process().log(), has_moved) && one.owned().empty())
-      unaware_.erase(one.name());
+    if (unaware_.contains(one.name()) && has_moved(one) && one.owned().empty()) unaware_.erase(one.name());
     return unaware_.contains(one.name());
   }
 
@@ -392,7 +397,7 @@ class group_world : private standby_cluster, public cluster_fixture {
       one->service();
       for (const auto& [where, offset] : one->take_processed()) judge.processed(where, offset);
       for (const topic_partition& where : one->reset_partitions()) {
-        if (added_.contains(where.partition)) judge.resets_added(one->name(), where);
+        if (added_.contains(where.partition) && !may_take_for_old(*one)) judge.resets_added(one->name(), where);
       }
       if (one->is_closing()) continue;  // its user is done with everything: others may have it before it has left
       if (is_unaware(*one) || has_unconfirmed_generation(*one)) continue;
@@ -620,6 +625,7 @@ class group_world : private standby_cluster, public cluster_fixture {
   std::map<std::string, std::set<std::pair<std::int32_t, std::int32_t>>> before_join_;
   std::set<std::int32_t> added_;
   std::set<std::string> unaware_;
+  bool copies_only_first_ = false;
   std::uint64_t made_ = 0;
   bool healed = false;
 };
