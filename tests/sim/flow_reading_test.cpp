@@ -169,14 +169,17 @@ class loaded_consumer : public consumer_fixture {
   fine_time busy_until_{};
 };
 
-load_result read_shared(const read_load& load, random_link link, bool is_fixed) {
+/// `later`: how much of the link's phases has passed before.
+load_result read_shared(const read_load& load, random_link link, bool is_fixed, fine_time later = {}) {
   share_world world(link.nodes, 0);
   world.create_topic("t", load.partitions);
   write_records(world, load.records, load.value_bytes, world.network.now());
   const consumer_config config;
   share_user user(world, config);
   const steady_time start = world.now();
-  const auto follow = [&] { (void)link.follow(world.now() - start, world.cluster, user.client, api_key::share_fetch); };
+  const auto follow = [&] {
+    (void)link.follow(later + (world.now() - start), world.cluster, user.client, api_key::share_fetch);
+  };
   world.cluster.control(api_key::share_fetch, [&](fake::call& call) {
     auto& request = to_change<protocol::share_fetch_request>(call);
     if (is_fixed && request.max_bytes > 0 && request.max_records > 0) {
@@ -200,6 +203,10 @@ load_result read_shared(const read_load& load, random_link link, bool is_fixed) 
   return out;
 }
 
+bool is_late(load_result& own, load_result& referee, fine_time lost) {
+  return own.time - lost > 1.2 * referee.time || own.p90() - lost > 1.2 * referee.p90();
+}
+
 TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches") {
   referee_record record;
   for (const std::uint64_t seed : seeds(100, {1231301268, 1231401639, 1231407184})) {
@@ -212,10 +219,10 @@ TEST_CASE("a consumer on a random link is at most 20 percent worse than with the
     load_result own = loaded_consumer(load, link, false).run();
     load_result referee = loaded_consumer(load, link, true).run();
     // These round trips may take the load into a slower phase. Then the referee begins as much later.
-    const auto is_late = [&] { return own.time - lost > 1.2 * referee.time || own.p90() - lost > 1.2 * referee.p90(); };
-    if (is_late()) referee = loaded_consumer(load, link, true).run(lost);
+    if (is_late(own, referee, lost)) referee = loaded_consumer(load, link, true).run(lost);
     // If the link turns slower than the application, whoever has used more memory is ahead. Then both use as much.
-    if (is_late() && load.is_overtaking(link)) own = loaded_consumer(load, link, false).prefetch_like_java().run();
+    if (is_late(own, referee, lost) && load.is_overtaking(link))
+      own = loaded_consumer(load, link, false).prefetch_like_java().run();
     record.compare(std::move(own), std::move(referee), lost, lost);
   }
   record.print();
@@ -256,13 +263,16 @@ TEST_CASE_METHOD(consumer_fixture, "a topic whose remote reads time out does not
 
 TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches") {
   referee_record record;
-  for (const std::uint64_t seed : seeds(50)) {
+  for (const std::uint64_t seed : seeds(50, {1231500064, 1231500400, 1231501521, 1231502129})) {
     dice draw{random_source(seed)};
     random_link link(draw);
     const read_load load(draw, link, 30e6);
     INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
     const fine_time lost = load.round_trip * (2 + link.phases.size());
-    record.compare(read_shared(load, link, false), read_shared(load, link, true), lost, lost);
+    load_result own = read_shared(load, link, false);
+    load_result referee = read_shared(load, link, true);
+    if (is_late(own, referee, lost)) referee = read_shared(load, link, true, lost);
+    record.compare(std::move(own), std::move(referee), lost, lost);
   }
   record.print();
 }

@@ -117,7 +117,6 @@ void share_session::update_partitions(share_fetch_request& request, share_ledger
 
 void share_session::fit_to_link(share_fetch_request& request, std::int32_t& records) const {
   const std::int32_t most = context_.config.fetch_bytes_max;
-  request.max_bytes = size_.limit(request.min_bytes, most);
   if (last_batches_.records == 0 || size_.takes_single_batches() || request.max_bytes == most) return;
   // A broker divides max_bytes equally among the partitions. It returns nothing for a part that is smaller than a
   // batch, and removes the batch that it has cut off only behind two complete ones. So each part gets room for three,
@@ -152,8 +151,8 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
   request.min_bytes = std::max(1, context_.config.fetch_bytes_min);
+  request.max_bytes = asked_bytes_ = size_.limit(request.min_bytes, context_.config.fetch_bytes_max);
   fit_to_link(request, demand.records);
-  asked_bytes_ = request.max_bytes;
   asked_records_ = static_cast<std::int32_t>(std::min<std::int64_t>(
       demand.records + skipped_.offsets / skipped_per_extra_record, std::max(demand.records, demand.records_max)));
   request.max_records = request.batch_size = asked_records_;
@@ -291,9 +290,11 @@ void share_session::measure(const share_fetch_response& response, const response
     for (const auto& one : topic.partitions) sizes.add(one.records);
   }
   if (asked_ == asking::records) context_.out.fetch_limits.emplace_back(node_, asked_bytes_);
+  fetch_size::response seen{timing, sizes.largest};
+  // A share response does not show whether its records were there from the start, so only the time beyond wait_ counts.
+  if (sizes.records > 0) seen.backlog_wait = timing.wait - std::min<steady_time::duration>(timing.wait, wait_);
   // Locks run while the response is in transit.
-  size_.on_response({timing, sizes.largest},
-                    std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4));
+  size_.on_response(seen, std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4));
   if (sizes.records == 0) return;
   last_batches_ = sizes;
   batch_transfer_ = sizes.largest * 2 > timing.bytes ? timing.transfer : steady_time::duration();
