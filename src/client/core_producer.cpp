@@ -85,7 +85,8 @@ class core::producer_machines final : public producer_part {
     if (!transaction_) return;
     if (transaction_->wants_purge()) producer_->purge(purge::queued, transaction_->purge_reason(), now);
     const bool knows_cluster = !cluster_id_.empty() || core_.metadata_.as_of() != steady_time::min();
-    transaction_->step({records_.oldest_batch_id(), producer_->idle(), knows_cluster}, core_.next_request_, now, out);
+    const error* const lacks_metadata = knows_cluster ? nullptr : &core_.last_failure();
+    transaction_->step({records_.oldest_batch_id(), producer_->idle(), lacks_metadata}, core_.next_request_, now, out);
   }
 
   void collect() override {

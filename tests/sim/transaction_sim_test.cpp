@@ -326,6 +326,19 @@ TEST_CASE("transactions are seen whole or not at all, whatever happens to their 
   REQUIRE(static_cast<double>(fenced) <= expected + 5 * std::sqrt(expected));
 }
 
+TEST_CASE("init waits for the first metadata, and its timeout names why that is missing") {
+  producer_config config;
+  config.transactional_id = "mover";
+  producer_fixture self(config);
+  self.cluster.control(api_key::metadata,
+                       [](fake::call&) { return fake_verdict{fake_verdict::kind::drop_connection, {}, {}}; });
+  const error late = self.transact(call::init{}, std::chrono::seconds(3));
+  CHECK(late == client_errc::timed_out);
+  CHECK_THAT(late.message(), Catch::Matchers::Contains("connection_lost"));
+  self.cluster.remove_all_controls();
+  CHECK_FALSE(self.transact(call::init{}));
+}
+
 TEST_CASE("init can be called again after a broker wrongly expected a login") {
   producer_config config;
   config.transactional_id = "mover";

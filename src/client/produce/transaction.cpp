@@ -385,6 +385,7 @@ void transaction::ask_to_end(request_id& next_id, steady_time now, std::vector<o
 
 void transaction::step(const progress& records, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
   stepped_at_ = now;
+  if (records.lacks_metadata && *records.lacks_metadata && coordinator_ >= 0) last_error_ = *records.lacks_metadata;
   if (call_ && now >= call_->deadline) {
     const error late(client_errc::timed_out,
                      "the transaction call did not complete in time" +
@@ -395,7 +396,7 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
   if (asked_ != asked::nothing || now < retry_at_) return;
   if (state_ == state::fresh || state_ == state::failed) return;
   if (state_ == state::initializing || state_ == state::renewing || !identity_->ready()) {
-    if (!ask_for_coordinator(next_id, now, out) && records.knows_cluster) ask_for_producer_id(next_id, now, out);
+    if (!ask_for_coordinator(next_id, now, out) && !records.lacks_metadata) ask_for_producer_id(next_id, now, out);
     return;
   }
   if (state_ == state::ready) return;

@@ -57,11 +57,12 @@ class transaction {
   /// may still acknowledge some.
   void on_new_cluster(bool awaits_batches);
   /// `oldest_batch`: the results of all batches with lower ids are known. `idle`: no batch is in flight.
-  /// `knows_cluster`: metadata has arrived. A producer id from before that could be of any cluster.
+  /// `lacks_metadata`: set until metadata has arrived, to its last failure if any. A producer id from before that could
+  /// be of any cluster.
   struct progress {
     std::uint64_t oldest_batch = 0;
     bool idle = false;
-    bool knows_cluster = true;
+    const error* lacks_metadata = nullptr;
   };
   void step(const progress& records, request_id& next_id, steady_time now, std::vector<outgoing>& out);
   /// Handles the reply to a request; returns brokers that it named.
