@@ -165,7 +165,8 @@ TEST_CASE("a consumer that has caught up frees the memory of its backlog") {
   REQUIRE(rd_kafka_assign(client.get(), list_of(all).get()) == 0);
   int count = 0;
   REQUIRE(eventually([&] {
-    return owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 100)) && ++count == partitions * each;
+    while (count < partitions * each && owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 100))) ++count;
+    return count == partitions * each;
   }));
   CHECK(poll_until(client.get(), [&] { return heap_bytes() < before + (8U << 20U); }));
 }
