@@ -37,8 +37,8 @@ TEST_CASE("a member that a new group admits after eight seconds of coordinator e
   REQUIRE(world.judge.verdict().empty());
 }
 
-TEST_CASE("a member that starts after a failover reads a topic that has only its first partition's offset there") {
-  group_plan plan(1231500097);
+TEST_CASE("a group's first member reads a topic that has grown since its only partition's offset was copied") {
+  group_plan plan(GENERATE(1231500097U, 1231603029U));
   plan.draw_topic_changes();
   plan.events.draw(plan.random);
   group_world world(std::move(plan), group_kind::consumer, {});

@@ -37,6 +37,7 @@ class group_judge {
             std::to_string(generation));
     }
   }
+  [[nodiscard]] bool has_had_owner() const { return !owners_.empty(); }
   /// A commit arrives: `may_store` says whether its member still has the partition, as far as the group was told, and
   /// `asked` is what its user wants stored.
   void commits(const std::string& member, const topic_partition& where, std::int64_t offset, bool may_store,
@@ -544,7 +545,9 @@ class group_world : private standby_cluster, public cluster_fixture {
       if (!live().state().offsets().find(judge.group(), {"t", index})) return;
     }
     if (live().state().add_partitions("t", partitions + 1, std::nullopt, false).code != broker_errc::none) return;
-    added_.insert(partitions++);
+    // Before the group's first start here, its one copied offset looks like one that an operator has set.
+    if (judge.has_had_owner() || partitions > 1) added_.insert(partitions);
+    ++partitions;
     write_some();
   }
   void restart_somebody() {
