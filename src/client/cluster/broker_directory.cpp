@@ -481,6 +481,12 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   entry.links.erase(where->lane);
   changed_.insert(where->node_id);
   has_lost_connection_ = has_lost_connection_ || open.ready || where->node_id >= 0;
+  // The cluster may have gone, so connections that were begun on trust begin again, to be verified.
+  for (auto next = lanes_.begin(); open.ready && !cluster_id_.empty() && next != lanes_.end();) {
+    const auto [other, to] = *next++;
+    const link& begun = brokers_.at(to.node_id).links.at(to.lane);
+    if (to.node_id >= 0 && begun.is_unverified && !begun.ready) close_link(other, "its cluster must be verified", out);
+  }
   if (where->lane == lane::telemetry) return where;
   // It is normal that the peer closes an idle connection; the next use opens a new one at once. When a broker goes
   // away, all its connections end together, which counts as one failure.
