@@ -77,10 +77,16 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   if (before == 0 || !round_trip_) return now;
   // The broker is busy for long, and the few requests that it takes should not go to the first batches that are due.
   if (requests_in_time() < usual_requests) return unfilled_sent_at_ + service_ / 4;
-  if (!is_small) return now;
+  // A request that would only queue waits until the buffer space of the last response is filled again. Otherwise a full
+  // buffer circulates in one more piece than there are requests in flight.
+  const duration slack = service_ * static_cast<duration::rep>(requests_limit_) - *round_trip_;
+  const bool queues = requests_limit_ < usual_requests && slack > harmless_queue;
+  const steady_time refilled = queues ? std::max(now, responded_at_ + slack / 8) : now;
+  if (!is_small) return refilled;
   // The last request that is allowed waits for its whole part of the round trip, and the first ones hardly at all.
   const double part = static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit);
-  return unfilled_sent_at_ + std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
+  const auto spread = std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
+  return std::max(refilled, unfilled_sent_at_ + spread);
 }
 
 produce_flow::duration produce_flow::transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept {
