@@ -28,6 +28,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1230701104},        // a commit waits after a slow Metadata request, and is applied late
     {"group", 1230705378},        // run_parallel polls after a marker while it stops
     {"group", 288},               // a query with a short timeout closes the connection of a commit
+    {"group", 1231605375},        // an assigned position is committed to the topic's successor
 };
 
 }  // namespace kafka::test

@@ -97,7 +97,7 @@ bool partition_table::add_offset(const topic_partition& where, const assigned_pa
   } else if (one.log.filter) {
     metadata = one.log.filter->metadata_for(place);
   }
-  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.log.topic_id};
+  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.topic_id_for(end->offset)};
   return true;
 }
 

@@ -369,7 +369,7 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
     offset.cluster = cluster_number_;
     if (!one) continue;
     out[where] = one->ownership_id;
-    offset.topic = one->log.topic_id;
+    offset.topic = one->topic_id_for(offset.offset);
     if (one->failover != failover_stage::none && offset.offset != one->at.offset) --offset.cluster;
   }
   return out;

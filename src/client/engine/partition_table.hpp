@@ -104,6 +104,11 @@ struct assigned_partition {
     if (failover == failover_stage::unreported) return former_topic_id;
     return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
   }
+  /// The topic that a commit of this offset is meant for; zero: whichever has the name. Until a fetch has shown the id,
+  /// the position is the one that the assignment has brought.
+  [[nodiscard]] const uuid& topic_id_for(std::int64_t offset) const noexcept {
+    return log.topic_id.is_zero() && offset == at.offset ? log.known_topic_id : log.topic_id;
+  }
 };
 
 /// The partitions that a consumer reads: who chose them, how far polls have read them, how far the application has got,
