@@ -29,6 +29,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1230705378},        // run_parallel polls after a marker while it stops
     {"group", 288},               // a query with a short timeout closes the connection of a commit
     {"group", 1231605375},        // an assigned position is committed to the topic's successor
+    {"producer", 1231609230},     // a close from a callback ends after the producer's destruction
 };
 
 }  // namespace kafka::test

@@ -239,10 +239,12 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
     // The first close may have more time than this one, and still sends records.
     const auto then = [this, caller, done = std::move(done)](bool /*is_due*/) {
       if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
-      shut_down(producer_closed(), [this, caller, done] {
-        lock_type ended(mutex_);
-        error own = failures_.take_own(caller);
-        ended.unlock();
+      shut_down(producer_closed(), [weak = weak_from_this(), caller, done] {
+        error own;
+        if (const auto self = weak.lock()) {
+          const std::lock_guard ended(self->mutex_);
+          own = self->failures_.take_own(caller);
+        }
         done(std::move(own));
       });
     };
@@ -254,8 +256,10 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
     stop_accepting();
     flush(who, deadline, [this, who, is_due, deadline, done](error result) {
       if (!is_due && result != client_errc::closed) result = still_waiting();
-      const auto report = [this, who, done, result = std::move(result)] {
-        if (result) (void)take_failure(who);  // the result also stands for the records that the end has failed
+      // shut_down releases the engine before this runs.
+      const auto report = [weak = weak_from_this(), who, done, result = std::move(result)] {
+        // The result also stands for the records that the end has failed.
+        if (const auto self = weak.lock(); self && result) (void)self->take_failure(who);
         done(result);
       };
       shut_down(producer_closed(), report, deadline);
