@@ -30,6 +30,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 288},               // a query with a short timeout closes the connection of a commit
     {"group", 1231605375},        // an assigned position is committed to the topic's successor
     {"producer", 1231609230},     // a close from a callback ends after the producer's destruction
+    {"transaction", 1231600462},  // a flush returns a record's timeout that another thread's flush has reported
 };
 
 }  // namespace kafka::test
