@@ -92,7 +92,8 @@ class Following(ChaosTest):
         return lambda count: [int(process.stdout.readline() or -1) for _ in range(count)]
 
     def test_a_follower_that_is_being_rebuilt_moves_no_position(self):
-        partition = self.replicated("rebuilt", "min.insync.replicas=1", "leader.replication.throttled.replicas=*", copies=2)
+        partition = self.replicated("rebuilt", "min.insync.replicas=1", "leader.replication.throttled.replicas=*",
+                                    "follower.replication.throttled.replicas=*", copies=2)
         leader, follower = partition["leader"], self.follower_of(partition)
         before, count = 10_000, 30_000
         self.run_cli("produce", "rebuilt", "-X", "batch.size=50000", "-X", "compression.type=none",
@@ -109,11 +110,15 @@ class Following(ChaosTest):
             files = (self.cluster.data_folder(follower) / "rebuilt-0").glob("*.log")
             return sum(path.stat().st_size for path in files)
 
-        self.run_cli("configs", "set", f"broker:{leader}", "leader.replication.throttled.rate=20000")
-        self.addCleanup(self.run_cli, "configs", "set", f"broker:{leader}", "leader.replication.throttled.rate=1000000000")
+        for role, node in (("leader", leader), ("follower", follower)):
+            configure = ("configs", "set", "--timeout", "60", f"broker:{node}")
+            self.run_cli(*configure, f"{role}.replication.throttled.rate=20000")
+            self.addCleanup(self.run_cli, *configure, f"{role}.replication.throttled.rate=1000000000")
         # Not by a reassignment, whose new leader epoch would send the readers to the leader.
         self.cluster.act("kill", follower)
         shutil.rmtree(self.cluster.data_folder(follower) / "rebuilt-0")
+        # A leader does not throttle a replica that is in sync.
+        self.wait_until(lambda: self.in_sync("rebuilt", 1), "the follower is out of sync")
         self.cluster.act("restart", follower)
         self.wait_until(copied, "the follower has its first records")
         for name, read in readers.items():
