@@ -703,7 +703,7 @@ TEST_CASE("a processor copies each record once in the cluster that takes over du
   const open_at_end opener(in_transaction);
   REQUIRE(processing_fixture::until([&] { return old->end_offset("out", 0) == 1; }));
   old.reset();
-  fake_cluster next({.port = port, .seed = 7});
+  fake_cluster next({.port = port, .auto_create_topics = false, .seed = 7});
   fill(next);
   in_transaction.open();
   REQUIRE(processing_fixture::until([&] { return next.committed_offset("g", "in", 0) == 3; }));

@@ -15,6 +15,7 @@ from support import PATIENCE, main
 # The mirror has the records from FIRST_MIRRORED to END. It has copied the groups' offsets when they had reached COMMITTED.
 FIRST_MIRRORED, COMMITTED, END = 500, 1000, 60_000
 EARLIER_PRODUCERS = 4
+PATIENT = ("--timeout", "60")
 
 
 def producer_ids(cluster, topic):
@@ -33,7 +34,8 @@ class Failover(ChaosTest):
         cls.standby = Cluster(cls.cluster.script, f"{cls.cluster.folder}-standby", cls.cluster.version)
         for cluster in (cls.cluster, cls.standby):
             cls.addClassCleanup(cluster.stop)
-            cluster.start(os.getpid())
+            # A member that a busy machine holds up must not be expelled, because it would then read records again.
+            cluster.start(os.getpid(), settings=("group.consumer.session.timeout.ms=45000",))
         super().setUpClass()
         cls.mirror = cls.standby.brokers()
         cls.both = f"{cls.brokers},{cls.mirror}"
@@ -42,13 +44,13 @@ class Failover(ChaosTest):
     def prepare_mirror(self, groups):
         for topic in ("native", "rdkafka", "orders"):
             self.create(topic)
-            self.run_cli("topics", "create", topic, "--timeout", "60", brokers=self.mirror)
+            self.run_cli("topics", "create", topic, *PATIENT, brokers=self.mirror)
         # Both clusters count their producer ids from the same number.
         for topic in ("native", "rdkafka") * EARLIER_PRODUCERS:
-            self.run_cli("produce", topic, brokers=self.mirror, stdin=b"-1\n")
-        self.run_cli("produce", "orders", brokers=self.mirror, stdin=b"".join(b"%d\n" % n for n in range(FIRST_MIRRORED, END)))
+            self.run_cli("produce", topic, *PATIENT, brokers=self.mirror, stdin=b"-1\n")
+        self.run_cli("produce", "orders", *PATIENT, brokers=self.mirror, stdin=b"".join(b"%d\n" % n for n in range(FIRST_MIRRORED, END)))
         for group in groups:
-            self.run_cli("consume", "orders", "-g", group, "-n", str(COMMITTED - FIRST_MIRRORED), brokers=self.mirror)
+            self.run_cli("consume", "orders", "-g", group, "-n", str(COMMITTED - FIRST_MIRRORED), *PATIENT, brokers=self.mirror)
         self.standby.act("kill", 1)
 
     def start_members(self, groups):
@@ -87,7 +89,7 @@ class Failover(ChaosTest):
         return finish
 
     def values(self, topic, brokers):
-        return [number for number in map(int, self.out("consume", topic, "-e", brokers=brokers).split()) if number >= 0]
+        return [number for number in map(int, self.out("consume", topic, "-e", *PATIENT, brokers=brokers).split()) if number >= 0]
 
     def check_written(self, topic, count):
         before, after = self.values(topic, self.brokers), self.values(topic, self.mirror)
@@ -109,20 +111,24 @@ class Failover(ChaosTest):
         has_rdkafka = self.launcher.exists()
         groups = ("classic", "consumer", "rdkafka") if has_rdkafka else ("classic", "consumer")
         self.prepare_mirror(groups)
-        load = self.start("chaos_load", "--brokers", self.both, "--topic", "native", "--rate", "300")
+        load = self.start("chaos_load", "--brokers", self.both, "--topic", "native", "--rate", "300", "-X", "delivery.timeout.ms=600000")
         finish_kcat = self.start_kcat_load() if has_rdkafka else None
         members = self.start_members(groups)
-        self.start("chaos_load", "--brokers", self.brokers, "--topic", "orders", "--rate", "500")
+        orders = self.start("chaos_load", "--brokers", self.brokers, "--topic", "orders", "--rate", "500")
         for name, member in members.items():
             self.assertTrue(member.wait_for(lambda read: len(read) > 2 * COMMITTED), name)
+        topics = ("native", "rdkafka") if has_rdkafka else ("native",)
+        for topic in topics:
+            self.wait_until(lambda topic=topic: self.values(topic, self.brokers), f"the producer of {topic} has begun")
 
         self.cluster.act("kill", 1)
+        orders.finish(signal.SIGKILL)
         self.standby.act("restart", 1)
         for name, member in members.items():
             with self.subTest(member=name):
                 self.check_read(member)
             member.finish(signal.SIGKILL)
-        for topic in ("native", "rdkafka") if has_rdkafka else ("native",):
+        for topic in topics:
             self.wait_until(lambda topic=topic: len(self.values(topic, self.mirror)) > 100, f"the producer of {topic} has moved")
         self.assertEqual(load.finish(signal.SIGTERM)[0], 0)
         self.assertEqual([line for line in load.lines if "failed" in line], [])
