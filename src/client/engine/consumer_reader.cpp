@@ -322,6 +322,7 @@ void consumer_reader::shut_down(std::function<void()> done, steady_time push_by)
   runtime_->shut_down(
       end_of_use(),
       [self = shared_from_this(), done = std::move(done)]() mutable {
+        self->fail_calls();
         if (const auto left = self->locked([&] { return std::exchange(self->left_, nullptr); })) left();
         keeping_alive(std::move(self), std::move(done))();
       },

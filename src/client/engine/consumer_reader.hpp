@@ -222,6 +222,10 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   bool is_subscribed_ = false;
 
  private:
+  /// Passes a registered call to the core and returns its id. If the consumer is closed, fails it and returns 0.
+  operation_id post_call(operation_id id, any_event call, const std::stop_token& stop);
+  /// After the core's last step: fails the calls that have reached it too late.
+  void fail_calls();
   void enter_cluster(action::replace_cluster& replaced);
   /// With the lock held; see partition_table::carry_over.
   void carry_over(const topic_partition& partition, assigned_partition& one);

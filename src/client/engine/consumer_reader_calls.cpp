@@ -58,8 +58,7 @@ operation_id consumer_reader::list_offsets(std::vector<assignment> queries, bool
     done(std::move(call.failure), std::move(offsets));
   });
   auto call = admin_calls::list_offsets(std::move(queries), read_committed);
-  runtime_->post(event::admin_call_started{id, std::move(call.operation), deadline}, stop);
-  return id;
+  return post_call(id, event::admin_call_started{id, std::move(call.operation), deadline}, stop);
 }
 
 operation_id consumer_reader::describe_topic(std::string topic, steady_time deadline,
@@ -73,9 +72,8 @@ operation_id consumer_reader::describe_topic(std::string topic, steady_time dead
     if (!call.failure) call.failure = found.front().failure;
     done(std::move(call.failure), std::move(found.front()));
   });
-  runtime_->post(event::admin_call_started{id, admin_calls::describe_topics({std::move(topic)}).operation, deadline},
-                 stop);
-  return id;
+  auto call = admin_calls::describe_topics({std::move(topic)});
+  return post_call(id, event::admin_call_started{id, std::move(call.operation), deadline}, stop);
 }
 
 operation_id consumer_reader::list_partitions(std::string topic, steady_time deadline,
@@ -88,6 +86,22 @@ operation_id consumer_reader::list_partitions(std::string topic, steady_time dea
     done(std::move(failure), std::move(out));
   };
   return describe_topic(std::move(topic), deadline, std::move(list), stop);
+}
+
+operation_id consumer_reader::post_call(operation_id id, any_event call, const std::stop_token& stop) {
+  // The call is registered before this check, so either it ends here, or fail_calls() finds it.
+  if (!is_closed()) return runtime_->post(std::move(call), stop), id;
+  const auto self = shared_from_this();  // the callback may destroy the consumer
+  if (const auto done = calls_.take(id)) done({id, nullptr, end_of_use()});
+  if (const auto done = commits_.take(id)) done(end_of_use());
+  if (const auto done = look_ups_.take(id)) done(end_of_use(), {});
+  return 0;
+}
+
+void consumer_reader::fail_calls() {
+  for (const auto& [id, done] : calls_.take_all()) done({id, nullptr, end_of_use()});
+  for (const auto& [id, done] : commits_.take_all()) done(end_of_use());
+  for (const auto& [id, done] : look_ups_.take_all()) done(end_of_use(), {});
 }
 
 void consumer_reader::cancel(operation_id id) {
@@ -134,8 +148,7 @@ operation_id consumer_reader::request_commit(group::offsets::positions what, own
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
     const operation_id id = request.operation;
-    runtime_->post(std::move(request), stop);
-    return id;
+    return post_call(id, std::move(request), stop);
   }
   const auto self = shared_from_this();  // the callback may destroy the consumer
   if (done) guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
@@ -156,10 +169,8 @@ event::commit_requested consumer_reader::commit_of(group::offsets::positions wha
 operation_id consumer_reader::look_up(std::set<topic_partition> partitions, steady_time deadline,
                                       std::function<void(error, group::offsets::positions)> done,
                                       const std::stop_token& stop) {
-  if (is_closed()) return done(end_of_use(), {}), 0;
   const operation_id id = look_ups_.add(std::move(done));
-  runtime_->post(event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
-  return id;
+  return post_call(id, event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
 }
 
 steady_time consumer_reader::commits_deadline(steady_time closed_by) {
