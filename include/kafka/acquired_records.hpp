@@ -70,6 +70,7 @@ class acquired_record : public record_view {
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;
+  bool is_in_loop_ = false;
 };
 
 /// The result of one poll; owns the fetched buffers. Destroying it releases every unacknowledged record. It may be
@@ -79,6 +80,7 @@ class acquired_records {
     std::shared_ptr<client::share_lease> lease;
     std::int64_t first_offset = 0;
     std::size_t count = 0;
+    bool is_in_loop = false;  // a loop and a poll may hold parts of one lease
   };
 
  public:
@@ -92,6 +94,7 @@ class acquired_records {
       acquired_record out;
       static_cast<record_view&>(out) = *at_;
       out.lease_ = part_->lease.get();
+      out.is_in_loop_ = part_->is_in_loop;
       return out;
     }
     iterator& operator++() {
@@ -170,7 +173,7 @@ struct share_metrics {
   std::string cluster_id = {};
   /// By node id.
   std::map<std::int32_t, broker_state> broker_states = {};
-  /// By node id: the most bytes that the last completed fetch asked for.
+  /// By node id: the response size that the last completed fetch aimed at, in bytes.
   std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
 };
 

@@ -31,6 +31,9 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1231605375},        // an assigned position is committed to the topic's successor
     {"producer", 1231609230},     // a close from a callback ends after the producer's destruction
     {"transaction", 1231600462},  // a flush returns a record's timeout that another thread's flush has reported
+    {"share", 1231601692},        // a poll in a handler takes records of the loop's lease
+    {"share", 1231606975},        // the same, just before the handler releases its record
+    {"operations", 1231608193},   // async_commit begins while another thread ends the consumer
 };
 
 }  // namespace kafka::test

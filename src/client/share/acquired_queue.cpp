@@ -17,8 +17,7 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     // The ledger withdraws records whose locks are lost.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
     if (hands_over && !next.lease->show(first + static_cast<std::int64_t>(taken) - 1)) continue;
-    next.lease->is_in_loop = !hands_over;
-    out.parts_.push_back({next.lease, first, taken});
+    out.parts_.push_back({next.lease, first, taken, !hands_over});
     chunks.emplace_back(next.chunk).count = taken;
     count -= taken;
     if (taken < next.chunk.count) {
@@ -66,7 +65,7 @@ bool acquired_record::is_lost() const noexcept {
   return lease_->is_lost || lease_->from->link->is_closed;
 }
 bool acquired_record::decide(decision what) const noexcept {
-  if (what == decision::release && lease_->is_in_loop) return retry();
+  if (what == decision::release && is_in_loop_) return retry();
   return what >= decision::accept && what <= decision::reject &&
          lease_->decide(offset(), 1, static_cast<client::acknowledged>(what));
 }

@@ -231,7 +231,6 @@ struct share_lease {
   std::atomic<bool> is_lost{false};
   /// Closing has released the undecided records. Their states are unchanged, so that a dead_letter can still finish.
   std::atomic<bool> is_given_up{false};
-  std::atomic<bool> is_in_loop{false};
   std::atomic<bool> wants_renewal{false};
 
   // Only the ledger uses the remaining public members.
