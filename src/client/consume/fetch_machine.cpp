@@ -216,7 +216,11 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   if (state.deferred && !resume_deferred(partition, cluster, now)) return false;
   if (state.asked_by != 0 || is_at_rest(state) || now < state.retry_at) return false;
   const bool may_fetch = !partition.second.paused && !budget_->is_full();
-  if (state.now == phase::fetching && !may_fetch) return false;
+  if (state.now == phase::fetching && !may_fetch) {
+    // The offset belongs to the topic that has the name now, and not to one that has it when fetching begins.
+    if (state.offset > 0 && partition.second.seen.id.is_zero()) look(partition, cluster);
+    return false;
+  }
   const partition_view* leader = leader_for(partition, cluster, now);
   if (!leader) return false;
   if (state.asked_epoch < 0 && leader->leader_epoch >= 0 && leader->leader_epoch < state.offset_epoch) {

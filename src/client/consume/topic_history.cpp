@@ -121,7 +121,7 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
       // The group starts with these partitions. Later commits of only the first few do not make the others added ones.
       read_before_.try_emplace(where.topic, static_cast<std::int32_t>(*first.partitions));
     }
-    stored.topic = first.id;
+    stored.topic = topic && !topic->is_of_former_cluster ? first.id : uuid{};
     stored.cluster = view.cluster_number;
   }
 }

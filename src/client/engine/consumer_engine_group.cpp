@@ -144,6 +144,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
       added.partitions.push_back({.partition = where,
                                   .from = from,
                                   .version = made.version,
+                                  .topic_id = known.offset > 0 ? known.topic : uuid{},
                                   .is_stopped = known.cluster != partitions_.cluster_number(),
                                   .is_group_offset = known.offset >= 0});
     }

@@ -261,6 +261,31 @@ void recreate_paused_topic(stage& on) {
   on.in_turn([&] { on.app().client().resume({"orders", 0}); });
 }
 
+/// No fetch has shown which topic the position belongs to.
+void recreate_topic_after_seek(stage& on) {
+  on.records.allow_repeats();
+  on.records.allow_rewinds();
+  on.in_turn([&] { on.app().client().pause({"orders", 0}); });
+  pass(2s);  // librdkafka.so.1 goes on fetching during a short pause
+  on.in_turn([&] { on.app().client().seek({"orders", 0}, 3); });
+  recreate_paused_topic(on);
+}
+
+/// The group's offset arrives while the application is busy, and waits for its next poll.
+void recreate_topic_before_first_poll(stage& on) {
+  on.catch_up();
+  on.in_turn([&] { on.read({"orders"}); });
+  pass(2s);
+  on.in_turn([&] {
+    on.read({"orders", "refunds"});
+    pass(2s);
+    on.records.delete_topic("refunds");
+    on.records.grow("refunds", 1);
+    on.records.append({"refunds", 0}, 3 * stage::first_records);
+    pass(on.times.metadata_max_age + 1s);
+  });
+}
+
 void recreate_smaller_topic(stage& on) {
   delete_topic(on);
   on.records.grow("orders", 1);
@@ -329,6 +354,8 @@ constexpr event reading_table[] = {
     {"recreate_with_backlog", recreate_topic_with_backlog},
     {"recreate_and_restart", recreate_topic_and_restart},
     {"recreate_paused", recreate_paused_topic, steers},
+    {"recreate_after_seek", recreate_topic_after_seek, steers},
+    {"recreate_before_poll", recreate_topic_before_first_poll, steers},
     {"recreate_smaller", recreate_smaller_topic},
     {"slow_commits_drop_topic", with_slow_commits<drop_topic_and_return>, steers},
     {"slow_commits_restart", with_slow_commits<restart>},
