@@ -288,6 +288,23 @@ TEST_CASE("a producer continues with the cluster that has replaced its own behin
   CHECK(self.core.brokers().cluster_id() == "foreign");
 }
 
+TEST_CASE("a producer that has lost no connection verifies a broker that it first needs long after its start") {
+  foreign_cluster other("3.9", second_node);
+  other.create_topic("u");
+  test::producer_fixture self({}, 3, "3.9");
+  self.create_topic("t", 1, 3);
+  self.create_topic("u", 1, 3);
+  self.cluster.state().set_leader(self.partition("t"), bootstrap_node);
+  self.cluster.state().set_leader(self.partition("u"), second_node);
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  self.client.run_for(20s);
+  replace(self.client.network(), second_node, other, [&] { self.send("u", "b"); });
+  REQUIRE(self.run_until_completed(2));
+  CHECK(self.values("u") == strings{"b"});
+  CHECK_FALSE(other.was_used());
+}
+
 TEST_CASE("a client that starts sends no request to verify its brokers, and one that reconnects only before 4.4") {
   const std::string version = GENERATE("3.9", "4.4");
   test::producer_fixture self({}, 3, version);

@@ -63,8 +63,9 @@ error broker_directory::on_cluster_id(connection_id connection, const std::strin
       if (other != connection) close_link(other, "the cluster was replaced", out);
     }
   }
-  cluster_id_ = cluster_id;
   if (from) from->is_unverified = false;
+  if (cluster_id_ == cluster_id) return {};
+  cluster_id_ = cluster_id;
   trusted_until_ = now + std::min<steady_time::duration>(trust_min + trusted_round_trips * round_trip, trust_max);
   return {};
 }
