@@ -319,6 +319,8 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
     return asked->second.wanted_until <= now;
   }
   if (!topic.topic_id.is_zero() && !known.id.is_zero() && known.id != topic.topic_id) {
+    // An id that is new to the client is believed at once, although a broker that has missed a whole recreation reports
+    // one too. Requests by name do not fail for a recreated topic, so they would skip records during a dispute.
     if (topic.topic_id == asked->second.former_id && keeps_topic(known, now)) {
       was_outdated_ = true;
       return !known.failure || asked->second.wanted_until <= now;

@@ -94,8 +94,6 @@ constexpr std::string_view throttle_help = "The throttle time that the broker re
 constexpr std::string_view connected_help = "Whether there is a connection to the broker.";
 constexpr std::string_view throttled_help = "Whether the broker is throttling the client.";
 constexpr std::string_view state_help = "The state of the broker: 0 fine, 1 slow, 2 throttled, 3 unreachable.";
-constexpr std::string_view fetch_limit_help = "The most bytes that the last completed fetch asked for.";
-
 }  // namespace
 
 // Each list begins with a value that every client of its kind has, so that prometheus_writer rejects a duplicate
@@ -227,8 +225,9 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
   list.per_broker({"kafka_consumer_broker_connected", "", connected_help}, brokers, &broker::connected);
   list.per_broker({"kafka_consumer_broker_throttled", "", throttled_help}, brokers, &broker::throttled);
   list.per_broker({"kafka_consumer_broker_state", "", state_help}, brokers, &broker::state);
-  list.per_broker({"kafka_consumer_fetch_limit_bytes", in_bytes, fetch_limit_help}, brokers,
-                  &broker::fetch_bytes_limit);
+  list.per_broker(
+      {"kafka_consumer_fetch_limit_bytes", in_bytes, "The most bytes that the last completed fetch asked for."},
+      brokers, &broker::fetch_bytes_limit);
 }
 
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit) {
@@ -251,8 +250,9 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
   for (const auto& [id, state] : snapshot.broker_states)
     list.add({"kafka_share_consumer_broker_state", "", state_help}, state, {"node_id", std::to_string(id)});
   for (const auto& [id, bytes] : snapshot.fetch_bytes_limits)
-    list.add({"kafka_share_consumer_fetch_limit_bytes", in_bytes, fetch_limit_help}, bytes,
-             {"node_id", std::to_string(id)});
+    list.add({"kafka_share_consumer_fetch_limit_bytes", in_bytes,
+              "The response size that the last completed fetch aimed at."},
+             bytes, {"node_id", std::to_string(id)});
 }
 
 void for_each_metric(const admin_metrics& snapshot, const metric_visitor& visit) {
