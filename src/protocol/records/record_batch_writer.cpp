@@ -14,6 +14,8 @@ namespace kafka::protocol {
 namespace {
 
 constexpr std::size_t batch_bytes_max = std::numeric_limits<std::int32_t>::max();
+// Up to this size, computing a batch's CRC again is cheaper than crc32c_shift, which multiplies bit by bit.
+constexpr std::size_t reread_bytes_max = 4U << 10U;
 
 // A length, or -1 for null, as it is written: zigzag.
 std::uint64_t length_bits(std::size_t size, bool is_null) noexcept {
@@ -69,8 +71,12 @@ void sealed_batch::stamp(const producer_stamp& stamp) {
   const std::uint32_t before = crc_of_header(batch);
   set_producer(header_, stamp);
   write_batch_header(batch, header_);
-  // Only the header changed. How that changes the CRC depends only on the number of bytes behind the header.
-  header_.crc ^= crc32c_shift(before ^ crc_of_header(batch), batch.size() - batch_overhead);
+  if (batch.size() <= reread_bytes_max) {
+    header_.crc = crc32c(batch.subspan(batch_crc_begin));
+  } else {
+    // Only the header changed. How that changes the CRC depends only on the number of bytes behind the header.
+    header_.crc ^= crc32c_shift(before ^ crc_of_header(batch), batch.size() - batch_overhead);
+  }
   write_batch_header(batch, header_);
 }
 
