@@ -19,6 +19,9 @@ constexpr int unexplained_max = 16;
 /// A longer wait for a response counts as the service time at once. Until a second one confirmed it, batches would be
 /// closed faster than the broker takes them.
 constexpr auto long_gap = std::chrono::seconds(2);
+/// Batches that the application fills one after the other gather for this part of the round trip. Otherwise each would
+/// take a request of its own, for which a slow broker needs as long as for a full one.
+constexpr double gathering_part = 1.0 / 32;
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
 constexpr std::size_t flow_bytes_first = 1U << 20U;
@@ -82,9 +85,11 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   const duration slack = service_ * static_cast<duration::rep>(requests_limit_) - *round_trip_;
   const bool queues = requests_limit_ < usual_requests && slack > harmless_queue;
   const steady_time refilled = queues ? std::max(now, responded_at_ + slack / 8) : now;
-  if (!is_small) return refilled;
+  if (!is_small && (planned.requests > 0 || responded_at_ >= unfilled_sent_at_)) return refilled;
   // The last request that is allowed waits for its whole part of the round trip, and the first ones hardly at all.
-  const double part = static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit);
+  const double part = is_small
+                          ? static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit)
+                          : gathering_part;
   const auto spread = std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
   return std::max(refilled, unfilled_sent_at_ + spread);
 }

@@ -92,6 +92,19 @@ TEST_CASE_METHOD(broker_without_limit,
   CHECK(flow.slowness(now) == 0ms);
 }
 
+TEST_CASE_METHOD(modelled_broker,
+                 "closed batches gather briefly after a request that was not full, but not after a response") {
+  const produce_flow::amount unfilled{1, 1, 250'000};
+  flow.on_sent(1, unfilled, now);
+  flow.on_ended(1, produce_flow::ending::completed, now += 960ms);
+  flow.on_sent(2, unfilled, now += 1ms);
+  CHECK(flow.next_request({}, false, now) == now + 30ms);
+  CHECK(flow.next_request(unfilled, false, now) == now);
+  flow.on_sent(3, unfilled, now += 959ms);
+  flow.on_ended(2, produce_flow::ending::completed, now += 1ms);
+  CHECK(flow.next_request({}, false, now) == now);
+}
+
 TEST_CASE_METHOD(modelled_broker, "a distant broker that becomes slow has five requests waiting, and then two") {
   round_trip = 100ms;
   run_for(10s);
