@@ -101,6 +101,8 @@ class loaded_producer : public producer_fixture {
         value_(load.value_bytes, 'v'),
         pending_(static_cast<std::size_t>(load.partitions)) {
     create_topic("t", load.partitions);
+    // On a thin link, the oldest batch may wait for its turn while others are acknowledged, which is no stall.
+    client.silence().watch_records([this] { return done_ < appended_ ? done_ + 1 : 0; });
     cluster.control(api_key::produce, [this](fake::call&) { return link_.work(); });
     (void)link_.follow({}, cluster, client, api_key::produce);
     client.post(client::event::topic_wanted{"t"});
@@ -162,7 +164,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
   client::produce_rules fixed;
   fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231603057})) {
+  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839})) {
     // The p90 of a few dozen bursts depends on luck. If it looks bad, a run that is ten times as long decides.
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
