@@ -74,6 +74,13 @@ struct produce_load {
     }
     return out;
   }
+  /// Whether the first megabyte in flight leaves partitions out. With idempotence, each of these then sends only its
+  /// first batch while the others fill five requests, so the start can cost five round trips instead of three.
+  [[nodiscard]] bool starts_unevenly() const {
+    const std::size_t first_batches =
+        static_cast<std::size_t>(partitions) * std::max(config.batch_bytes_max, value_bytes);
+    return is_file && config.idempotence == idempotence::on && first_batches > 1U << 20U;
+  }
   [[nodiscard]] std::string describe() const {
     return std::to_string(records.size()) + (is_file ? " records at once, " : " records over time, ") +
            std::to_string(value_bytes) + " bytes, " + std::to_string(partitions) + " partitions, batches of " +
@@ -164,7 +171,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
   client::produce_rules fixed;
   fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839})) {
+  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839, 1231807993})) {
     // The p90 of a few dozen bursts depends on luck. If it looks bad, a run that is ten times as long decides.
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
@@ -172,7 +179,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
       const produce_load load(draw, link, phase_round_trips);
       INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
       const fine_time adapting = load.is_file ? fine_time() : 8 * load.round_trip;
-      const fine_time lost = 3 * load.round_trip * link.phases.size();
+      const fine_time lost = load.round_trip * (3 * link.phases.size() + (load.starts_unevenly() ? 2 : 0));
       load_result own = loaded_producer(load, link, {}).run(adapting);
       load_result referee = loaded_producer(load, link, fixed).run(adapting);
       if (phase_round_trips == 30 && !load.is_file && own.p90() - 2ms > 1.2 * referee.p90()) continue;
