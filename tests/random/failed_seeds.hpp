@@ -34,6 +34,7 @@ constexpr failed_seed failed_seeds[] = {
     {"share", 1231601692},        // a poll in a handler takes records of the loop's lease
     {"share", 1231606975},        // the same, just before the handler releases its record
     {"operations", 1231608193},   // async_commit begins while another thread ends the consumer
+    {"transaction", 1231702452},  // a second flush returns the timeout of a record that never got a partition
 };
 
 }  // namespace kafka::test

@@ -24,7 +24,8 @@ void sent_records::judge_flush(const std::function<error()>& flush) {
   if (!failure) judge_flushed(call);
   if (failure != client_errc::timed_out || !closes_.empty()) return;
   // A record's own timeout, which its sender learns even if another thread's flush has reported it.
-  if (failure.partition() && std::ranges::any_of(records_, &sent_record::is_detached)) return;
+  const bool is_of_record = failure.partition() || failure.cause().find("max.block.ms") != std::string::npos;
+  if (is_of_record && std::ranges::any_of(records_, &sent_record::is_detached)) return;
   const auto was_done = [&](const sent_record& record, millis by) {
     if (record.flushed < call.began) return true;
     if (record.call.precedes(call) && (record.is_refused || record.how == way::send_and_wait)) return true;
