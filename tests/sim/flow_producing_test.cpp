@@ -171,7 +171,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
   client::produce_rules fixed;
   fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839, 1231807993})) {
+  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839, 1231807993, 1231905936})) {
     // The p90 of a few dozen bursts depends on luck. If it looks bad, a run that is ten times as long decides.
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};

@@ -139,9 +139,9 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
 
   auto fitting = 1 + static_cast<std::size_t>(seconds_of(*round_trip_) / seconds_of(shortest(&response::gap)));
   if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // the short gaps may be old
-  if (!is_queued || fitting >= usual_requests) {
+  if (!is_queued) {
     unexplained_ = 0;
-  } else if (done.all.requests <= fitting) {
+  } else if (done.all.requests <= fitting && fitting < usual_requests) {
     ++unexplained_;
   }
   if (is_queued) {
