@@ -38,7 +38,8 @@ struct read_load {
       pause_after = records / draw.one_of({3U, 10U});
       pause = reading * draw.between(0.03, 0.5);
     }
-    round_trip = link.round_trip + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
+    // The simulated network rounds the transfer in each direction up to a whole millisecond.
+    round_trip = link.round_trip + 2ms + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
   }
   /// Whether the link is faster than the application in one phase, and slower in the next.
   [[nodiscard]] bool is_overtaking(const random_link& link) const {
@@ -209,7 +210,7 @@ bool is_late(load_result& own, load_result& referee, fine_time lost) {
 
 TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches") {
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231301268, 1231401639, 1231407184})) {
+  for (const std::uint64_t seed : seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053})) {
     dice draw{random_source(seed)};
     random_link link(draw);
     const read_load load(draw, link, 120e6);
