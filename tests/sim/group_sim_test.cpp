@@ -10,9 +10,9 @@ namespace {
 
 TEST_CASE("members come, go, stand still and die, and every record is processed under one owner at a time") {
   const group_kind kind = GENERATE(group_kind::eager, group_kind::cooperative, group_kind::consumer);
-  const seeds tried(
-      100,
-      /*once_failed=*/{89, 173, 251, 822, 1498, 90002355, 95004094, 771006870, 881404696, 881405279, 912281962});
+  const seeds tried(100,
+                    /*once_failed=*/{89, 173, 251, 822, 1498, 90002355, 95004094, 771006870, 881404696, 881405279,
+                                     912281962, 1231706789});
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO("kind " << static_cast<int>(kind) << ", " << rules_name(rules) << ", " << again(seed));
     group_plan plan(seed);

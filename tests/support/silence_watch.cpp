@@ -95,6 +95,7 @@ void silence_watch::said(const client::actions& step, steady_time now) {
     if (changed.news.what == news::lost) {
       has_group_ = false;
       reported_at_ = now;  // on_lost_with_reason
+      for (const topic_partition& one : changed.news.partitions) partitions_.erase(one);
     }
     if (changed.news.what == news::failed) wants_group_ = false;  // its end was reported
     group_since_ = now;
