@@ -35,6 +35,7 @@ constexpr failed_seed failed_seeds[] = {
     {"share", 1231606975},        // the same, just before the handler releases its record
     {"operations", 1231608193},   // async_commit begins while another thread ends the consumer
     {"transaction", 1231702452},  // a second flush returns the timeout of a record that never got a partition
+    {"processor", 1231703895},    // the topic grows before the group has had a member
 };
 
 }  // namespace kafka::test

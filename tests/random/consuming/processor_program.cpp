@@ -118,7 +118,7 @@ class processor_program {
       pass(up_to(2s));
       judge_commits();
       if (chance(50)) history_.append(history_.any_partition().partition, between(1, 10));
-      if (grows_ && chance(20)) resets_to_latest_ ? history_.grow_without_gap(group) : history_.grow();
+      if (grows_ && chance(20)) grow();
     }
     trouble.heal();
     for (const topic_partition& one : history_.partitions()) history_.append(one.partition, 1);
@@ -132,6 +132,12 @@ class processor_program {
   }
 
  private:
+  void grow() {
+    if (!resets_to_latest_) return history_.grow();
+    // An offset for only partition 0 makes a second one an added one only if the group has had a member.
+    if (history_.partitions().size() > 1 || cluster_.end_offset("copies", 0) > 0) history_.grow_without_gap(group);
+  }
+
   void restart(std::jthread& thread, int slot, bool may_fail) {
     thread = {};
     const std::string name = joined({"copier ", slot});
