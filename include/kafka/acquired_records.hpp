@@ -64,13 +64,12 @@ class acquired_record : public record_view {
   void renew() const noexcept;
 
  private:
-  friend class acquired_records;
   friend class client::acquired_queue;
   friend class client::dead_letter;
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;
-  bool is_in_loop_ = false;
+  bool is_in_loop_ = false;  // a loop and a poll may hold parts of one lease
 };
 
 /// The result of one poll; owns the fetched buffers. Destroying it releases every unacknowledged record. It may be
@@ -80,7 +79,6 @@ class acquired_records {
     std::shared_ptr<client::share_lease> lease;
     std::int64_t first_offset = 0;
     std::size_t count = 0;
-    bool is_in_loop = false;  // a loop and a poll may hold parts of one lease
   };
 
  public:
@@ -90,31 +88,21 @@ class acquired_records {
     using difference_type = std::ptrdiff_t;
     using iterator_concept = std::input_iterator_tag;
 
-    acquired_record operator*() const noexcept {
-      acquired_record out;
-      static_cast<record_view&>(out) = *at_;
-      out.lease_ = part_->lease.get();
-      out.is_in_loop_ = part_->is_in_loop;
-      return out;
-    }
-    iterator& operator++() {
+    /// The reference is valid as long as the records are. It binds wherever a returned value would.
+    acquired_record&& operator*() const noexcept { return static_cast<acquired_record&&>(*at_); }
+    iterator& operator++() noexcept {
       ++at_;
-      if (++passed_ == part_->count) {
-        ++part_;
-        passed_ = 0;
-      }
       return *this;
     }
-    void operator++(int) { ++*this; }
-    friend bool operator==(const iterator& at, std::default_sentinel_t end) noexcept { return at.at_ == end; }
+    void operator++(int) noexcept { ++at_; }
+    friend bool operator==(const iterator& at, std::default_sentinel_t) noexcept { return at.at_ == at.end_; }
 
    private:
     friend class acquired_records;
-    iterator(const records& all, const part* first) : at_(all.begin()), part_(first) {}
+    iterator(acquired_record* first, std::size_t count) noexcept : at_(first), end_(first + count) {}
 
-    mutable records::iterator at_;  // a const one would store the views of its batch
-    const part* part_;
-    std::size_t passed_ = 0;
+    acquired_record* at_;
+    acquired_record* end_;
   };
 
   acquired_records() noexcept = default;
@@ -122,7 +110,7 @@ class acquired_records {
   acquired_records& operator=(acquired_records&& other) noexcept;
   ~acquired_records();
 
-  [[nodiscard]] iterator begin() const { return {records_, parts_.data()}; }
+  [[nodiscard]] iterator begin() const KAFKA_BORROWED { return {views_.data(), views_.size()}; }
   [[nodiscard]] std::default_sentinel_t end() const noexcept { return {}; }
   [[nodiscard]] std::size_t size() const noexcept { return records_.size(); }
   [[nodiscard]] bool empty() const noexcept { return records_.empty(); }
@@ -135,6 +123,7 @@ class acquired_records {
 
   records records_;
   std::vector<part> parts_;
+  mutable std::vector<acquired_record> views_;
 };
 
 /// The result of acknowledging a range of consecutive records in the same way.

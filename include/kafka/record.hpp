@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -98,7 +99,7 @@ class header_range {
   operator std::span<const header>() const { return empty() ? std::span<const header>() : decoded(); }
 
  private:
-  friend class records;
+  friend struct client::record_chunk;
   [[nodiscard]] std::span<const header> decoded() const;
 
   const char* data_ = nullptr;
@@ -168,7 +169,7 @@ class record_view {
   [[nodiscard]] record retain() const;
 
  private:
-  friend class records;
+  friend struct client::record_chunk;
 
   std::string_view topic_;
   std::int32_t partition_ = 0;
@@ -196,42 +197,29 @@ class records {
     using iterator_concept = std::input_iterator_tag;
 
     iterator() noexcept = default;
-    /// A variable that can advance, as in a loop or an algorithm, holds its record itself. The reference is valid until
-    /// the iterator changes or is destroyed. To keep the record, copy the view.
-    const record_view& operator*() & noexcept { return current_; }
-    const record_view* operator->() & noexcept { return &current_; }
-    /// A temporary or const iterator refers to a view that is valid as long as the records are. The views of a batch
-    /// are decoded and stored on first use.
-    const record_view& operator*() const& { return stored(); }
-    const record_view* operator->() const& { return &stored(); }
-    iterator& operator++() {
-      advance();
+    /// The reference is valid as long as the records are, even if they are moved.
+    const record_view& operator*() const noexcept { return *at_; }
+    const record_view* operator->() const noexcept { return at_; }
+    iterator& operator++() noexcept {
+      if (++at_ == end_) at_ = nullptr;
       return *this;
     }
-    iterator operator++(int) {
-      iterator before = *this;
-      advance();
+    iterator operator++(int) noexcept {
+      const iterator before = *this;
+      ++*this;
       return before;
     }
-    friend bool operator==(const iterator& left, const iterator& right) noexcept {
-      return left.owner_ == right.owner_ &&
-             (right.owner_ == nullptr || (left.chunk_ == right.chunk_ && left.left_ == right.left_));
-    }
-    friend bool operator==(const iterator& at, std::default_sentinel_t) noexcept { return at.owner_ == nullptr; }
+    friend bool operator==(const iterator& left, const iterator& right) noexcept { return left.at_ == right.at_; }
+    friend bool operator==(const iterator& at, std::default_sentinel_t) noexcept { return at.at_ == nullptr; }
     /// For programs that store end() as a sentinel.
     operator std::default_sentinel_t() const noexcept { return {}; }
 
    private:
     friend class records;
-    explicit iterator(const records& owner) : owner_(&owner) { advance(); }
-    void advance();
-    [[nodiscard]] const record_view& stored() const;
+    iterator(const record_view* first, std::size_t count) noexcept : at_(first), end_(first + count) {}
 
-    const records* owner_ = nullptr;
-    std::size_t chunk_ = 0;
-    std::size_t left_ = 0;
-    alignas(8) std::byte cursor_[80] = {};  // where the decoder is; its type is not public
-    record_view current_;
+    const record_view* at_ = nullptr;  // null at the end
+    const record_view* end_ = nullptr;
   };
 
   records() noexcept;
@@ -241,8 +229,8 @@ class records {
   records& operator=(records&& other) noexcept;
   ~records();
 
-  /// Iterating decodes the records. A loop or a standard algorithm allocates no memory.
-  [[nodiscard]] iterator begin() const;
+  /// The first call decodes the records into one array of views. Nothing else allocates memory.
+  [[nodiscard]] iterator begin() const KAFKA_BORROWED;
   [[nodiscard]] iterator end() const noexcept { return {}; }
   /// The number of records.
   [[nodiscard]] std::size_t size() const noexcept { return count_; }
@@ -251,6 +239,7 @@ class records {
  private:
   std::vector<client::record_chunk> chunks_;
   std::size_t count_ = 0;
+  mutable std::atomic<record_view*> views_{nullptr};
 };
 
 }  // namespace kafka

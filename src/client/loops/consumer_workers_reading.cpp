@@ -130,23 +130,31 @@ void consumer_workers::rewind(const reading& one, const record_view& first) {
 
 void consumer_workers::dispatch(std::vector<record_chunk> polled) {
   struct fresh {
-    record_view record;
+    const record_view& record;
     std::uint64_t key;
     std::uint32_t bytes;
   };
+  std::vector<record_view> views;
   std::vector<fresh> some;
   std::size_t bytes = 0;
   std::size_t count = 0;
   for (record_chunk& chunk : polled) {
     auto batch = std::make_unique<kept_batch>(std::move(chunk), memory_);
-    auto next = batch->content.begin();
-    reading* const to = &reading_of({*batch->topic, (*next).partition()}, *next);
-    if ((*next).offset() < to->polled_end) rewind(*to, *next);
-    to->is_open = true;
-    while (next != std::default_sentinel) {
+    const record_chunk& content = batch->content;
+    protocol::record_cursor walk = content.cursor;
+    reading* to = nullptr;
+    // Workers may free the batch as soon as they have its last record.
+    for (std::size_t left = content.count; left > 0; left -= views.size()) {
+      views.resize(std::min<std::size_t>(left, records_at_once));
+      content.decode(walk, views.size(), views.data());
+      if (!to) {
+        to = &reading_of({*content.topic, content.partition}, views.front());
+        if (views.front().offset() < to->polled_end) rewind(*to, views.front());
+        to->is_open = true;
+      }
       some.clear();
-      for (; next != std::default_sentinel && some.size() < records_at_once; ++next) {
-        some.push_back({*next, order_of(*next), size_of(*next)});
+      for (const record_view& one : views) {
+        some.push_back({one, order_of(one), size_of(one)});
         bytes += some.back().bytes;
       }
       count += some.size();
@@ -233,11 +241,9 @@ void consumer_workers::move_out(kept_batch* from, const std::vector<key_schedule
   for (const key_schedule::ticket one : tickets) which.push_back(tasks_[one].record);
   std::unique_ptr<kept_batch> copy = copy_of(*from, which, copies_, memory_);
   if (!copy) return;
-  auto next = copy->content.begin();
-  for (const key_schedule::ticket one : tickets) {
-    tasks_[one] = {*next, copy.get()};
-    ++next;
-  }
+  protocol::record_cursor walk = copy->content.cursor;
+  copy->content.decode(walk, which.size(), which.data());
+  for (std::size_t index = 0; index < tickets.size(); ++index) tasks_[tickets[index]] = {which[index], copy.get()};
   (void)copy.release();
   spent.emplace_back(from);
 }

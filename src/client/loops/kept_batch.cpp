@@ -10,16 +10,6 @@
 
 namespace kafka::client {
 
-namespace {
-
-std::vector<record_chunk> only(record_chunk chunk) {
-  std::vector<record_chunk> out;
-  out.push_back(std::move(chunk));
-  return out;
-}
-
-}  // namespace
-
 std::shared_ptr<const kept_memory::lease> kept_memory::keep(const shared_bytes& bytes) {
   const std::size_t size = bytes.pinned_bytes();
   // Slices of one buffer are less than its size apart.
@@ -35,12 +25,7 @@ std::shared_ptr<const kept_memory::lease> kept_memory::keep(const shared_bytes& 
 }
 
 kept_batch::kept_batch(record_chunk chunk, kept_memory& memory)
-    : counted(memory.keep(chunk.data.bytes())),
-      topic(chunk.topic),
-      timestamp_type(chunk.timestamp_type),
-      left(chunk.count) {
-  content = records(only(std::move(chunk)));
-}
+    : content(std::move(chunk)), counted(memory.keep(content.data.bytes())), left(content.count) {}
 
 std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<record_view>& which, buffer_pool& pool,
                                     kept_memory& memory) {
@@ -73,9 +58,9 @@ std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<re
   protocol::record_batch_reader reader(sealed.bytes(), {.decompressed_bytes_max = SIZE_MAX >> 1U});
   if (reader.next() != protocol::batch_step::batch) return nullptr;
   record_chunk chunk;
-  const set_origin origin{{*from.topic, first.partition()}, from.topic, first.offset()};
+  const set_origin origin{{*from.content.topic, first.partition()}, from.content.topic, first.offset()};
   if (open_batch(reader.batch(), origin, pool, chunk)) return nullptr;
-  chunk.timestamp_type = from.timestamp_type;
+  chunk.timestamp_type = from.content.timestamp_type;
   return std::make_unique<kept_batch>(std::move(chunk), memory);
 }
 

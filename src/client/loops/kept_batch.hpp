@@ -46,11 +46,9 @@ class kept_memory {
 struct kept_batch {
   kept_batch(record_chunk chunk, kept_memory& memory);
 
-  records content;
+  /// Not a `records`, which would keep the views of handled records too.
+  record_chunk content;
   std::shared_ptr<const kept_memory::lease> counted;
-  /// For copies: what records do not tell.
-  std::shared_ptr<const std::string> topic;
-  kafka::timestamp_type timestamp_type{};
   /// Records that are not handled.
   std::size_t left = 0;
 };

@@ -2,6 +2,8 @@
 #include "client/share/acquired_queue.hpp"
 
 #include <algorithm>
+#include <array>
+#include <span>
 
 namespace kafka {
 
@@ -17,7 +19,7 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     // The ledger withdraws records whose locks are lost.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
     if (hands_over && !next.lease->show(first + static_cast<std::int64_t>(taken) - 1)) continue;
-    out.parts_.push_back({next.lease, first, taken, !hands_over});
+    out.parts_.push_back({next.lease, first, taken});
     chunks.emplace_back(next.chunk).count = taken;
     count -= taken;
     if (taken < next.chunk.count) {
@@ -25,7 +27,22 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
       break;
     }
   }
+  const std::span<const record_chunk> kept = chunks;  // moving the vector leaves them in place
   out.records_ = records(std::move(chunks));
+  out.views_.reserve(out.size());
+  acquired_record one;
+  one.is_in_loop_ = !hands_over;
+  std::array<record_view, 16> some;
+  for (std::size_t index = 0; index < kept.size(); ++index) {
+    one.lease_ = out.parts_[index].lease.get();
+    protocol::record_cursor walk = kept[index].cursor;
+    for (std::size_t left = kept[index].count; left > 0;) {
+      const std::span decoded(some.data(), std::min(left, some.size()));
+      kept[index].decode(walk, decoded.size(), decoded.data());
+      for (const record_view& view : decoded) static_cast<record_view&>(out.views_.emplace_back(one)) = view;
+      left -= decoded.size();
+    }
+  }
   return out;
 }
 
@@ -81,6 +98,7 @@ acquired_records& acquired_records::operator=(acquired_records&& other) noexcept
   acquired_records ending(std::move(other));
   std::swap(records_, ending.records_);
   parts_.swap(ending.parts_);
+  views_.swap(ending.views_);
   return *this;
 }
 acquired_records::~acquired_records() {

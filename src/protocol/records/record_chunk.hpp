@@ -27,11 +27,12 @@ struct record_chunk {
   /// The fetched size of the whole batch; 0 for the rest of a batch that an earlier poll returned in part.
   std::size_t fetched_bytes = 0;
 
-  // Filled only when the chunk belongs to a `records`, where it neither moves nor changes.
+  /// Filled only once there are views.
   protocol::lazy_table<header> headers;
-  /// Apart from the others, so that `*records.begin()` does not decode a whole batch.
-  protocol::lazy_table<record_view> first_view;
-  protocol::lazy_table<record_view> views;
+
+  /// Constructs views of the next `wanted` records in `out`, and advances `walk`, which began as a copy of `cursor`.
+  /// The chunk must neither move nor change while the views are in use.
+  void decode(protocol::record_cursor& walk, std::size_t wanted, record_view* out) const noexcept;
 };
 
 }  // namespace kafka::client

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <kafka/record.hpp>
-#include <new>
+#include <memory>
 #include <type_traits>
 #include <utility>
 
 #include "protocol/records/record_chunk.hpp"
-#include "system/compiler.hpp"
 
 namespace kafka {
 
@@ -77,78 +76,63 @@ records::records(std::vector<client::record_chunk> chunks) : chunks_(std::move(c
   for (const client::record_chunk& chunk : chunks_) count_ += chunk.count;
 }
 records::records(records&& other) noexcept
-    : chunks_(std::move(other.chunks_)), count_(std::exchange(other.count_, 0)) {}
+    : chunks_(std::move(other.chunks_)),
+      count_(std::exchange(other.count_, 0)),
+      views_(other.views_.load(std::memory_order_relaxed)) {
+  other.views_.store(nullptr, std::memory_order_relaxed);
+}
 records& records::operator=(records&& other) noexcept {
-  chunks_ = std::move(other.chunks_);
-  count_ = std::exchange(other.count_, 0);
+  records taken(std::move(other));
+  chunks_.swap(taken.chunks_);
+  std::swap(count_, taken.count_);
+  record_view* const own = views_.load(std::memory_order_relaxed);
+  views_.store(taken.views_.load(std::memory_order_relaxed), std::memory_order_relaxed);
+  taken.views_.store(own, std::memory_order_relaxed);
   return *this;
 }
-records::~records() = default;
+records::~records() {
+  static_assert(std::is_trivially_destructible_v<record_view>);
+  if (record_view* const views = views_.load(std::memory_order_relaxed))
+    std::allocator<record_view>().deallocate(views, count_);
+}
 
 records::iterator records::begin() const {
-  return count_ == 0 ? iterator() : iterator(*this);
-}
-
-const record_view& records::iterator::stored() const {
-  if (!owner_) return current_;
-  const client::record_chunk& chunk = owner_->chunks_[chunk_ - 1];
-  const std::size_t index = chunk.count - left_ - 1;
-  if (index == 0) return chunk.first_view.get([this] { return std::vector{current_}; }).front();
-  return chunk.views.get([&] {
-    std::vector<record_view> all;
-    all.reserve(chunk.count);
-    iterator walk;
-    walk.owner_ = owner_;
-    walk.chunk_ = chunk_ - 1;
-    while (all.size() < chunk.count) all.push_back(*++walk);
-    return all;
-  })[index];
-}
-
-void records::iterator::advance() {
-  static_assert(sizeof(protocol::record_cursor) <= sizeof(cursor_) && alignof(protocol::record_cursor) <= 8 &&
-                std::is_trivially_copyable_v<protocol::record_cursor>);
-  auto* const simple = std::launder(reinterpret_cast<protocol::record_cursor*>(cursor_));
-  if (left_ > 0 && simple->next_checked(current_.offset_, current_.timestamp_, current_.key_, current_.value_)) {
-    --left_;
-    current_.headers_.data_ = nullptr;
-    current_.headers_.bytes_ = 0;
-    current_.headers_.count_ = 0;
-    return;
+  if (count_ == 0) return {};
+  record_view* known = views_.load(std::memory_order_acquire);
+  if (known) return {known, count_};
+  record_view* const made = std::allocator<record_view>().allocate(count_);
+  record_view* out = made;
+  for (const client::record_chunk& chunk : chunks_) {
+    protocol::record_cursor walk = chunk.cursor;
+    chunk.decode(walk, chunk.count, out);
+    out += chunk.count;
   }
-  // Headers, large records and the next chunk. Not inlined, so that simple records cost less.
-  const auto go_on = [](iterator& self) KAFKA_NEVER_INLINE_LAMBDA {
-    auto* cursor = std::launder(reinterpret_cast<protocol::record_cursor*>(self.cursor_));
-    while (true) {
-      if (self.left_ > 0) {
-        if (protocol::record_ref next; cursor->next(next)) {
-          --self.left_;
-          self.current_.offset_ = next.offset;
-          self.current_.timestamp_ = next.timestamp;
-          self.current_.key_ = next.key;
-          self.current_.value_ = next.value;
-          self.current_.headers_.data_ = next.headers.data_;
-          self.current_.headers_.bytes_ = next.headers.bytes_;
-          self.current_.headers_.count_ = next.headers.count_;
-          return;
-        }
-        self.left_ = 0;  // impossible: the whole chunk was checked
-      }
-      if (self.chunk_ == self.owner_->chunks_.size()) {
-        self.owner_ = nullptr;
-        return;
-      }
-      const client::record_chunk& chunk = self.owner_->chunks_[self.chunk_++];
-      cursor = new (self.cursor_) protocol::record_cursor(chunk.cursor);
-      self.left_ = chunk.count;
-      self.current_.topic_ = *chunk.topic;
-      self.current_.partition_ = chunk.partition;
-      self.current_.leader_epoch_ = chunk.leader_epoch;
-      self.current_.timestamp_type_ = chunk.timestamp_type;
-      self.current_.headers_.chunk_ = &chunk;
-    }
-  };
-  go_on(*this);
+  if (views_.compare_exchange_strong(known, made, std::memory_order_acq_rel)) return {made, count_};
+  std::allocator<record_view>().deallocate(made, count_);  // another thread was faster
+  return {known, count_};
+}
+
+void client::record_chunk::decode(protocol::record_cursor& walk, std::size_t wanted, record_view* out) const noexcept {
+  record_view common;
+  common.topic_ = *topic;
+  common.partition_ = partition;
+  common.leader_epoch_ = leader_epoch;
+  common.timestamp_type_ = timestamp_type;
+  protocol::record_cursor at = walk;  // a local one stays in registers
+  for (const record_view* const end = out + wanted; out != end; ++out) {
+    record_view& view = *std::construct_at(out, common);
+    if (at.next_checked(view.offset_, view.timestamp_, view.key_, view.value_)) [[likely]]
+      continue;
+    protocol::record_ref next;
+    (void)at.next(next);  // the whole chunk was checked
+    view.offset_ = next.offset;
+    view.timestamp_ = next.timestamp;
+    view.key_ = next.key;
+    view.value_ = next.value;
+    view.headers_ = next.headers;
+    view.headers_.chunk_ = this;
+  }
+  walk = at;
 }
 
 }  // namespace kafka
