@@ -134,6 +134,11 @@ class error : public std::exception {
 
 std::ostream& operator<<(std::ostream& out, const error& value);
 
+namespace client {
+/// Throws an error that is set. Used by headers, which must compile without exceptions.
+void throw_if_set(const error& failure);
+}  // namespace client
+
 }  // namespace kafka
 KAFKA_END_EXPORTS
 

@@ -57,7 +57,7 @@ class protobuf_serde {
   [[nodiscard]] std::string serialize(const T& message, const std::stop_token& stop = {}) {
     error failure;
     std::string out = serialize(message, failure, stop);
-    if (failure) throw error(std::move(failure));
+    kafka::client::throw_if_set(failure);
     return out;
   }
   [[nodiscard]] std::string serialize(const T& message, error& failure, const std::stop_token& stop = {}) {
@@ -79,7 +79,7 @@ class protobuf_serde {
   [[nodiscard]] T deserialize(const record_view& record, const std::stop_token& stop = {}) {
     error failure;
     T out = deserialize(record, failure, stop);
-    if (failure) throw error(std::move(failure));
+    kafka::client::throw_if_set(failure);
     return out;
   }
   [[nodiscard]] T deserialize(const record_view& record, error& failure, const std::stop_token& stop = {}) {
@@ -97,7 +97,7 @@ class protobuf_serde {
   [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, const std::stop_token& stop = {}) {
     error failure;
     T out = deserialize(data, header, failure, stop);
-    if (failure) throw error(std::move(failure));
+    kafka::client::throw_if_set(failure);
     return out;
   }
   [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, error& failure,

@@ -253,6 +253,10 @@ error error_parts::lacking_token(const error& why) {
   return with_fields(out, std::move(fields));
 }
 
+void client::throw_if_set(const error& failure) {
+  if (failure) throw error(failure);
+}
+
 std::ostream& operator<<(std::ostream& out, const error& value) {
   return out << (value ? value.what() : "no error");
 }

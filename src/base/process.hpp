@@ -33,9 +33,8 @@ class process_owner {
  public:
   explicit process_owner(std::shared_ptr<const void> owned) noexcept : owned_(std::move(owned)) {}
 
-  [[nodiscard]] bool is_inherited() const noexcept { return origin_.is_inherited(); }
   void operator()(const void* /*seen*/) noexcept {
-    if (is_inherited()) std::construct_at(&owned_);  // forgets the reference, so that it is never the last one
+    if (origin_.is_inherited()) std::construct_at(&owned_);  // forgets the reference, so that it is never the last one
     owned_.reset();
   }
 
@@ -49,13 +48,6 @@ template <class T>
 [[nodiscard]] std::shared_ptr<T> bound_to_process(std::shared_ptr<T> owned) {
   T* const seen = owned.get();
   return {seen, process_owner(std::move(owned))};
-}
-
-/// Whether a result of bound_to_process() was made by a parent process.
-template <class T>
-[[nodiscard]] bool is_inherited(const std::shared_ptr<T>& bound) noexcept {
-  const auto* const owner = std::get_deleter<process_owner>(bound);
-  return owner && owner->is_inherited();
 }
 
 /// The only `T` of this process: a child gets a new one. It is never destroyed. Thread-safe.

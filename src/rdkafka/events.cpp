@@ -68,7 +68,7 @@ class message_op final : public rd_kafka_op_s {
   [[nodiscard]] std::size_t message_count() const noexcept override { return type() == RD_KAFKA_EVENT_FETCH ? 1 : 0; }
   [[nodiscard]] rd_kafka_resp_err_t error_code() const noexcept override { return code_; }
   [[nodiscard]] bool is_fatal() const noexcept override { return message_->err == RD_KAFKA_RESP_ERR__FATAL; }
-  [[nodiscard]] const rd_kafka_message_t& message() const noexcept { return *message_; }
+  [[nodiscard]] const rd_kafka_message_t* only_message() const noexcept override { return message_; }
   [[nodiscard]] const char* text() const noexcept override { return rd_kafka_message_errstr(message_); }
 
  private:
@@ -199,13 +199,13 @@ rd_kafka_topic_partition_list_t* rd_kafka_event_topic_partition_list(rd_kafka_ev
   return event->partitions();
 }
 rd_kafka_topic_partition_t* rd_kafka_event_topic_partition(rd_kafka_event_t* event) {
-  const auto* const about = dynamic_cast<message_op*>(event);
-  if (!about || !about->message().rkt || about->message().partition < 0) return nullptr;
+  const rd_kafka_message_t* const about = event ? event->only_message() : nullptr;
+  if (!about || !about->rkt || about->partition < 0) return nullptr;
   auto* const out = static_cast<rd_kafka_topic_partition_t*>(std::calloc(1, sizeof(rd_kafka_topic_partition_t)));
   if (!out) return nullptr;
-  out->topic = copy_text(about->message().rkt->name);
-  out->partition = about->message().partition;
-  out->offset = about->message().offset;
-  out->err = about->error_code();
+  out->topic = copy_text(about->rkt->name);
+  out->partition = about->partition;
+  out->offset = about->offset;
+  out->err = event->error_code();
   return out;
 }

@@ -48,6 +48,8 @@ endforeach()
 check_syntax(each_public_header_compiles_alone_and_twice "${CMAKE_CXX_COMPILER}" ${KAFKA_PUBLIC_OPTIONS} ${units})
 
 compiles(the_public_headers_compile_with_libcxx "${ours}" clang++-19 -stdlib=libc++ -fexperimental-library)
+compiles(the_public_headers_compile_with_clang_without_exceptions_and_rtti "${ours}" clang++-19 -fno-exceptions -fno-rtti)
+compiles(the_public_headers_compile_with_gcc_without_exceptions_and_rtti "${ours}" g++ -fno-exceptions -fno-rtti)
 
 # Asio requires <winsock2.h> before <windows.h>. MinGW's standard library removes the macros min and max, but Microsoft's does not,
 # so they are defined again after it.

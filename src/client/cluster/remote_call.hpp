@@ -69,11 +69,17 @@ template <class Request>
   return {make_shared_as<remote_call, typed_call<Request>>(std::move(request))};
 }
 
+/// Null if the call is of another API. Each API has one type of request.
+template <class Request>
+[[nodiscard]] typed_call<Request>* as_call_of(remote_call* call) noexcept {
+  return call && call->key() == Request::api.key ? static_cast<typed_call<Request>*>(call) : nullptr;
+}
+
 /// The response to a remote call with this type of request; null if `response` is another one.
 template <class Request, class Responses>
 [[nodiscard]] typename Request::response* response_to(Responses& response) noexcept {
   auto* reported = get_if<remote_response>(&response);
-  auto* call = reported ? dynamic_cast<typed_call<Request>*>(reported->call.get()) : nullptr;
+  auto* call = reported ? as_call_of<Request>(reported->call.get()) : nullptr;
   return call ? &call->response : nullptr;
 }
 

@@ -21,19 +21,14 @@ void record_watch::report(const record_observation& outcome) noexcept {
   }
 }
 
-void watched_delivery::operator()(const delivery_result& result) const {
+void record_watch::deliver(const delivery_result& result) {
   // For a record that never was in a batch. Of all others, the engine has already reported more.
-  if (!result) watch->report({.failure = &result.error()});
-  if (done) done(result);
-}
-
-bool is_detached(const delivery_callback& done) noexcept {
-  const auto* watched = done.target<watched_delivery>();
-  return watched ? !watched->done : !done;
+  if (!result) report({.failure = &result.error()});
+  if (done_) done_(result);
 }
 
 hooked_record::hooked_record(const send_hook& hook, const std::shared_ptr<const log_handler>& log,
-                             const message& original, delivery_callback* own)
+                             const message& original, delivery_callback* own, send_permit& permit)
     : record(original), done(own ? std::exchange(*own, nullptr) : nullptr) {
   record_observer observer;
   bool has_returned = false;
@@ -41,7 +36,12 @@ hooked_record::hooked_record(const send_hook& hook, const std::shared_ptr<const 
     observer = hook(original, added_);
     has_returned = true;
   });
-  if (observer) done = watched_delivery{std::make_shared<record_watch>(std::move(observer), log), std::move(done)};
+  if (observer) {
+    auto made = std::make_shared<record_watch>(std::move(observer), log, std::move(done));
+    watch = made.get();
+    done = [made = std::move(made)](const delivery_result& result) { made->deliver(result); };
+  }
+  permit.watch = watch;
   if (!has_returned || added_.entries_.empty()) return;
   headers_.reserve(original.headers.size() + added_.entries_.size());
   for (const header& one : original.headers) headers_.push_back(one);
@@ -50,7 +50,7 @@ hooked_record::hooked_record(const send_hook& hook, const std::shared_ptr<const 
 }
 
 void hooked_record::reject(const error& why) noexcept {
-  if (const auto* watched = done.target<watched_delivery>()) watched->watch->report({.failure = &why});
+  if (watch && done) watch->report({.failure = &why});
 }
 
 }  // namespace kafka::client

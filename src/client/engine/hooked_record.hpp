@@ -9,13 +9,15 @@
 #include <kafka/producer.hpp>
 #include <kafka/send_hook.hpp>
 
+#include "client/produce/send_permit.hpp"
+
 namespace kafka::client {
 
 /// Calls the record_observer of one record exactly once.
 class record_watch {
  public:
-  record_watch(record_observer observer, std::shared_ptr<const log_handler> log)
-      : observer_(std::move(observer)), log_(std::move(log)) {}
+  record_watch(record_observer observer, std::shared_ptr<const log_handler> log, delivery_callback done)
+      : observer_(std::move(observer)), log_(std::move(log)), done_(std::move(done)) {}
   record_watch(const record_watch&) = delete;
   record_watch& operator=(const record_watch&) = delete;
   /// A record whose callback is dropped without a call was cancelled.
@@ -23,31 +25,28 @@ class record_watch {
 
   /// Only the first report counts. Not thread-safe: whoever has the record's callback reports.
   void report(const record_observation& outcome) noexcept;
+  /// The record's delivery_callback, which owns the watch, so that the observer follows the record wherever it waits.
+  void deliver(const delivery_result& result);
+  /// Whether the application sent the record without a callback.
+  [[nodiscard]] bool is_detached() const noexcept { return !done_; }
 
  private:
   record_observer observer_;
   std::shared_ptr<const log_handler> log_;  // the callback may outlive the engine
+  delivery_callback done_;
 };
 
-/// The delivery_callback of a record that has an observer. This way the observer follows the record wherever it waits,
-/// and records without one carry nothing more.
-struct watched_delivery {
-  std::shared_ptr<record_watch> watch;
-  /// The application's own callback; null if the record was sent without one.
-  delivery_callback done;
-
-  void operator()(const delivery_result& result) const;
-};
-
-/// Whether the application sent the record without a callback.
-[[nodiscard]] bool is_detached(const delivery_callback& done) noexcept;
+/// Whether the application sent a record without a callback. `done` may be null.
+[[nodiscard]] inline bool is_detached(const send_permit& permit, const delivery_callback* done) noexcept {
+  return !done || !*done || (permit.watch && permit.watch->is_detached());
+}
 
 /// A record after producer_config::on_send, for the duration of the call that sends it. Borrows the original's data.
 class hooked_record {
  public:
-  /// Calls the hook. `own`, the application's callback, may be null, and is moved from.
+  /// Calls the hook. `own`, the application's callback, may be null, and is moved from. Sets the watch of `permit`.
   hooked_record(const send_hook& hook, const std::shared_ptr<const log_handler>& log, const message& original,
-                delivery_callback* own);
+                delivery_callback* own, send_permit& permit);
   hooked_record(const hooked_record&) = delete;
   hooked_record& operator=(const hooked_record&) = delete;
 
@@ -67,6 +66,8 @@ class hooked_record {
 
   message record;
   delivery_callback done;
+  /// Null without an observer. `done` owns it.
+  record_watch* watch = nullptr;
 
  private:
   header_list added_;

@@ -219,7 +219,7 @@ void producer_engine::append_counting(const send_permit& permit, std::span<const
   const bool needs_time = records.size() != 1 || records.front().timestamp == -1;
   const timestamp_ms now = needs_time ? wall_clock_ms() : records.front().timestamp;
   sender_id sender = no_sender;
-  if ((!done || !*done || (hook_log_ && is_detached(*done))) && !config_.on_delivery)
+  if (is_detached(permit, done) && !config_.on_delivery)
     sender = permit.sender != no_sender ? permit.sender : topic_routes::this_sender();
   while (out.count < records.size()) {
     // Records for the same partition are appended under one lock.
@@ -316,6 +316,7 @@ void producer_engine::call_waiters(completed_batch& done) {
       waiter.done(delivery_result(out));
     });
   }
+  batch.watches.clear();
   batch.waiters.clear();
 }
 
@@ -376,9 +377,7 @@ error producer_engine::transaction_failure() const {
 void producer_engine::keep_for_flush(const completed_batch& done) {
   const producer_batch& batch = *done.batch;
   std::uint64_t count = batch.amount().records - batch.waiters.size();
-  if (config_.on_send) {
-    for (const producer_batch::waiter& one : batch.waiters) count += is_detached(one.done) ? 1U : 0U;
-  }
+  for (const auto& [index, watch] : batch.watches) count += watch->is_detached() ? 1U : 0U;
   lock_type lock(mutex_, std::defer_lock);
   if (done.failure && count > 0) {
     lock.lock();

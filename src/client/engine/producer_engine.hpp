@@ -112,7 +112,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   // With producer_config::on_send (producer_engine_hooks.cpp). try_send and enqueue call the hook themselves;
   // try_append and append do not.
-  [[nodiscard]] hooked_record apply_hook(const message& record, delivery_callback* done) const;
+  [[nodiscard]] hooked_record apply_hook(send_permit& permit, const message& record, delivery_callback* done) const;
   /// After the hook: if the hook itself began a transaction, the record belongs to that one.
   void follow_hook(send_permit& permit) const;
   /// append() with the hook. `failure` must be no error before.
@@ -218,8 +218,12 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   };
   /// A record that has failed outside a batch.
   struct failed_record {
+    failed_record(const send_permit& permit, delivery_callback& from, sender_id by)
+        : is_detached(client::is_detached(permit, &from)), done(std::move(from)), sender(by) {}
+
+    bool is_detached;
     delivery_callback done;
-    sender_id sender = no_sender;
+    sender_id sender;
   };
   using lock_type = std::unique_lock<std::mutex>;
 

@@ -19,8 +19,8 @@ std::size_t size_of(const message& record) noexcept {
 
 }  // namespace
 
-hooked_record producer_engine::apply_hook(const message& record, delivery_callback* done) const {
-  return {config_.on_send, hook_log_, record, done};
+hooked_record producer_engine::apply_hook(send_permit& permit, const message& record, delivery_callback* done) const {
+  return {config_.on_send, hook_log_, record, done, permit};
 }
 
 void producer_engine::follow_hook(send_permit& permit) const {
@@ -46,7 +46,7 @@ bool producer_engine::append_hooked(std::span<const message> records, delivery_c
   };
   try {
     for (const message& record : records) {
-      hooked_record hooked = apply_hook(record, done);
+      hooked_record hooked = apply_hook(permit, record, done);
       hooked.send_with(failure, [&] { send(hooked); });
       if (failure) break;
     }
@@ -85,7 +85,7 @@ void producer_engine::try_append_hooked(std::span<const message> records, delive
   for (const message& record : records) {
     out.status = check_before_hook(permit, record, failure);
     if (out.status != engine_status::accepted) break;
-    hooked_record hooked = apply_hook(record, done);
+    hooked_record hooked = apply_hook(permit, record, done);
     follow_hook(permit);
     taken one;
     hooked.send_with(failure, [&] {
@@ -109,12 +109,10 @@ void producer_engine::report_to_observers(completed_batch& done) {
   if (const node* const last = batch.node_id < 0 ? nullptr : brokers.find_address(batch.node_id)) {
     outcome.broker = {last->id, last->host, last->port, brokers.cluster_id()};
   }
-  for (const producer_batch::waiter& waiter : batch.waiters) {
-    const auto* watched = waiter.done.target<watched_delivery>();
-    if (!watched) continue;
-    outcome.offset = done.failure || done.base_offset < 0 ? -1 : done.base_offset + waiter.index;
-    watched->watch->report(outcome);
-    if (!watched->done) batch.has_detached = true;
+  for (const auto& [index, watch] : batch.watches) {
+    outcome.offset = done.failure || done.base_offset < 0 ? -1 : done.base_offset + index;
+    watch->report(outcome);
+    if (watch->is_detached()) batch.has_detached = true;
   }
 }
 

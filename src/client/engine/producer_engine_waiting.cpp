@@ -143,7 +143,7 @@ std::uint64_t producer_engine::enqueue(const message& record, delivery_callback 
 std::uint64_t producer_engine::enqueue(send_permit& permit, const message& record, delivery_callback&& done,
                                        waiting_limit limit) {
   if (!config_.on_send) return enqueue_as_is(permit, record, std::move(done), limit);
-  hooked_record hooked = apply_hook(record, &done);
+  hooked_record hooked = apply_hook(permit, record, &done);
   follow_hook(permit);
   return enqueue_as_is(permit, hooked.record, std::move(hooked.done), limit);
 }
@@ -160,6 +160,7 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
   waiting_records::record_ptr copy;
   if (!failure) {
     copy = std::make_shared<waiting_record>(record, std::exchange(done, nullptr));
+    copy->permit.watch = permit.watch;
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }
   const std::lock_guard lock(mutex_);
@@ -174,7 +175,7 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
     if (config_.log && drops_.add(record.topic, failure)) runtime_->wake();
   }
   metrics_.count_unbatched_failures(record.topic, 1);
-  failed_record failed{std::move(copy ? copy->done : done), topic_routes::this_sender()};
+  failed_record failed(permit, copy ? copy->done : done, topic_routes::this_sender());
   if (!admission_.admits(permit)) {
     if (!failure) failure = admission_.rejection();
     if (admission_.was_begun_here()) fail_transaction(failure);
@@ -232,14 +233,14 @@ void producer_engine::fail_records(std::span<failed_record> records, const error
 
 void producer_engine::fail_record(waiting_record& record, const error& why) {
   metrics_.count_unbatched_failures(record.kept.record.topic, 1);
-  failed_record failed{std::move(record.done), record.permit.sender};
+  failed_record failed(record.permit, record.done, record.permit.sender);
   fail_records({&failed, 1}, why);
 }
 
 void producer_engine::report_failed(std::span<failed_record> records, const error& why) {
   std::vector<delivery_callback> callbacks;
   for (failed_record& one : records) {
-    if (is_detached(one.done)) failures_.add({&one.sender, 1}, 1, why);
+    if (one.is_detached) failures_.add({&one.sender, 1}, 1, why);
     if (one.done) callbacks.push_back(std::move(one.done));
   }
   if (callbacks.empty()) return;
@@ -266,7 +267,7 @@ void producer_engine::discard_waiting(const error& why) {
       fail_run(*record, why);
     } else {
       metrics_.count_unbatched_failures(record->kept.record.topic, 1);
-      failed.push_back({std::move(record->done), record->permit.sender});
+      failed.emplace_back(record->permit, record->done, record->permit.sender);
     }
   }
   fail_records(failed, why);

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/process.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/poll_waiter.hpp"
 #include "client/share/acquired_queue.hpp"
@@ -103,6 +104,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   /// Handles the results of a step of the core; on the strand.
   void take(actions& step);
+
+  const process_origin origin;
 
  private:
   bool has_ready() override;

@@ -37,7 +37,7 @@ class producer_facade {
     };
     send_permit permit = engine_->admit();
     if (engine_->config().on_send) {
-      hooked_record hooked = engine_->apply_hook(record, &done);
+      hooked_record hooked = engine_->apply_hook(permit, record, &done);
       engine_->follow_hook(permit);
       hooked.send_with(failure, [&] { append_urgent(permit, hooked.record, hooked.done, *result, failure); });
     } else {

@@ -80,7 +80,7 @@ share_consumer& share_consumer::operator=(share_consumer&& other) noexcept {
   return *this;
 }
 share_consumer::~share_consumer() {
-  if (!engine_ || is_inherited(engine_)) return;
+  if (!engine_ || engine_->origin.is_inherited()) return;
   close(client::share_engine::closing_wait_max);
   engine_->running().meter().silence();
   engine_->abandon();

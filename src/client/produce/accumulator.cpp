@@ -274,6 +274,10 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       if (batch.last_sender != sender) add_sender(batch, sender);
     }
     to.appended_ += result.count;
+    if (permit.watch && result.count > 0) {
+      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      batch.watches.emplace_back(batch.writer.record_count() - 1, permit.watch);
+    }
     if (to.open_.get() != before) due = needed_by(to);
     const bool is_hurried = urgent && result.count > 0 && to.open_ && !std::exchange(to.open_->urgent, true);
     if (is_hurried || !full.empty()) due = steady_time::min();

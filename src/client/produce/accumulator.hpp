@@ -64,6 +64,8 @@ struct producer_batch {
   /// Why the batch could not be sealed.
   error seal_failure;
   std::vector<waiter> waiters;
+  /// The index and send_permit::watch of each record that has one.
+  std::vector<std::pair<std::int32_t, record_watch*>> watches;
   /// message::opaque of each record; empty without producer_config::on_delivery.
   std::vector<std::uint64_t> opaques;
   /// With produce_rules::has_notes: the note of each record, and the bytes of all keys and values.

@@ -78,6 +78,10 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
     parts[part]->waiters.push_back({std::move(waiter.done), waiter.timestamp, index});
   }
   batch.waiters.clear();
+  for (const auto& [before, watch] : std::exchange(batch.watches, {})) {
+    const auto [part, index] = places.at(static_cast<std::size_t>(before));
+    parts[part]->watches.emplace_back(index, watch);
+  }
   for (const batch_ptr& part : parts) {
     part->has_detached = part->waiters.size() < static_cast<std::size_t>(part->record_count());
   }

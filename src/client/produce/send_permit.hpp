@@ -8,6 +8,8 @@
 
 namespace kafka::client {
 
+class record_watch;
+
 /// Identifies a thread that sends. Unlike a thread's id, it is never reused.
 using sender_id = std::uint64_t;
 inline constexpr sender_id no_sender = 0;
@@ -37,6 +39,8 @@ class send_permit {
   std::uint64_t place = room_claims::last;
   /// Set if another thread than the sender appends the record. It is not copied.
   sender_id sender = no_sender;
+  /// The observer of the record that is being sent, which its callback owns. It is not copied.
+  record_watch* watch = nullptr;
 
  private:
   static constexpr std::uint64_t revoked = std::uint64_t{1} << 63U;

@@ -23,8 +23,11 @@ struct letter_handler {
 /// The handler's number of attempts, or 0 if it did not come from with_dead_letters.
 template <class Function>
 [[nodiscard]] int letter_attempts_of(const Function& handler) noexcept {
-  const auto* const known = handler.template target<letter_handler<Function>>();
-  return known ? known->attempts : 0;
+  // Without RTTI, libc++ cannot tell. As with a wrapped handler, the first record then reports the number.
+  if constexpr (requires { handler.template target<letter_handler<Function>>(); }) {
+    if (const auto* const known = handler.template target<letter_handler<Function>>()) return known->attempts;
+  }
+  return 0;
 }
 
 /// Applies the rules of with_dead_letters to one call of the handler. From construction on, it holds back a rejection

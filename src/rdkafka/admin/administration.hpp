@@ -65,7 +65,7 @@ error ask(rd_kafka_t& client, client::admin_call<Result> call, int timeout_ms, R
 template <class Request>
 [[nodiscard]] Request* request_in(client::admin_operation::addressed& sent) {
   auto* const remote = get_if<client::remote_request>(&sent.what.request);
-  auto* const call = remote ? dynamic_cast<client::typed_call<Request>*>(remote->call.get()) : nullptr;
+  auto* const call = remote ? client::as_call_of<Request>(remote->call.get()) : nullptr;
   return call ? &call->request : nullptr;
 }
 

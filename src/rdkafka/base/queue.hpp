@@ -41,6 +41,8 @@ struct rd_kafka_op_s {
   [[nodiscard]] virtual bool claim() noexcept { return true; }
   /// The bytes of fetched records that it keeps; never changes.
   [[nodiscard]] virtual std::size_t weight() const noexcept { return 0; }
+  /// The message of an event that consists of one consumed message; otherwise null.
+  [[nodiscard]] virtual const rd_kafka_message_t* only_message() const noexcept { return nullptr; }
   /// The next message, which the caller owns. Null: there is none any more.
   [[nodiscard]] virtual rd_kafka_message_t* next_message() { return nullptr; }
   /// Up to `max` messages for a poll, which returns them all. Called under the lock of its queue.

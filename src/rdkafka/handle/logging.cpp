@@ -75,8 +75,8 @@ void rd_kafka_log_syslog(const rd_kafka_t* client, int level, const char* facili
 // --- events of the log
 
 int rd_kafka_event_log(rd_kafka_event_t* event, const char** facility, const char** text, int* level) {
-  const auto* const line = dynamic_cast<log_op*>(event);
-  if (!line) return -1;
+  if (!event || event->type() != RD_KAFKA_EVENT_LOG) return -1;
+  const auto* const line = static_cast<log_op*>(event);
   if (facility) *facility = line->facility().c_str();
   if (text) *text = line->text();
   if (level) *level = line->level();
