@@ -92,6 +92,7 @@ if(KAFKA_HAVE_TLS)
 endif()
 # Replaces operator new, so it stands alone.
 kafka_add_test(fake_volume SOURCES
+    batch_callbacks_test.cpp
     consumer_volume_test.cpp
     idle_memory_test.cpp
     relayed_headers_test.cpp

@@ -48,9 +48,9 @@ class counted_producer : public test::producer_fixture {
   /// Calls the callbacks of what is done with, as producer_engine does.
   void tell() {
     for (auto& one : client.take(&actions::batches)) {
-      for (producer_batch::waiter& waiter : one.batch->waiters) {
-        waiter.done(one.failure ? delivery_result(one.failure) : delivery_result(delivery{}));
-      }
+      one.batch->waiters.for_each([&](const delivery_callback& done, auto...) {
+        done(one.failure ? delivery_result(one.failure) : delivery_result(delivery{}));
+      });
       one.batch->waiters.clear();
     }
   }

@@ -306,16 +306,16 @@ error producer_engine::topic_timed_out(const message& record) const {
 
 void producer_engine::call_waiters(completed_batch& done) {
   producer_batch& batch = *done.batch;
-  for (producer_batch::waiter& waiter : batch.waiters) {
+  batch.waiters.for_each([&](const delivery_callback& report, timestamp_ms timestamp, std::int32_t index) {
     guarded(config_.log, "a delivery callback", [&] {
-      if (done.failure) return waiter.done(delivery_result(done.failure));
+      if (done.failure) return report(delivery_result(done.failure));
       delivery out;
       out.partition = batch.partition.partition;
-      out.offset = done.base_offset < 0 ? -1 : done.base_offset + waiter.index;
-      out.timestamp = done.log_append_time >= 0 ? done.log_append_time : waiter.timestamp;
-      waiter.done(delivery_result(out));
+      out.offset = done.base_offset < 0 ? -1 : done.base_offset + index;
+      out.timestamp = done.log_append_time >= 0 ? done.log_append_time : timestamp;
+      report(delivery_result(out));
     });
-  }
+  });
   batch.watches.clear();
   batch.waiters.clear();
 }
@@ -329,6 +329,7 @@ void producer_engine::complete(completed_batch& done) {
   if (on_result_) {
     on_result_(done);
   } else if (done.batch->has_detached && config_.on_delivery) {
+    done.batch->opaques.resize(static_cast<std::size_t>(done.batch->record_count()));
     guarded(config_.log, "on_delivery", [&] { config_.on_delivery(delivery_batch(done)); });
   }
   reported_ += done.batch->amount().records;

@@ -196,11 +196,11 @@ bool accumulator::append_to_open(producer_batch& batch, const message& record, t
                         : batch.writer.append_gathered(timestamp, record.key, record.value_pieces, record.headers);
   if (!fits) return false;
   if (done && *done) {
-    batch.waiters.push_back({std::move(*done), timestamp, batch.writer.record_count() - 1});
+    batch.waiters.add(std::move(*done), timestamp, batch.writer.record_count() - 1);
   } else {
     batch.has_detached = true;
   }
-  if (config_.on_delivery) batch.opaques.push_back(record.opaque);
+  if (record.opaque != 0 && config_.on_delivery) batch.set_last_opaque(record.opaque);
   return true;
 }
 

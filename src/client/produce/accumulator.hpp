@@ -25,6 +25,7 @@
 
 #include "base/buffer_pool.hpp"
 #include "base/time.hpp"
+#include "client/produce/batch_callbacks.hpp"
 #include "client/produce/produce_limits.hpp"
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/produce_status.hpp"
@@ -50,12 +51,6 @@ enum class append_doubt : std::uint8_t {
 /// batch under their partition's lock until it is closed, then the sealing thread until `sealed`, then the strand.
 /// Until it has an outcome, it is in exactly one place: its queue, the purged batches, or its partition_line.
 struct producer_batch {
-  struct waiter {
-    delivery_callback done;
-    timestamp_ms timestamp = -1;
-    std::int32_t index = 0;
-  };
-
   /// Increases over all partitions, so that a flush can wait for all lower ids.
   std::uint64_t id = 0;
   topic_partition partition;
@@ -63,10 +58,10 @@ struct producer_batch {
   protocol::sealed_batch sealed_bytes;
   /// Why the batch could not be sealed.
   error seal_failure;
-  std::vector<waiter> waiters;
+  batch_callbacks waiters;
   /// The index and send_permit::watch of each record that has one.
   std::vector<std::pair<std::int32_t, record_watch*>> watches;
-  /// message::opaque of each record; empty without producer_config::on_delivery.
+  /// message::opaque of each record, up to the last that has one; empty without producer_config::on_delivery.
   std::vector<std::uint64_t> opaques;
   /// With produce_rules::has_notes: the note of each record, and the bytes of all keys and values.
   std::vector<record_note> notes;
@@ -128,6 +123,11 @@ struct producer_batch {
   }
   [[nodiscard]] record_amount amount() const noexcept {
     return {static_cast<std::uint64_t>(record_count()), content_bytes};
+  }
+  void set_last_opaque(std::uint64_t opaque) {
+    if (const auto before = static_cast<std::size_t>(writer.record_count()) - 1; opaques.size() != before)
+      opaques.resize(before);
+    opaques.push_back(opaque);
   }
   /// Call it before the record is encoded: add_note() then allocates nothing, and so no record lacks its note.
   void reserve_note() {

@@ -63,7 +63,7 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
     if (!parts[part]->writer.append(record.timestamp, record.key, record.value, headers)) {
       return {client_errc::limit_exceeded, "a part of a split batch is larger than the original batch"};
     }
-    if (!batch.opaques.empty()) parts[part]->opaques.push_back(batch.opaques[places.size() - 1]);
+    if (places.size() <= batch.opaques.size()) parts[part]->opaques.push_back(batch.opaques[places.size() - 1]);
     if (!batch.notes.empty())
       parts[part]->add_note({.key = record.key, .value = record.value}, batch.notes[places.size() - 1]);
   }
@@ -73,10 +73,10 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
     seal(*part, read.header().codec(), batch.compression_level);
     if (part->seal_failure) return part->seal_failure;
   }
-  for (producer_batch::waiter& waiter : batch.waiters) {
-    const auto [part, index] = places.at(static_cast<std::size_t>(waiter.index));
-    parts[part]->waiters.push_back({std::move(waiter.done), waiter.timestamp, index});
-  }
+  batch.waiters.for_each([&](delivery_callback& done, timestamp_ms timestamp, std::int32_t before) {
+    const auto [part, index] = places.at(static_cast<std::size_t>(before));
+    parts[part]->waiters.add(std::move(done), timestamp, index);
+  });
   batch.waiters.clear();
   for (const auto& [before, watch] : std::exchange(batch.watches, {})) {
     const auto [part, index] = places.at(static_cast<std::size_t>(before));

@@ -98,23 +98,23 @@ TEST_CASE_METHOD(fixture, "callbacks follow their records and know their new pla
     for (std::int32_t index = 0; index < 6; ++index) {
       REQUIRE(batch.writer.append(100 + index, nullptr, std::to_string(index)));
       if (index == 2) continue;  // sent without one
-      batch.waiters.push_back(
-          {[&reported, index](const delivery_result&) { reported.push_back(std::to_string(index)); }, 100 + index,
-           index});
+      batch.waiters.add([&reported, index](const delivery_result&) { reported.push_back(std::to_string(index)); },
+                        100 + index, index);
     }
     batch.has_detached = true;
   });
   const divided_batch parts = divided(*whole, [](std::int32_t index) { return index != 1 && index != 4; });
   REQUIRE(whole->waiters.empty());
-  const auto places = [](const producer_batch& part) {
+  const auto places = [](producer_batch& part) {
     std::vector<std::pair<std::int32_t, timestamp_ms>> out;
-    for (const auto& one : part.waiters) out.emplace_back(one.index, one.timestamp);
+    part.waiters.for_each(
+        [&](auto&, timestamp_ms timestamp, std::int32_t index) { out.emplace_back(index, timestamp); });
     return out;
   };
   REQUIRE(places(*parts.first) == std::vector<std::pair<std::int32_t, timestamp_ms>>{{0, 100}, {2, 103}, {3, 105}});
   REQUIRE(places(*parts.second) == std::vector<std::pair<std::int32_t, timestamp_ms>>{{0, 101}, {1, 104}});
   for (const batch_ptr& part : {parts.first, parts.second}) {
-    for (const auto& one : part->waiters) one.done(delivery_result(delivery{}));
+    part->waiters.for_each([](auto& done, auto...) { done(delivery_result(delivery{})); });
   }
   REQUIRE(reported == lines{"0", "3", "5", "1", "4"});
 }
@@ -122,7 +122,7 @@ TEST_CASE_METHOD(fixture, "callbacks follow their records and know their new pla
 TEST_CASE_METHOD(fixture, "a part has detached records only if one of them fell to it") {
   const batch_ptr whole = made_with(compression::none, [&](producer_batch& batch) {
     for (std::int32_t index = 0; index < 3; ++index) REQUIRE(batch.writer.append(1, nullptr, "v"));
-    batch.waiters.push_back({[](const delivery_result&) {}, 1, 1});
+    batch.waiters.add([](const delivery_result&) {}, 1, 1);
     batch.has_detached = true;
   });
   const divided_batch parts = divided(*whole, [](std::int32_t index) { return index != 1; });
@@ -187,7 +187,7 @@ TEST_CASE_METHOD(fixture, "a full batch can be divided even if its records need 
 
 TEST_CASE_METHOD(fixture, "a batch that cannot be read back is not divided, and keeps its callbacks") {
   const batch_ptr nothing = std::make_shared<producer_batch>();
-  nothing->waiters.push_back({[](const delivery_result&) {}, 1, 0});
+  nothing->waiters.add([](const delivery_result&) {}, 1, 0);
   divided_batch parts;
   REQUIRE(divide(*nothing, config, pool, is_even, parts) == client_errc::corrupt_batch);
   REQUIRE_FALSE(parts.first);

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+#include <vector>
+
+#include <kafka/producer.hpp>
+
+namespace kafka::client {
+
+/// The delivery callbacks of a batch, each with the index and timestamp of its record.
+///
+/// Small records compress to a few bytes, so during an outage their callbacks take far more memory than the batches.
+/// Consecutive records with one timestamp therefore share an entry, and the callbacks are in blocks: a vector that
+/// doubles would leave up to half of its memory unused, and holes as large in the heap.
+class batch_callbacks {
+ public:
+  [[nodiscard]] std::size_t size() const noexcept { return size_; }
+  [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
+  void clear() noexcept { *this = {}; }
+
+  /// Indexes must ascend.
+  void add(delivery_callback&& done, timestamp_ms timestamp, std::int32_t index) {
+    if (last_block_.size() == last_block_.capacity()) begin_block();
+    if (timestamp != last_run_.timestamp || index != last_run_.end) {
+      if (last_run_.first != last_run_.end) runs_.push_back(last_run_);
+      last_run_ = {timestamp, index, index};
+    }
+    last_block_.push_back(std::move(done));
+    ++last_run_.end;
+    ++size_;
+  }
+
+  /// Calls `visit(done, timestamp, index)` for each callback, in order. It may move from `done`.
+  template <class Visit>
+  void for_each(const Visit& visit) {
+    std::size_t next_run = 0;
+    run rest;
+    for (std::size_t at = 0; at <= blocks_.size(); ++at) {
+      for (delivery_callback& done : at < blocks_.size() ? blocks_[at] : last_block_) {
+        if (rest.first == rest.end) rest = next_run < runs_.size() ? runs_[next_run++] : last_run_;
+        visit(done, rest.timestamp, rest.first++);
+      }
+    }
+  }
+
+ private:
+  struct run {
+    timestamp_ms timestamp = -1;
+    std::int32_t first = 0;
+    std::int32_t end = 0;
+  };
+  static constexpr std::size_t block_min = 4;
+  static constexpr std::size_t block_max = 1024;
+
+  void begin_block() {
+    if (!last_block_.empty()) blocks_.push_back(std::move(last_block_));
+    last_block_.clear();
+    last_block_.reserve(std::clamp(size_, block_min, block_max));
+  }
+
+  // The last of each is apart, so that a batch of one record needs one allocation.
+  std::vector<std::vector<delivery_callback>> blocks_;
+  std::vector<delivery_callback> last_block_;
+  std::vector<run> runs_;
+  run last_run_;
+  std::size_t size_ = 0;
+};
+
+}  // namespace kafka::client
