@@ -10,6 +10,8 @@
 #endif
 #include <boost/asio/buffer.hpp>  // may define BOOST_ASIO_ENABLE_BUFFER_DEBUGGING
 
+#include <kafka/language.hpp>
+
 // KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as nothing or as a usual value of a switch, otherwise "". Asio
 // only asks whether a macro is defined, so 0 counts too.
 #define KAFKA_ABI_IF(macro, text) KAFKA_ABI_CHOOSE(macro, text)
@@ -49,7 +51,7 @@
 /// The settings that change the layout of Asio's objects, or how the application and the library find each other's
 /// objects. The C++ standard and BOOST_ASIO_NO_DEPRECATED affect neither.
 // clang-format off
-#define KAFKA_ABI_SETTINGS "needs_asio_kafka_built_with_boost_" BOOST_LIB_VERSION \
+#define KAFKA_ABI_SETTINGS "needs_asio_kafka_built_with_boost_" BOOST_LIB_VERSION KAFKA_ABI_LIBRARY \
   KAFKA_ABI_IF(BOOST_ASIO_NO_TYPEID, "_without_rtti") \
   KAFKA_ABI_IF(_GLIBCXX_DEBUG, "_GLIBCXX_DEBUG") \
   KAFKA_ABI_IF(BOOST_ASIO_NO_EXCEPTIONS, "_BOOST_ASIO_NO_EXCEPTIONS") \

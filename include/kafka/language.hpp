@@ -27,11 +27,23 @@
 #define KAFKA_BORROWED
 #endif
 
-/// Marks declarations that pass containers without naming them in their signature. _GLIBCXX_DEBUG changes the layout of
-/// containers, so an application built with it fails to link against a library built without it, and the linker error
-/// shows why.
-#ifdef _GLIBCXX_DEBUG
-#define KAFKA_SAME_CONTAINERS [[gnu::abi_tag("needs_asio_kafka_built_with_GLIBCXX_DEBUG")]]
+/// Marks the calls that create a client. Standard libraries lay out std::string differently, so an application fails to
+/// link against a library that was built with another one, and the linker error shows why.
+#if defined(_LIBCPP_VERSION) && !defined(_MSC_VER)
+#define KAFKA_ABI_LIBRARY "_libcxx"
+#define KAFKA_SAME_LIBRARY [[gnu::abi_tag("needs_asio_kafka_built_with" KAFKA_ABI_LIBRARY)]]
+#elif defined(__GLIBCXX__) && !_GLIBCXX_USE_CXX11_ABI
+#define KAFKA_ABI_LIBRARY "_GLIBCXX_USE_CXX11_ABI_0"
+#define KAFKA_SAME_LIBRARY [[gnu::abi_tag("needs_asio_kafka_built_with" KAFKA_ABI_LIBRARY)]]
 #else
-#define KAFKA_SAME_CONTAINERS
+#define KAFKA_ABI_LIBRARY ""
+#define KAFKA_SAME_LIBRARY
+#endif
+
+/// KAFKA_SAME_LIBRARY for declarations that also pass containers without naming them in their signature.
+/// _GLIBCXX_DEBUG changes the layout of containers.
+#ifdef _GLIBCXX_DEBUG
+#define KAFKA_SAME_CONTAINERS [[gnu::abi_tag("needs_asio_kafka_built_with_GLIBCXX_DEBUG" KAFKA_ABI_LIBRARY)]]
+#else
+#define KAFKA_SAME_CONTAINERS KAFKA_SAME_LIBRARY
 #endif

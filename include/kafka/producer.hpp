@@ -105,9 +105,9 @@ using delivery_callback = std::function<void(const delivery_result& result)>;
 class producer {
  public:
   /// Starts the IO thread; connects in the background. Throws kafka::error (invalid_config) for a value out of range.
-  explicit producer(producer_config config);
+  KAFKA_SAME_LIBRARY explicit producer(producer_config config);
   /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
-  [[nodiscard]] static std::optional<producer> create(producer_config config, error& failure);
+  KAFKA_SAME_LIBRARY [[nodiscard]] static std::optional<producer> create(producer_config config, error& failure);
   producer(producer&&) noexcept;
   producer& operator=(producer&&) noexcept;
   ~producer();
