@@ -11,6 +11,7 @@
 
 #include "base/time.hpp"
 #include "system/addresses.hpp"
+#include "system/module.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::net {
@@ -29,16 +30,24 @@ resolution ask_system(const std::string& host, int family) {
   return {std::move(found.addresses), std::move(found.problem), found.is_temporary};
 }
 
+/// A lookup cannot be cancelled. Nobody waits for it, unless its code is about to be unloaded.
+void abandon_lookup(system::thread& asking) {
+  if (system::is_module_unloading()) return asking.join();
+  asking.detach();
+}
+
 }  // namespace
 
 resolution resolve_in_time(std::function<resolution()> whole, const std::function<resolution()>& ipv4,
                            std::chrono::milliseconds patience) {
   std::packaged_task<resolution()> work(std::move(whole));
   std::future<resolution> found = work.get_future();
-  system::thread(std::move(work)).detach();
+  system::thread asking(std::move(work));
   if (found.wait_for(patience) == std::future_status::ready) return found.get();
   resolution quick = ipv4();
-  return quick.addresses.empty() ? found.get() : quick;
+  if (quick.addresses.empty()) return found.get();
+  abandon_lookup(asking);
+  return quick;
 }
 
 resolution resolve_by_system(const std::string& host) {
@@ -93,20 +102,19 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
   io::executor_ptr executor;
   std::string host;
   std::vector<std::pair<ticket, handler>> waiting;
+  system::thread asking;
 
   void run(const resolve_function& function) noexcept {
     resolution found = resolve_without_throwing(function, host);
     const std::lock_guard lock(mutex);
     if (!owner) return;
-    // Released under the lock, for which complete() waits: until then, the execution context exists.
+    // The execution context exists until complete() or orphan() has joined this thread.
     const io::executor_ptr here = std::exchange(executor, {});
     here->post([self = shared_from_this(), found = std::move(found)] { self->complete(found); });
   }
 
   void complete(const resolution& found) {
-    {
-      const std::lock_guard wait_for_the_thread_to_leave(mutex);
-    }
+    if (asking.joinable()) asking.join();
     if (!owner) return;
     // A handler may destroy the resolver. Then `waiting` is empty and there is no owner.
     const auto keep = shared_from_this();
@@ -120,9 +128,13 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
 
   void orphan() {
     waiting.clear();
-    const std::lock_guard lock(mutex);
+    std::unique_lock lock(mutex);
     owner = nullptr;
-    executor = {};
+    const bool has_result = !std::exchange(executor, {});
+    lock.unlock();
+    if (!asking.joinable()) return;
+    if (has_result) return asking.join();
+    abandon_lookup(asking);
   }
 };
 
@@ -145,7 +157,7 @@ resolver::ticket resolver::resolve(const std::string& host, handler done) {
   slot->waiting.emplace_back(++last_ticket_, std::move(done));
   if (running) return last_ticket_;
   try {
-    system::thread([state = slot, function = function_] { state->run(function); }).detach();
+    slot->asking = system::thread([state = slot, function = function_] { state->run(function); });
   } catch (const std::system_error& failure) {
     resolution none{{}, std::string("cannot start a thread for the DNS lookup: ") + failure.what()};
     executor_->post([state = slot, none = std::move(none)] { state->complete(none); });

@@ -35,7 +35,23 @@ void pin_module_of(const void* address) noexcept {
 #endif
 }
 
+std::atomic<bool>& unloading_flag() noexcept {
+  static constinit std::atomic<bool> is_set{false};
+  return is_set;
+}
+
+#ifdef __GLIBC__
+// dlclose calls this before the destructors of global objects, whereas exit calls it after those of the program.
+[[gnu::destructor]] void note_unloading() noexcept {
+  unloading_flag() = true;
+}
+#endif
+
 }  // namespace
+
+bool is_module_unloading() noexcept {
+  return unloading_flag();
+}
 
 void keep_module_loaded() noexcept {
   // Not the guard of a static initializer, for which a thread that holds the loader's lock could wait forever.

@@ -8,6 +8,7 @@
 #include <pthread.h>
 #endif
 
+#include <atomic>
 #include <bit>
 #include <cerrno>
 #include <csignal>
@@ -18,12 +19,29 @@
 
 namespace kafka::system {
 
+namespace {
+
+bool& is_library_thread() noexcept {
+  static constinit thread_local bool is_set = false;
+  return is_set;
+}
+
+/// A detached thread must not return into unloaded code. A thread of the library may not wait for the loader, so it
+/// leaves that to the application's thread that joins it.
+void protect_detached_threads(bool has_detached) noexcept {
+  static constinit std::atomic<bool> is_needed{false};
+  if (has_detached) is_needed = true;
+  if (is_needed && !is_library_thread()) keep_module_loaded();
+}
+
+}  // namespace
+
 #ifdef _WIN32
 
 void thread::start(std::unique_ptr<task> work) {
-  keep_module_loaded();
   struct entry {
     static unsigned __stdcall run(void* argument) {
+      is_library_thread() = true;
       std::unique_ptr<task>(static_cast<task*>(argument))->run();
       return 0;
     }
@@ -44,20 +62,24 @@ bool thread::is_current() const noexcept {
 }
 
 void thread::join() {
-  if (!is_current()) ::WaitForSingleObject(std::bit_cast<HANDLE>(handle_), INFINITE);
-  detach();
+  if (is_current()) return detach();
+  ::WaitForSingleObject(std::bit_cast<HANDLE>(handle_), INFINITE);
+  ::CloseHandle(std::bit_cast<HANDLE>(std::exchange(handle_, 0)));
+  protect_detached_threads(false);
 }
 
 void thread::detach() noexcept {
+  if (is_current()) keep_module_loaded();  // nobody joins it
   ::CloseHandle(std::bit_cast<HANDLE>(std::exchange(handle_, 0)));
+  protect_detached_threads(true);
 }
 
 #else
 
 void thread::start(std::unique_ptr<task> work) {
-  keep_module_loaded();
   // Not noexcept: a callback may call pthread_exit, which unwinds the stack.
   const auto run = [](void* argument) -> void* {
+    is_library_thread() = true;
     std::unique_ptr<task>(static_cast<task*>(argument))->run();
     return nullptr;
   };
@@ -91,10 +113,13 @@ void thread::join() {
   if (is_current()) return detach();
   ::pthread_join(std::bit_cast<pthread_t>(handle_), nullptr);
   handle_ = 0;
+  protect_detached_threads(false);
 }
 
 void thread::detach() noexcept {
+  if (is_current()) keep_module_loaded();  // nobody joins it
   ::pthread_detach(std::bit_cast<pthread_t>(std::exchange(handle_, 0)));
+  protect_detached_threads(true);
 }
 
 #endif

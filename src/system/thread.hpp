@@ -35,8 +35,9 @@ class thread {
   [[nodiscard]] bool joinable() const noexcept { return handle_ != 0; }
   /// Whether this is the calling thread.
   [[nodiscard]] bool is_current() const noexcept;
-  /// Both need a joinable thread. A thread that joins itself is detached instead.
+  /// Needs a joinable thread. A thread that joins itself is detached instead.
   void join();
+  /// Needs a joinable thread. From then on, a plugin that contains the library is never unloaded.
   void detach() noexcept;
 
  private:

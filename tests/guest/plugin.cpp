@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // A plugin for plugin_host.
+#include <future>
 #include <kafka/producer.hpp>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -17,6 +19,20 @@ extern "C" void start_plugin() {
   config.connection.on_thread_start = [name = std::string("plugin")](std::string_view) {};
   producer.emplace(config);
   producer->enqueue({.topic = "log", .value = "line"});
+}
+
+/// Returns when the client has the result of its lookup. It does not try again soon.
+extern "C" void use_plugin() {
+  std::promise<void> failed;
+  std::once_flag once;
+  kafka::producer_config config{.bootstrap_servers = "broker.invalid:9092"};
+  config.log = [&](kafka::log_level, std::string_view line) {
+    if (line.find("resolve_failed") != std::string_view::npos) std::call_once(once, [&] { failed.set_value(); });
+  };
+  config.connection.reconnect_backoff = config.connection.reconnect_backoff_max = std::chrono::minutes(10);
+  kafka::producer own(config);
+  own.enqueue({.topic = "log", .value = "line"});
+  failed.get_future().wait();
 }
 
 extern "C" void stop_plugin() {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // plugin_host PLUGIN static_library|shared_library: unloads a plugin while its client's name lookup is in progress, and
 // then lets the lookup end.
+// plugin_host PLUGIN idle: unloads it after the lookup.
+// plugin_host PLUGIN global: the unloading itself destroys the client, during the lookup.
 #include <dlfcn.h>
 #include <netdb.h>
 
@@ -16,6 +18,8 @@
 namespace {
 
 constexpr std::chrono::minutes patience{1};
+/// Only an unloading that waits for the lookup lets it time out.
+constexpr std::chrono::seconds lookup_timeout{2};
 
 std::mutex mutex;
 std::condition_variable changed;
@@ -57,7 +61,8 @@ int fail(std::string_view why) {
 /// Replaces the system's function, so no query is sent.
 extern "C" int getaddrinfo(const char*, const char*, const addrinfo*, addrinfo**) {
   set(has_lookup);
-  wait_for(may_respond);
+  std::unique_lock lock(mutex);
+  changed.wait_for(lock, lookup_timeout, [] { return may_respond; });
   return EAI_AGAIN;
 }
 
@@ -65,13 +70,20 @@ int main(int argc, char** argv) {
   if (argc != 3) return 2;
   void* const plugin = dlopen(argv[1], RTLD_NOW);
   if (!plugin) return fail(dlerror());
+  const std::string_view how = argv[2];
+  if (how == "idle") {
+    set(may_respond);
+    call(plugin, "use_plugin");
+    dlclose(plugin);
+    return dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) ? fail("the plugin was not unloaded") : 0;
+  }
   call(plugin, "start_plugin");
   if (!wait_for(has_lookup)) return fail("no lookup started");
-  call(plugin, "stop_plugin");
+  if (how != "global") call(plugin, "stop_plugin");
   if (dlclose(plugin) != 0) return fail(dlerror());
 
   const bool is_loaded = dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) != nullptr;
   set(may_respond);
   if (!other_threads_end()) return fail("the threads of the lookup did not end");
-  if (is_loaded && std::string_view(argv[2]) == "shared_library") return fail("the plugin was not unloaded");
+  if (is_loaded && how == "shared_library") return fail("the plugin was not unloaded");
 }

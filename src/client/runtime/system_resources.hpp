@@ -6,15 +6,12 @@
 
 #include <kafka/error.hpp>
 
-#include "system/module.hpp"
-
 namespace kafka::client {
 
 /// Returns `create()`. If the system denies it a resource, throws a kafka::error with the system's code.
 template <class Create>
 auto with_system_resources(const Create& create) {
   constexpr const char* what = "the client could not be started";
-  system::keep_module_loaded();  // an asynchronous client starts its first thread later, on its executor
   try {
     return create();
   } catch (const std::system_error& denied) {
