@@ -49,11 +49,11 @@ response respond(http::status status, std::string text) {
   return out;
 }
 
-std::vector<kafka::message> records_in(std::string_view body) {
-  std::vector<kafka::message> out;
+std::vector<kafka::record> records_in(std::string_view body) {
+  std::vector<kafka::record> out;
   while (!body.empty()) {
     const std::string_view line = body.substr(0, body.find('\n'));
-    out.push_back({.topic = topic, .value = line});
+    out.push_back({.topic = topic, .value = std::string(line)});
     body.remove_prefix(std::min(line.size() + 1, body.size()));
   }
   return out;
@@ -81,7 +81,7 @@ asio::awaitable<response> post_events(kafka::async::producer& producer, std::str
   limit.async_wait([cancel](boost::system::error_code stopped) {
     if (!stopped) cancel->emit(asio::cancellation_type::terminal);
   });
-  const std::vector<kafka::message> records = records_in(body);
+  const std::vector<kafka::record> records = records_in(body);
   const auto [code, results] =
       co_await producer.async_send(records, asio::bind_cancellation_slot(cancel->slot(), as_result));
   std::string text;

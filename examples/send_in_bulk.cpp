@@ -32,15 +32,12 @@ int main(int argc, char** argv) try {
       .log = kafka::log_to_stderr,
   });
 
-  std::vector<std::string> values(1000);
-  std::vector<kafka::message> records(values.size());
-  for (int number = 0; number < 1'000'000; number += 1000) {
-    for (std::size_t index = 0; index < values.size(); ++index) {
-      values[index] = "measurement " + std::to_string(number + static_cast<int>(index));
-      records[index] = {.topic = "measurements", .value = values[index]};
-    }
-    // Copies the records before it returns; blocks only while the buffer is full.
-    producer.send(records);
+  std::vector<kafka::record> records;  // unlike a kafka::message, a record owns its data
+  for (int number = 1; number <= 1'000'000; ++number) {
+    records.push_back({.topic = "measurements", .value = "measurement " + std::to_string(number - 1)});
+    if (number % 1000 != 0) continue;
+    producer.send(records);  // copies them before it returns; blocks only while the buffer is full
+    records.clear();
   }
   if (const kafka::error unfinished = producer.flush()) throw unfinished;
 

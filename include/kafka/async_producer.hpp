@@ -98,7 +98,7 @@ class record_argument {
 /// The same for several records.
 class records_argument {
  public:
-  explicit records_argument(std::span<const message> records) noexcept : records_(records) {}
+  explicit records_argument(std::span<const message> records KAFKA_BORROWED) noexcept : records_(records) {}
   records_argument(const records_argument& other);
   records_argument& operator=(const records_argument&) = delete;
   ~records_argument() = default;
@@ -235,6 +235,15 @@ class producer {
   template <std::same_as<kafka::record> Record, class... Rest>
   bool try_send(const Record& kept, Rest&&... rest) {
     return try_send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
+  /// The calls for several messages also take records that own their data.
+  template <record_range Records, class... Rest>
+  auto async_send(const Records& kept, Rest&&... rest) {
+    return async_send(client::retained_messages(kept).get(), std::forward<Rest>(rest)...);
+  }
+  template <record_range Records, class... Rest>
+  std::size_t try_send(const Records& kept, Rest&&... rest) {
+    return try_send(client::retained_messages(kept).get(), std::forward<Rest>(rest)...);
   }
 
   /// Sends all open batches and completes when every record sent before has been acknowledged or has failed. Reports

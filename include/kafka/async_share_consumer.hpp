@@ -166,7 +166,8 @@ class share_consumer {
 /// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt a write to the dead-letter
 /// topic, so `writer` must live until async_run has completed. The record of a cancelled handler goes to the
 /// dead-letter topic only on its last delivery.
-[[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
+[[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,
+                                                               dead_letter_options options,
                                                                share_consumer::record_handler handler);
 
 }  // namespace kafka::async

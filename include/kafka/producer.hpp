@@ -167,6 +167,15 @@ class producer {
   bool try_send(const Record& kept, Rest&&... rest) {
     return try_send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
   }
+  /// The calls for several messages also take records that own their data.
+  template <record_range Records, class... Rest>
+  void send(const Records& kept, Rest&&... rest) {
+    send(client::retained_messages(kept).get(), std::forward<Rest>(rest)...);
+  }
+  template <record_range Records, class... Rest>
+  std::size_t try_send(const Records& kept, Rest&&... rest) {
+    return try_send(client::retained_messages(kept).get(), std::forward<Rest>(rest)...);
+  }
 
   /// Sends all open batches now and waits until every record sent before has been acknowledged or has failed. Returns
   /// timed_out if `timeout` passes first. Otherwise returns the first failure since the last flush or the end of the

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <iterator>
@@ -31,6 +32,7 @@ struct header {
 };
 
 /// A record to send. Borrows all its data; the call that accepts it copies the data into a batch before it returns.
+/// A message that refers to a temporary is valid only within its statement, so fill containers with kafka::record.
 struct message {
   std::string_view topic = {};
   /// Null: no key. The partition is then chosen so that batches fill evenly.
@@ -81,7 +83,7 @@ class header_range {
 
   header_range() noexcept = default;
   /// `encoded` contains `count` headers in the format of record batches v2, already validated.
-  header_range(std::string_view encoded, std::int32_t count) noexcept
+  header_range(std::string_view encoded KAFKA_BORROWED, std::int32_t count) noexcept
       : data_(encoded.data()), bytes_(static_cast<std::uint32_t>(encoded.size())), count_(count) {}
 
   [[nodiscard]] iterator begin() const { return {{data_, bytes_}, count_}; }
@@ -108,17 +110,18 @@ class header_range {
   const client::record_chunk* chunk_ = nullptr;
 };
 
-/// A record that owns its data; record_view::retain returns it. Independent of the records it came from. Producers
-/// can send it, and consumers can commit it.
+/// A record that owns its data. Use it to collect records before sending them, and with record_view::retain to keep a
+/// received one. Producers can send it, and consumers can commit it.
 struct record {
-  std::string topic;
+  std::string topic = {};
+  /// Where it was read. Producers ignore this: the partitioner chooses.
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   timestamp_ms timestamp = -1;
   kafka::timestamp_type timestamp_type = kafka::timestamp_type::create_time;
-  std::optional<std::string> key;
-  std::optional<std::string> value;
-  std::vector<std::pair<std::string, std::optional<std::string>>> headers;
+  std::optional<std::string> key = {};
+  std::optional<std::string> value = {};
+  std::vector<std::pair<std::string, std::optional<std::string>>> headers = {};
   /// The topic and offset that retain() copied the record from. Not compared.
   std::pair<std::string, std::int64_t> source = {{}, -1};
 
@@ -131,6 +134,10 @@ struct record {
            a.timestamp_type == b.timestamp_type && a.key == b.key && a.value == b.value && a.headers == b.headers;
   }
 };
+
+/// Consecutive records that own their data, such as a `std::vector<kafka::record>`.
+template <class Records>
+concept record_range = std::convertible_to<const Records&, std::span<const record>>;
 
 namespace client {
 
@@ -145,6 +152,19 @@ class retained_message {
  private:
   std::vector<header> headers_;
   message message_;
+};
+
+/// Records that own their data as messages, for the duration of a call. Borrows. Used by the producers.
+class retained_messages {
+ public:
+  KAFKA_SAME_CONTAINERS explicit retained_messages(std::span<const record> kept KAFKA_BORROWED);
+  retained_messages(const retained_messages&) = delete;
+  retained_messages& operator=(const retained_messages&) = delete;
+  [[nodiscard]] std::span<const message> get() const noexcept { return messages_; }
+
+ private:
+  std::vector<header> headers_;
+  std::vector<message> messages_;
 };
 
 }  // namespace client

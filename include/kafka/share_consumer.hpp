@@ -139,7 +139,8 @@ struct dead_letter_options {
 /// attempted for as long as it blocked.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
-[[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
+[[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,
+                                                               dead_letter_options options,
                                                                share_consumer::record_handler handler);
 
 }  // namespace kafka

@@ -130,6 +130,32 @@ TEST_CASE_METHOD(six_records, "each call that sends a message sends a retained r
     CHECK(one == fake_record{one.offset, 1234, "key", "longest", {{"h", "1"}, {"null", {}}}});
 }
 
+TEST_CASE_METHOD(async_scene, "each call that sends several messages sends records that were built from temporaries") {
+  cluster.create_topic("copy");
+  const auto text = [](std::int64_t number) { return std::string(40, 'v') + std::to_string(number % 3); };
+  const auto three = [&] {
+    std::vector<record> out;
+    out.reserve(3);
+    for (int number = 0; number < 3; ++number)
+      out.push_back({.topic = "copy", .timestamp = 7, .value = text(number), .headers = {{"h", text(number)}}});
+    return out;
+  };
+  producer writer(producing());
+  writer.send(three());
+  CHECK(writer.try_send(three()) == 3);
+  CHECK_FALSE(writer.close());
+
+  async::producer other(context, producing());
+  auto later = other.async_send(three(), boost::asio::deferred);
+  call& sending = new_call();
+  std::move(later)(sending.handler());
+  CHECK(await(sending).results.size() == 3);
+  CHECK(other.try_send(three()) == 3);
+  REQUIRE(run_until([&] { return cluster.end_offset("copy", 0) == 12; }));
+  for (const fake_record& one : cluster.records("copy", 0))
+    CHECK(one == fake_record{one.offset, 7, {}, text(one.offset), {{"h", text(one.offset)}}});
+}
+
 TEST_CASE_METHOD(six_records, "a retained record that was readdressed for forwarding is committed in its own topic") {
   cluster.create_topic("copy", 2);
   record kept = fifth();

@@ -27,6 +27,13 @@ std::vector<header> headers_in(const client::record_chunk& chunk) {
   return out;
 }
 
+/// Appends the record's headers to `headers`, which must have the capacity.
+message message_for(const record& kept, std::vector<header>& headers) {
+  for (const auto& [key, value] : kept.headers) headers.push_back({key, value});
+  const auto own = std::span<const header>(headers).last(kept.headers.size());
+  return {.topic = kept.topic, .key = kept.key, .value = kept.value, .headers = own, .timestamp = kept.timestamp};
+}
+
 }  // namespace
 
 std::optional<bytes_view> header_range::find(std::string_view key) const {
@@ -66,9 +73,15 @@ record record_view::retain() const {
 
 client::retained_message::retained_message(const record& kept) {
   headers_.reserve(kept.headers.size());
-  for (const auto& [key, value] : kept.headers) headers_.push_back({key, value});
-  message_ = {
-      .topic = kept.topic, .key = kept.key, .value = kept.value, .headers = headers_, .timestamp = kept.timestamp};
+  message_ = message_for(kept, headers_);
+}
+
+client::retained_messages::retained_messages(std::span<const record> kept) {
+  std::size_t headers = 0;
+  for (const record& one : kept) headers += one.headers.size();
+  headers_.reserve(headers);
+  messages_.reserve(kept.size());
+  for (const record& one : kept) messages_.push_back(message_for(one, headers_));
 }
 
 records::records() noexcept = default;
