@@ -97,6 +97,7 @@ class consumer {
   [[nodiscard]] kafka::group_metadata group_metadata() const;
 
   void seek(const topic_partition& partition, position to);
+  void seek(const topic_partition& partition, position to, error& failure);
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
   /// As kafka::consumer::topic_id_of.
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;

@@ -177,10 +177,13 @@ class producer {
   /// record that cannot be sent, as kafka::producer::try_send does. producer_config::on_delivery or the next
   /// async_flush reports the outcome.
   bool try_send(const message& record);
+  bool try_send(const message& record, error& failure);
   /// Returns how many records were accepted, in order.
   std::size_t try_send(std::span<const message> records);
+  std::size_t try_send(std::span<const message> records, error& failure);
   /// The same with a callback for the outcome. It is called on the client's strand and must not block.
   bool try_send(const message& record, delivery_callback done);
+  bool try_send(const message& record, delivery_callback done, error& failure);
   /// Completes when it is worth trying again: the topic that try_send asked for may be known now, or there is buffer
   /// space. Ends with timed_out after max_block; `failure` then says what was missing, and why. Ends with closed if the
   /// producer is closed.

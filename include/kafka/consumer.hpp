@@ -91,6 +91,8 @@ struct offset_at_time {
 /// the consumer at once, without a commit and without leaving the group: after the session timeout other members get
 /// its partitions and read all uncommitted records again. Its own callbacks (listeners, handlers, on_error, commits)
 /// may destroy it: the call that is in progress then returns soon, without records and without an exception.
+///
+/// An overload with `error& failure` clears it, and sets it instead of throwing a kafka::error.
 class consumer {
  public:
   /// Reads one topic as a member of a group. `reset` says where to start if the group has no committed offset.
@@ -146,16 +148,28 @@ class consumer {
   /// Commits this record or these records as processed, and with them all earlier records of their partitions.
   void commit(const record_view& record, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {});
+  void commit(const record_view& record, error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+              const std::stop_token& stop = {});
   void commit(const records& processed, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {});
+  void commit(const records& processed, error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+              const std::stop_token& stop = {});
   void commit(std::span<const group_offset> offsets, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {});
+  void commit(std::span<const group_offset> offsets, error& failure,
+              std::chrono::milliseconds timeout = std::chrono::minutes(1), const std::stop_token& stop = {});
   /// The same for a retained record. It has no leader epoch, so its commit has none.
   template <std::same_as<kafka::record> Record>
   void commit(const Record& kept, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {}) {
     const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}};
     commit(next, timeout, std::move(stop));
+  }
+  template <std::same_as<kafka::record> Record>
+  void commit(const Record& kept, error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+              const std::stop_token& stop = {}) {
+    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}};
+    commit(next, failure, timeout, stop);
   }
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the
   /// calls. After a minute, `done` gets timed_out, though the offsets may still be committed. Without `done`, a failure
@@ -173,6 +187,9 @@ class consumer {
   [[nodiscard]] std::vector<group_offset> committed(const std::vector<topic_partition>& partitions,
                                                     std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                                     std::stop_token stop = {});
+  [[nodiscard]] std::vector<group_offset> committed(const std::vector<topic_partition>& partitions, error& failure,
+                                                    std::chrono::milliseconds timeout = std::chrono::minutes(1),
+                                                    const std::stop_token& stop = {});
   /// Whether the group currently rejects this member. If a missing permission or a setting is the cause, poll reports
   /// the error once and the member keeps trying. If the rejection is final (fenced_instance_id and similar), every poll
   /// that times out reports it, until the application subscribes again.
@@ -198,11 +215,15 @@ class consumer {
   /// poll, which acts like keep_alive().
   void run(const std::function<void(const record_view& record)>& handler, std::stop_token stop = {},
            const std::function<void(const error& failure)>& on_error = {});
+  void run(const std::function<void(const record_view& record)>& handler, error& failure,
+           const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If one
   /// call takes longer than max_poll_interval, the consumer loses its partitions and the batch is read again. After a
   /// call that took more than a quarter of max_poll_interval, batches become smaller.
   void run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
+  void run_batches(const std::function<void(const records& batch)>& handler, error& failure,
+                   const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are processed
   /// one after the other, in order, and so are the records of a partition that have no key.
   ///
@@ -216,6 +237,8 @@ class consumer {
   /// listeners are called on the calling thread. A handler may call close(), which then follows at the end.
   void run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                     std::stop_token stop = {}, const std::function<void(const error& failure)>& on_error = {});
+  void run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler, error& failure,
+                    const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
 
   /// Continues reading from another position. Later polls return no record that was fetched before this call. Throws
   /// kafka::error (invalid_argument) for a partition that is not assigned, and for a negative offset. An offset refers
@@ -223,6 +246,7 @@ class consumer {
   /// topic_recreated.
   /// If a handler of run_parallel() seeks back to its record, earlier unfinished records are read again too.
   void seek(const topic_partition& partition, position to);
+  void seek(const topic_partition& partition, position to, error& failure);
   /// The offset of the next record that poll will return, or that the handler of run() or run_batches() will get. In
   /// run_parallel(), of the next one that the loop reads. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const;
@@ -289,6 +313,9 @@ class consumer {
   [[nodiscard]] std::vector<topic_partition> partitions_of(const std::string& topic,
                                                            std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                                            std::stop_token stop = {});
+  [[nodiscard]] std::vector<topic_partition> partitions_of(const std::string& topic, error& failure,
+                                                           std::chrono::milliseconds timeout = std::chrono::minutes(1),
+                                                           const std::stop_token& stop = {});
 
   // The next three calls query the partition leaders. The partitions need not be assigned. They throw kafka::error:
   // timed_out, cancelled (by wakeup() or `stop`), or a broker's error for a partition, which it names.
@@ -298,14 +325,23 @@ class consumer {
   [[nodiscard]] std::map<topic_partition, offset_at_time> offsets_for_times(
       const std::map<topic_partition, timestamp_ms>& times, std::chrono::milliseconds timeout = std::chrono::minutes(1),
       std::stop_token stop = {});
+  [[nodiscard]] std::map<topic_partition, offset_at_time> offsets_for_times(
+      const std::map<topic_partition, timestamp_ms>& times, error& failure,
+      std::chrono::milliseconds timeout = std::chrono::minutes(1), const std::stop_token& stop = {});
   /// The first offset that each partition still has.
   [[nodiscard]] std::map<topic_partition, std::int64_t> beginning_offsets(
       const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout = std::chrono::minutes(1),
       std::stop_token stop = {});
+  [[nodiscard]] std::map<topic_partition, std::int64_t> beginning_offsets(
+      const std::vector<topic_partition>& partitions, error& failure,
+      std::chrono::milliseconds timeout = std::chrono::minutes(1), const std::stop_token& stop = {});
   /// The offset after the last record. With read_committed: the start of the first open transaction, if there is one.
   [[nodiscard]] std::map<topic_partition, std::int64_t> end_offsets(
       const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout = std::chrono::minutes(1),
       std::stop_token stop = {});
+  [[nodiscard]] std::map<topic_partition, std::int64_t> end_offsets(
+      const std::vector<topic_partition>& partitions, error& failure,
+      std::chrono::milliseconds timeout = std::chrono::minutes(1), const std::stop_token& stop = {});
 
   /// Counters since the consumer was created, and its current state.
   [[nodiscard]] consumer_metrics metrics() const;

@@ -131,9 +131,14 @@ class producer {
 
   /// The same without a callback.
   void send(const message& record, detached_t);
+  void send(const message& record, detached_t, error& failure) { send(record, nullptr, failure); }
   /// The same for many records; faster than one call per record. Throws kafka::error at the first record that is not
   /// accepted; the records before it were accepted.
   void send(std::span<const message> records);
+  template <class = void>  // so that send({}, failure) means one record
+  void send(std::span<const message> records, error& failure) {
+    send_all(records, failure);
+  }
 
   /// Never blocks: for event loops and callbacks. `done` is called once, never inside this call, also for a record that
   /// cannot be sent. A record whose topic is not known yet, or that finds the buffer full, is copied and waits for at
@@ -150,8 +155,10 @@ class producer {
   bool try_send(const message& record, delivery_callback done = {});
   /// As above, but sets `failure` (cleared first) instead of throwing.
   bool try_send(const message& record, delivery_callback done, error& failure);
+  bool try_send(const message& record, error& failure) { return try_send(record, nullptr, failure); }
   /// Returns how many records were accepted, in order.
   std::size_t try_send(std::span<const message> records);
+  std::size_t try_send(std::span<const message> records, error& failure);
 
   /// The calls for a single message also take a retained record. It goes to its `topic`, with its key, value, headers
   /// and timestamp. The partitioner chooses the partition.
@@ -234,6 +241,8 @@ class producer {
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  void send_all(std::span<const message> records, error& failure);
+
   std::shared_ptr<client::producer_facade> facade_;
 };
 

@@ -78,6 +78,8 @@ class share_consumer {
   /// (timed_out, cancelled, would_deadlock).
   std::vector<decided_range> flush(std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                    const std::stop_token& stop = {});
+  std::vector<decided_range> flush(error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
+                                   const std::stop_token& stop = {});
 
   /// Calls the handler for each record until `stop` or stop(), and then waits for the acknowledgements. If the handler
   /// returns without acknowledging the record, the record is accepted. If the handler throws or releases the record,
@@ -92,10 +94,14 @@ class share_consumer {
   void run(const record_handler& handler, const std::stop_token& stop = {}, const error_handler& on_error = {}) {
     run_parallel(1, handler, stop, on_error);
   }
+  void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
+           const error_handler& on_error = {});
   /// The same on 1 to 4096 threads, including the calling thread. Each free thread takes the next record. They call
   /// `on_error` one at a time.
   void run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop = {},
                     const error_handler& on_error = {});
+  void run_parallel(std::size_t threads, const record_handler& handler, error& failure,
+                    const std::stop_token& stop = {}, const error_handler& on_error = {});
 
   /// Makes the waiting poll, or the next one, return at once. Async-signal-safe.
   void wakeup() noexcept;
@@ -120,6 +126,7 @@ class share_consumer {
 
 /// The maximum number of delivery attempts per record in this share group. Throws kafka::error.
 [[nodiscard]] int delivery_count_limit(admin& cluster, const std::string& group);
+[[nodiscard]] int delivery_count_limit(admin& cluster, const std::string& group, error& failure);
 
 struct dead_letter_options {
   std::string topic = {};

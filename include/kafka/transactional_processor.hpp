@@ -46,6 +46,7 @@ class transactional_output {
   /// Copies the record into a batch of the open transaction. Throws kafka::error if the record was not accepted. The
   /// handler should let that exception pass. The transaction is aborted in either case.
   void send(const message& record);
+  void send(const message& record, error& failure);
 
  private:
   friend class client::transactional_loop;
@@ -104,6 +105,8 @@ class transactional_processor {
   /// - The error of a record that can never be sent.
   /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
   void run(const record_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
+  void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
+           const error_handler& on_error = {});
 
   /// Stops run() as its stop token does. Later calls of run() stop as well. Thread-safe and async-signal-safe, like
   /// consumer::stop.

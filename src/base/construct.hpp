@@ -23,4 +23,16 @@ template <class T, class... Arguments>
   }
 }
 
+/// Returns `call()` and clears `failure`, or stores its kafka::error there and returns an empty result.
+template <class Call>
+auto call_or_report(error& failure, const Call& call) -> decltype(call()) {
+  failure = {};
+  try {
+    return call();
+  } catch (const error& thrown) {
+    failure = thrown;
+    return decltype(call())();
+  }
+}
+
 }  // namespace kafka

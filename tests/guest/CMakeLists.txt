@@ -56,6 +56,9 @@ foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
     target_link_options(guest_plugin_${kind} PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/plugin.map")
     guest_test(a_plugin_with_the_${kind}_can_be_unloaded_during_a_name_lookup guest_plugin_host
       $<TARGET_FILE:guest_plugin_${kind}> ${kind})
+    guest_test(a_plugin_with_the_${kind}_is_unloaded_after_a_name_lookup guest_plugin_host $<TARGET_FILE:guest_plugin_${kind}> idle)
+    guest_test(a_plugin_with_the_${kind}_and_a_global_client_can_be_unloaded guest_plugin_host
+      $<TARGET_FILE:guest_plugin_${kind}> global)
   endif()
 endforeach()
 
@@ -65,6 +68,9 @@ add_executable(guest_without_exceptions create_clients.cpp)
 target_link_libraries(guest_without_exceptions PRIVATE asio_kafka_internal asio_kafka_fake asio_kafka_registry)
 target_compile_options(guest_without_exceptions PRIVATE -fno-exceptions)
 guest_test(create_works_in_an_application_without_exceptions guest_without_exceptions)
+guest_program(calls_without_exceptions asio_kafka_fake)
+target_compile_options(guest_calls_without_exceptions PRIVATE -fno-exceptions $<$<NOT:$<BOOL:${KAFKA_SANITIZE}>>:-fno-rtti>)
+guest_test(each_call_reports_its_error_in_an_application_without_exceptions guest_calls_without_exceptions)
 
 foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions)
   guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})

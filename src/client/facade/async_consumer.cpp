@@ -285,4 +285,10 @@ void consumer::start_close(const engine_ptr& engine, plain_handler handler, std:
       ->start(timeout);
 }
 
+// --- without exceptions
+
+void consumer::seek(const topic_partition& partition, position to, error& failure) {
+  call_or_report(failure, [&] { seek(partition, to); });
+}
+
 }  // namespace kafka::async

@@ -157,4 +157,16 @@ void producer::start_end(const engine_ptr& engine, plain_handler handler, bool c
   start_transaction_call(engine, client::transaction_call::end{commit, 0}, timeout, failure, std::move(handler));
 }
 
+// --- without exceptions
+
+bool producer::try_send(const message& record, error& failure) {
+  return call_or_report(failure, [&] { return try_send(record); });
+}
+std::size_t producer::try_send(std::span<const message> records, error& failure) {
+  return call_or_report(failure, [&] { return try_send(records); });
+}
+bool producer::try_send(const message& record, delivery_callback done, error& failure) {
+  return call_or_report(failure, [&] { return try_send(record, std::move(done)); });
+}
+
 }  // namespace kafka::async

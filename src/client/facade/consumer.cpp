@@ -202,4 +202,58 @@ void consumer::run_parallel(std::size_t threads, const std::function<void(const 
   facade_->run_parallel(threads, handler, std::move(stop), on_error);
 }
 
+// --- without exceptions
+
+void consumer::commit(const record_view& record, error& failure, std::chrono::milliseconds timeout,
+                      const std::stop_token& stop) {
+  call_or_report(failure, [&] { commit(record, timeout, stop); });
+}
+void consumer::commit(const records& processed, error& failure, std::chrono::milliseconds timeout,
+                      const std::stop_token& stop) {
+  call_or_report(failure, [&] { commit(processed, timeout, stop); });
+}
+void consumer::commit(std::span<const group_offset> offsets, error& failure, std::chrono::milliseconds timeout,
+                      const std::stop_token& stop) {
+  call_or_report(failure, [&] { commit(offsets, timeout, stop); });
+}
+std::vector<group_offset> consumer::committed(const std::vector<topic_partition>& partitions, error& failure,
+                                              std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return committed(partitions, timeout, stop); });
+}
+void consumer::run(const std::function<void(const record_view& record)>& handler, error& failure,
+                   const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
+  call_or_report(failure, [&] { run(handler, stop, on_error); });
+}
+void consumer::run_batches(const std::function<void(const records& batch)>& handler, error& failure,
+                           const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
+  call_or_report(failure, [&] { run_batches(handler, stop, on_error); });
+}
+void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
+                            error& failure, const std::stop_token& stop,
+                            const std::function<void(const error& failure)>& on_error) {
+  call_or_report(failure, [&] { run_parallel(threads, handler, stop, on_error); });
+}
+void consumer::seek(const topic_partition& partition, position to, error& failure) {
+  call_or_report(failure, [&] { seek(partition, to); });
+}
+std::vector<topic_partition> consumer::partitions_of(const std::string& topic, error& failure,
+                                                     std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return partitions_of(topic, timeout, stop); });
+}
+std::map<topic_partition, offset_at_time> consumer::offsets_for_times(
+    const std::map<topic_partition, timestamp_ms>& times, error& failure, std::chrono::milliseconds timeout,
+    const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return offsets_for_times(times, timeout, stop); });
+}
+std::map<topic_partition, std::int64_t> consumer::beginning_offsets(const std::vector<topic_partition>& partitions,
+                                                                    error& failure, std::chrono::milliseconds timeout,
+                                                                    const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return beginning_offsets(partitions, timeout, stop); });
+}
+std::map<topic_partition, std::int64_t> consumer::end_offsets(const std::vector<topic_partition>& partitions,
+                                                              error& failure, std::chrono::milliseconds timeout,
+                                                              const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return end_offsets(partitions, timeout, stop); });
+}
+
 }  // namespace kafka

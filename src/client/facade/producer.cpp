@@ -206,13 +206,6 @@ void producer::send(std::span<const message> records) {
 bool producer::try_send(const message& record, delivery_callback done) {
   return facade_->try_send({&record, 1}, &done) == 1;
 }
-bool producer::try_send(const message& record, delivery_callback done, error& failure) try {
-  failure = {};
-  return facade_->try_send({&record, 1}, &done) == 1;
-} catch (const error& refused) {
-  failure = refused;
-  return false;
-}
 std::size_t producer::try_send(std::span<const message> records) {
   return facade_->try_send(records, nullptr);
 }
@@ -280,6 +273,18 @@ void producer::abort(std::chrono::milliseconds timeout) {
   error failure;
   this->abort(failure, timeout);
   if (failure) throw failure;
+}
+
+// --- without exceptions
+
+void producer::send_all(std::span<const message> records, error& failure) {
+  call_or_report(failure, [&] { send(records); });
+}
+bool producer::try_send(const message& record, delivery_callback done, error& failure) {
+  return call_or_report(failure, [&] { return facade_->try_send({&record, 1}, &done) == 1; });
+}
+std::size_t producer::try_send(std::span<const message> records, error& failure) {
+  return call_or_report(failure, [&] { return try_send(records); });
 }
 
 }  // namespace kafka

@@ -149,4 +149,19 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
   return outcome;
 }
 
+// --- without exceptions
+
+std::vector<decided_range> share_consumer::flush(error& failure, std::chrono::milliseconds timeout,
+                                                 const std::stop_token& stop) {
+  return call_or_report(failure, [&] { return flush(timeout, stop); });
+}
+void share_consumer::run(const record_handler& handler, error& failure, const std::stop_token& stop,
+                         const error_handler& on_error) {
+  call_or_report(failure, [&] { run(handler, stop, on_error); });
+}
+void share_consumer::run_parallel(std::size_t threads, const record_handler& handler, error& failure,
+                                  const std::stop_token& stop, const error_handler& on_error) {
+  call_or_report(failure, [&] { run_parallel(threads, handler, stop, on_error); });
+}
+
 }  // namespace kafka

@@ -6,6 +6,7 @@
 #include <kafka/producer.hpp>
 #include <kafka/share_consumer.hpp>
 
+#include "base/construct.hpp"
 #include "client/share/dead_letter.hpp"
 
 namespace kafka {
@@ -50,6 +51,12 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
     if (thrown) std::rethrow_exception(thrown);
   };
   return client::letter_handler<share_consumer::record_handler>{std::move(call), attempts};
+}
+
+// --- without exceptions
+
+int delivery_count_limit(admin& cluster, const std::string& group, error& failure) {
+  return call_or_report(failure, [&] { return delivery_count_limit(cluster, group); });
 }
 
 }  // namespace kafka

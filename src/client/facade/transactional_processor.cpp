@@ -40,4 +40,14 @@ error transactional_processor::close(std::chrono::milliseconds timeout) {
   return alive->close(timeout);
 }
 
+// --- without exceptions
+
+void transactional_output::send(const message& record, error& failure) {
+  call_or_report(failure, [&] { send(record); });
+}
+void transactional_processor::run(const record_handler& handler, error& failure, const std::stop_token& stop,
+                                  const error_handler& on_error) {
+  call_or_report(failure, [&] { run(handler, stop, on_error); });
+}
+
 }  // namespace kafka
