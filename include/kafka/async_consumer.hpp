@@ -6,8 +6,11 @@
 #include <boost/asio/async_result.hpp>
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/execution_context.hpp>
+#include <boost/asio/redirect_error.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/system/error_code.hpp>
+#include <boost/system/system_error.hpp>
+#include <boost/throw_exception.hpp>
 #include <chrono>
 #include <concepts>
 #include <cstdint>
@@ -158,14 +161,15 @@ class consumer {
   /// without an error after stop(), with operation_aborted if it was cancelled, and with closed if the consumer was
   /// closed or destroyed. If the handler throws, it ends with that kafka::error or with handler_failed, and the record
   /// is read again. Like stop(), partial and total cancellation let the handler finish its record. Terminal
-  /// cancellation, destroying the consumer, and closing it from outside the loop cancel the handler.
+  /// cancellation, destroying the consumer, and closing it from outside the loop cancel the handler. With the default
+  /// token, the exception's text has the cause: the record, and what the handler threw.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
+    return run(engine_, std::move(options), std::move(handler), nullptr, std::forward<Token>(token));
   }
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), &failure);
+    return run(engine_, std::move(options), std::move(handler), &failure, std::forward<Token>(token));
   }
   template <std::convertible_to<record_handler> Handler, class... Rest>
   auto async_run(Handler&& handler, Rest&&... rest) {
@@ -350,6 +354,28 @@ class consumer {
  private:
   using engine_ptr = std::shared_ptr<client::consumer_engine>;
 
+  template <class Token>
+  static auto run(const engine_ptr& engine, run_options options, record_handler handler, error* failure,
+                  Token&& token) {
+    if constexpr (std::same_as<std::remove_cvref_t<Token>, boost::asio::use_awaitable_t<>>) {
+      return await_run(engine, std::move(options), std::move(handler), failure, token);
+    } else {
+      return initiate(std::forward<Token>(token), engine, start_run, std::move(options), std::move(handler), failure);
+    }
+  }
+  /// Asio's own exception would have only the code.
+  template <class Executor>
+  static boost::asio::awaitable<void, Executor> await_run(engine_ptr engine, run_options options,
+                                                          record_handler handler, error* failure,
+                                                          boost::asio::use_awaitable_t<Executor> token) {
+    error own;
+    error* const why = failure ? failure : &own;
+    boost::system::error_code code;
+    auto loop = initiate(boost::asio::redirect_error(token, code), engine, start_run, std::move(options),
+                         std::move(handler), why);
+    co_await std::move(loop);
+    if (code) boost::throw_exception(boost::system::system_error(code, why->cause()));
+  }
   template <class Token>
   auto poll(std::chrono::milliseconds timeout, error* failure, Token&& token) {
     return initiate<records>(std::forward<Token>(token), engine_, start_poll, timeout, failure);

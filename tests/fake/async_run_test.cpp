@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // async::consumer::async_run.
 #include <boost/asio/bind_executor.hpp>
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -193,6 +194,22 @@ TEST_CASE_METHOD(running_loop, "a handler that throws ends async_run, and the ne
   reader->async_poll([&](boost::system::error_code, const records& found) { first = found.begin()->offset(); });
   REQUIRE(run_until([&] { return first >= 0; }));
   CHECK(first == 3);
+}
+
+TEST_CASE_METHOD(running_loop, "async_run with the default token throws an exception that has the handler's own") {
+  act = []() -> task { throw std::runtime_error("out of paper"); };
+  reader.emplace(context, config);
+  reader->subscribe({"t"});
+  std::exception_ptr thrown;
+  boost::asio::co_spawn(context, reader->async_run([this](const record_view& one) { return handle(one); }),
+                        [&](std::exception_ptr with) { thrown = std::move(with); });
+  REQUIRE(run_until([&] { return thrown != nullptr; }));
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const boost::system::system_error& failure) {
+    CHECK(std::error_code(failure.code()) == client_errc::handler_failed);
+    CHECK(std::string_view(failure.what()).starts_with("offset 3 of t-0: out of paper"));
+  }
 }
 
 TEST_CASE_METHOD(running_loop, "a commit from outside async_run does not cover the record in progress") {
